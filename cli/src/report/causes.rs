@@ -53,9 +53,11 @@ pub(super) fn format_causes(
             .main
             .as_ref()
             .map_or("no main cause was found", |(.., clause)| clause);
+        // Even a rare cause fails a verdict.
         let is_dominant = result.main.is_none()
             || result.parts.len() < 2
-            || result.parts.iter().any(|part| part.ratio >= DOMINANT_RATIO);
+            || run.summary.verdict(&result.id).is_none()
+                && result.parts.iter().any(|part| part.ratio >= DOMINANT_RATIO);
         let qualifier = if is_dominant {
             ""
         } else {

@@ -1,6 +1,8 @@
 //! The causes and settings that `run` names for elections, outages and retries.
 
-use super::{SERVICE, TRANSFER_NODES, TWO_TIERS, number_after, numbers, report, section};
+use super::{
+    SERVICE, TRANSFER_NODES, TWO_TIERS, line_with, number_after, numbers, report, section,
+};
 
 #[test]
 fn a_disruptive_election_points_to_pre_vote() {
@@ -195,4 +197,24 @@ fn packet_loss_is_blamed_under_a_short_timeout() {
             "{causes}"
         );
     }
+}
+
+#[test]
+fn a_verdict_lists_every_cause_of_its_violations() {
+    let nodes = "app: { kind: store, replication: { mode: raft, reads: any } }";
+    let yaml = "faults: [{ fault: network-partition, from: [app/2], to: [app], at: 5s, duration: 6s }]\nslos: [linearizable]";
+    let output = report(
+        nodes,
+        yaml,
+        &["workload.users.mix.reads=50%", "workload.users.mix.keys=3"],
+    );
+    let causes = section(&output, "Main causes");
+    assert!(
+        line_with(causes, "linearizable:").ends_with("among other causes."),
+        "{causes}"
+    );
+    assert!(
+        causes.contains("has not applied") && causes.contains("reads: any"),
+        "{causes}"
+    );
 }

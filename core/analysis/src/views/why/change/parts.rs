@@ -25,7 +25,7 @@ pub struct CausePart {
 }
 
 impl Profile {
-    /// The parts of the metric `id`, largest first. Their ratios add up to 1. A verdict has none.
+    /// The parts of the metric `id`, largest first. Their ratios add up to 1. A verdict has those of the harm that violates it.
     pub(crate) fn cause_parts(&self, id: &str) -> Vec<CausePart> {
         let ((base, kind), shape) = (split_metric_id(id), &self.plan.shape);
         let traces = LatencyBand::of(base, kind)
@@ -33,7 +33,7 @@ impl Profile {
             .map_or_else(Vec::new, |(band, value)| {
                 band.representative_traces(self, value)
             });
-        let harm = Harm::of(base);
+        let harm = Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied());
         let mut totals = match harm {
             Some(harm) => self.totals_by_cause(harm, kind),
             None => latency::mean_time_by_cause(self, &traces),
