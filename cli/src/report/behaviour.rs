@@ -76,7 +76,7 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
         call["retry"]["attempts"].as_u64() > Some(1) && call["retry"]["backoff"] == "none";
     let consequence = if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
         " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts."
-    } else if repeats > totals.originals
+    } else if 2 * repeats > totals.originals
         && 2 * totals.outcomes[Outcome::Timeout as usize] > totals.attempts
     {
         " Most attempts time out, and their retries multiply the load (a retry storm), which can sustain an overload after its trigger ends."

@@ -218,3 +218,11 @@ fn a_verdict_lists_every_cause_of_its_violations() {
         "{causes}"
     );
 }
+
+#[test]
+fn a_single_retry_can_make_a_storm() {
+    let nodes = "app: { kind: service, threads: 1, handlers: { any: [{ work: 35ms }] } }";
+    let yaml = "calls: { users->app: { timeout: 500ms, retry: { attempts: 2 } } }\nfaults: [{ fault: pause, target: app, at: 3s, duration: 2s }]";
+    let output = report(nodes, yaml, &[]);
+    assert!(output.contains("a retry storm"), "{output}");
+}
