@@ -57,6 +57,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend((0..run.summary.nodes.len()).filter_map(|index| saturation_note(run, index)));
     notes.extend(lock_backlog_note(&run.summary, effective));
     notes.extend(no_conflict_note(&run.summary));
+    notes.extend(incident_cost_note(&run.summary));
     notes.extend(pause_note(run));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
@@ -207,6 +208,10 @@ fn lock_backlog_note(summary: &Summary, effective: &Value) -> Option<String> {
 
 fn no_conflict_note(summary: &Summary) -> Option<String> {
     (value(summary, "conflicts") == Some(0.0)).then(|| "No measured writes to the same key were concurrent. To test conflict resolution, use fewer `keys`, a replication `lag` or a partition.".to_owned())
+}
+
+fn incident_cost_note(summary: &Summary) -> Option<String> {
+    (value(summary, "incident_cost") > Some(0.0)).then(|| "`incident_cost` is the extra failures divided by the request rate, so random arrivals can put it above or below the fault's duration.".to_owned())
 }
 
 fn pause_note(run: &Run) -> Option<String> {

@@ -31,7 +31,10 @@ pub(super) fn censored_ids(run: &Run) -> Vec<&'static str> {
         ids.extend(
             ["mean", "p50", "p90", "p95", "p99", "p999"]
                 .into_iter()
-                .filter(|id| value(summary, id) >= Some(age)),
+                .filter(|id| {
+                    value(summary, id) >= Some(age)
+                        || *id == "mean" && value(summary, "unfinished") > Some(0.0)
+                }),
         );
     }
     ids
