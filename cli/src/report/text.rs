@@ -155,11 +155,19 @@ fn format_nodes(summary: &Summary) -> String {
         node.utilisation.is_some()
             && node_infos.any(|shape| shape.name == node.node && shape.processes().len() > 1)
     };
-    if summary.nodes.iter().any(averages_replicas) {
-        return table.text()
-            + "  Utilisation is the mean over a node's replicas: one saturated replica beside two idle ones shows 33 %.\n";
+    let mut text = table.text();
+    let cool_down = summary.duration - summary.window.1;
+    if summary
+        .nodes
+        .iter()
+        .any(|node| node.time_in_node > Some(cool_down))
+    {
+        text += "  A time in node above the cool-down is a rough estimate: an unfinished request counts with its age, and only if that exceeds the mean of the finished requests.\n";
     }
-    table.text()
+    if summary.nodes.iter().any(averages_replicas) {
+        text += "  Utilisation is the mean over a node's replicas: one saturated replica beside two idle ones shows 33 %.\n";
+    }
+    text
 }
 
 fn format_routes(routes: &[RouteSummary]) -> String {

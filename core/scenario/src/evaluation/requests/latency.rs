@@ -82,7 +82,7 @@ impl MeasuredRequests {
     pub(super) fn failures_included_note(&self) -> Option<String> {
         let percentage = self.notable_failure_ratio()?;
         Some(format!(
-            "This latency includes the {percentage} of requests that failed, using each request's time to failure."
+            "This latency includes the {percentage} of requests that failed, using each request's time to failure, or its age if it is unfinished."
         ))
     }
 }
