@@ -1,7 +1,7 @@
 //! Notes on the behaviour of mechanisms that a run has used. Several explain a result that is better than expected, and so has no cause.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::Harm;
+use netsplit_core::internal::cause::{Harm, Mechanism};
 use netsplit_core::kernel::Effect;
 use netsplit_core::luck::Distribution;
 use netsplit_core::observer::Facts;
@@ -29,6 +29,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
         );
         let call = &effective["calls"][&route.name];
         notes.extend(retry_note(&run.summary, totals, call));
+        notes.extend(amplification_note(&run.summary, call));
         notes.extend(slowdown_note(run, callee, totals, effective));
         let caller = &topology.nodes[route.from as usize];
         if caller.kind == "orchestrator"
@@ -58,6 +59,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend(lock_backlog_note(&run.summary, effective));
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(incident_cost_note(&run.summary));
+    notes.extend(clock_skew_note(run));
     notes.extend(pause_note(run));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
@@ -212,6 +214,26 @@ fn no_conflict_note(summary: &Summary) -> Option<String> {
 
 fn incident_cost_note(summary: &Summary) -> Option<String> {
     (value(summary, "incident_cost") > Some(0.0)).then(|| "`incident_cost` is the extra failures divided by the request rate, so random arrivals can put it above or below the fault's duration.".to_owned())
+}
+
+/// Explains an amplification that is slightly above a call's limit of attempts.
+fn amplification_note(summary: &Summary, call: &Value) -> Option<String> {
+    let attempts = call["retry"]["attempts"]
+        .as_f64()
+        .filter(|count| *count > 1.0)?;
+    let excess = value(summary, "amplification")? - attempts;
+    (0.005..0.1).contains(&excess).then(|| format!("`amplification` can exceed {attempts}, because the measurement window includes the retries of earlier requests."))
+}
+
+fn clock_skew_note(run: &Run) -> Option<String> {
+    let skews = run
+        .plan
+        .faults
+        .iter()
+        .filter(|fault| matches!(fault.effect, Some(Effect::Clock { .. })));
+    let end = skews.map(|fault| fault.to).max()?;
+    let stale_reads = Harm::StaleReads.parts(&Facts::new(&run.plan, &run.recording));
+    stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp.".to_owned())
 }
 
 fn pause_note(run: &Run) -> Option<String> {

@@ -30,7 +30,7 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
     let mut workloads = effective["workload"].as_object().into_iter().flatten();
     let has_closed_loop = workloads.any(|(_, workload)| workload["loop"] == "closed");
     let mut notes = Vec::new();
-    notes.extend(window_note(summary));
+    notes.extend(window_note(run));
     notes.extend(noise_note(summary, effective, has_timed_fault(&run.plan)));
     notes.extend(value(summary, "peak").map(|_| {
         format!(
@@ -80,13 +80,25 @@ fn request_count(summary: &Summary) -> Option<f64> {
     Some((value(summary, "offered")? * (summary.window.1 - summary.window.0)).round())
 }
 
-fn window_note(summary: &Summary) -> Option<String> {
+fn window_note(run: &Run) -> Option<String> {
+    let summary = &run.summary;
     let [from, to] = [summary.window.0, summary.window.1].map(|time| Unit::Seconds.print(time));
     let ids = WHOLE_RUN_METRICS
         .split(' ')
         .filter(|id| summary.metric(id).is_some());
+    let requests = run.recording.operations.iter();
+    let early_failures = requests
+        .take_while(|request| request.arrived < run.plan.window.0)
+        .filter(|request| !request.is_success());
+    let warm_up = match early_failures.count() {
+        0 => String::new(),
+        count => format!(
+            " Availability excludes {} of the warm-up.",
+            counted(count, "failed request")
+        ),
+    };
     Some(format!(
-        "Most metrics cover {from} to {to}, with {} requests. Verdicts, routes and some metrics, including {}, cover the whole run.",
+        "Most metrics cover {from} to {to}, with {} requests. Verdicts, routes and some metrics, including {}, cover the whole run.{warm_up}",
         Unit::Count.print(request_count(summary)?),
         listed(ids)
     ))
@@ -133,10 +145,15 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
 fn recovery_note(run: &Run) -> Option<String> {
     value(&run.summary, "recovery")?;
     let facts = Facts::new(&run.plan, &run.recording);
-    let last_failure = facts
+    let Some(last_failure) = facts
         .measured()
         .iter()
-        .rfind(|request| !request.is_success())?;
+        .rfind(|request| !request.is_success())
+    else {
+        return Some(
+            "`recovery` measures only availability, not latency or stale data.".to_owned(),
+        );
+    };
     Some(format!(
         "`recovery` counts whole intervals of 1 s or 20 requests, whichever is longer, through the last one whose availability is clearly below 95 % of the level before the fault. \
          A few failures therefore give 0 or a whole interval. The last measured request that did not succeed started at {}.",

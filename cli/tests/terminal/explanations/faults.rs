@@ -226,3 +226,13 @@ fn a_single_retry_can_make_a_storm() {
     let output = report(nodes, yaml, &[]);
     assert!(output.contains("a retry storm"), "{output}");
 }
+
+#[test]
+fn failures_before_the_first_election_are_accounted_for() {
+    let output = report("app: { kind: store, replication: { mode: raft } }", "", &[]);
+    // The first election takes 150 to 300 ms, at 20 requests per second.
+    assert!(
+        (1.0..12.0).contains(&number_after(&output, "Availability excludes")),
+        "{output}"
+    );
+}
