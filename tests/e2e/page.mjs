@@ -91,6 +91,7 @@ export async function settled(page) {
 
 /** Does something and waits for the run that it causes. */
 export async function afterRun(page, action) {
+  await rendered(page);
   const before = await runs(page);
   await action();
   await page.waitForFunction(
