@@ -11,6 +11,6 @@ pub use crate::recording::latency_set::LatencySet;
 pub use crate::recording::saga_writes::transaction_index;
 pub use crate::recording::totals::{BeforeFaults, RequestTotals, Second, TypeTotals, second_of};
 pub use crate::recording::unfinished::stored_commits;
-pub use crate::simulation::lineage::{Activity, Lineage, Trigger};
+pub use crate::simulation::lineage::{Activity, ActivityChain, Lineage, Trigger};
 pub use crate::simulation::outages::measured_downtime;
 pub use crate::write_values::{first_value, has_idempotency_keys, ordinal_of, writer_of};

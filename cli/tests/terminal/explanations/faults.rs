@@ -236,3 +236,15 @@ fn failures_before_the_first_election_are_accounted_for() {
         "{output}"
     );
 }
+
+#[test]
+fn a_saga_behind_another_sagas_fsync_keeps_its_round_trips() {
+    let yaml = "network: { links: { app->a: { latency: 20ms }, app->b: { latency: 50ms } } }\nslos: [p99 < 100ms]";
+    let output = report(TRANSFER_NODES, yaml, &["nodes.app.fsync=5ms"]);
+    let causes = section(&output, "Main causes");
+    assert!(
+        causes.contains("40.0 ms  on the network between app and a")
+            && causes.contains("100 ms  on the network between app and b"),
+        "{causes}"
+    );
+}

@@ -89,25 +89,56 @@ impl Lineage {
     }
 
     /// The unbroken chain of activities that led `process` to act at time `at`, latest first. Empty if no such event was recorded.
-    pub fn chain(&self, process: u32, at: Instant) -> impl Iterator<Item = Activity> + '_ {
-        let start_index = self.0.partition_point(|event| event.at < at);
-        let mut events_at_instant = self.0[start_index..]
-            .iter()
-            .take_while(|event| event.at == at);
-        let mut next_event =
-            events_at_instant.find(|event| event.process == process && event.has_record);
-        std::iter::from_fn(move || {
-            let event = next_event?;
-            let after_parent = self
-                .0
-                .partition_point(|other| other.first_child <= event.sequence);
-            next_event = self.0[..after_parent].last();
-            Some(Activity {
-                trigger: event.trigger,
-                process: (event.process != u32::MAX).then_some(event.process),
-                from: next_event.map_or(Instant::ZERO, |parent| parent.at),
-                to: event.at,
+    pub fn chain(&self, process: u32, at: Instant) -> ActivityChain<'_> {
+        let mut events = self.events_between(at, at).iter();
+        ActivityChain {
+            events: &self.0,
+            next_event: events.find(|event| event.process == process && event.has_record),
+        }
+    }
+
+    /// The chain of each event that `process` handled during an activity, latest first.
+    pub fn chains_during(
+        &self,
+        process: u32,
+        activity: &Activity,
+    ) -> impl Iterator<Item = ActivityChain<'_>> + use<'_> {
+        let events = self.events_between(activity.from, activity.to).iter().rev();
+        events
+            .filter(move |event| event.process == process)
+            .map(|event| ActivityChain {
+                events: &self.0,
+                next_event: Some(event),
             })
+    }
+
+    fn events_between(&self, from: Instant, to: Instant) -> &[HandledEvent] {
+        let later = &self.0[self.0.partition_point(|event| event.at < from)..];
+        &later[..later.partition_point(|event| event.at <= to)]
+    }
+}
+
+/// The activities that led to an event, latest first.
+#[derive(Clone)]
+pub struct ActivityChain<'a> {
+    events: &'a [HandledEvent],
+    next_event: Option<&'a HandledEvent>,
+}
+
+impl Iterator for ActivityChain<'_> {
+    type Item = Activity;
+
+    fn next(&mut self) -> Option<Activity> {
+        let event = self.next_event?;
+        let after_parent = self
+            .events
+            .partition_point(|other| other.first_child <= event.sequence);
+        self.next_event = self.events[..after_parent].last();
+        Some(Activity {
+            trigger: event.trigger,
+            process: (event.process != u32::MAX).then_some(event.process),
+            from: self.next_event.map_or(Instant::ZERO, |parent| parent.at),
+            to: event.at,
         })
     }
 }

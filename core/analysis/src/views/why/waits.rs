@@ -1,14 +1,14 @@
 //! Splits a wait inside a store, a broker or a coordinator, by following the event that ended it back through its lineage.
 
 use netsplit_base::time::Instant;
-use netsplit_engine::internal::{Activity, QuorumStore, Trigger};
+use netsplit_engine::internal::{Activity, ActivityChain, QuorumStore, Trigger};
 use netsplit_model::internal::cause::Delay;
 
 use super::Place;
 use super::circumstances::{node_of, outage_delay, paxos_parameters};
 use super::critical::CriticalPathBuilder;
 
-impl CriticalPathBuilder<'_> {
+impl<'a> CriticalPathBuilder<'a> {
     /// Adds the part from `from` to `to` of a wait that ends at `end`.
     pub(super) fn add_internal_wait(
         &mut self,
@@ -63,7 +63,13 @@ impl CriticalPathBuilder<'_> {
             .map(|follower| (Delay::FollowerLag, Place::Process(follower)));
         let (mut next_delay, mut vote) = (Delay::Unknown, None);
         let locks = &run.observation_index.locks;
-        for activity in run.lineage.chain(process, end) {
+        let mut chain = run.lineage.chain(process, end);
+        while let Some(mut activity) = chain.next() {
+            if next_delay == Delay::Disk
+                && let Some(rejoined) = self.rejoin_transaction(process, from, &activity)
+            {
+                (activity.from, chain) = rejoined;
+            }
             let mut cause = self.classify_activity(process, &activity, activity.from.max(from));
             let handler = activity.process.unwrap_or(process);
             // A vote at the end of the wait belongs to the lock's next holder.
@@ -118,11 +124,54 @@ impl CriticalPathBuilder<'_> {
         self.add_remaining_wait(process, (from, to), end, lag);
     }
 
+    /// An fsync may have waited for that of another transaction, whose history is irrelevant. Returns the time and chain of the event
+    /// that queued this transaction's record: the latest that descends from one of its fsyncs, or from its `start`.
+    fn rejoin_transaction(
+        &self,
+        coordinator: u32,
+        start: Instant,
+        earlier_sync: &Activity,
+    ) -> Option<(Instant, ActivityChain<'a>)> {
+        let run = self.run;
+        if earlier_sync.trigger != Trigger::Sync
+            || node_of(run.plan, coordinator).kind != "orchestrator"
+        {
+            return None;
+        }
+        let progress = run.observation_index.progress.get(&self.request()?)?;
+        let is_of_transaction = |activity: Activity| {
+            let event = (activity.process, activity.to);
+            event == (Some(coordinator), start)
+                || progress
+                    .iter()
+                    .any(|seen| event == (Some(seen.process), seen.at))
+        };
+        let chain = run
+            .lineage
+            .chains_during(earlier_sync.process?, earlier_sync)
+            .find(|chain| {
+                chain
+                    .clone()
+                    .find(|activity| activity.trigger == Trigger::Sync || activity.to <= start)
+                    .is_some_and(is_of_transaction)
+            })?;
+        let queued = chain
+            .clone()
+            .next()
+            .filter(|activity| activity.trigger != Trigger::Sync)?;
+        Some((queued.to, chain))
+    }
+
+    fn request(&self) -> Option<u32> {
+        let mut traces = self.run.request_traces.iter();
+        traces.find_map(|(request, trace)| std::ptr::eq(trace, self.trace).then_some(*request))
+    }
+
     /// The kind of retry that the saga of this request waits for.
     fn saga_retry_delay(&self, at: Instant) -> Delay {
-        let is_compensating = self.run.request_traces.iter().any(|(request, trace)| {
-            std::ptr::eq(trace, self.trace) && self.run.is_compensating_at(*request, at)
-        });
+        let is_compensating = self
+            .request()
+            .is_some_and(|request| self.run.is_compensating_at(request, at));
         if is_compensating {
             Delay::CompensationRetry
         } else {
