@@ -110,7 +110,7 @@ fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option
         settings["timeout"].as_str()?,
         settings["attempts"].as_u64()?,
     );
-    has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`: each wait doubles, and gets up to 50 % of jitter. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault.", node.name))
+    has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`: each wait doubles, and gets up to 50 % of jitter. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault. A crashed participant sends no refusal, so attempts to reach it time out.", node.name))
 }
 
 /// Reports a `slow` fault under which a mean service time alone exceeds a call's timeout.
@@ -233,7 +233,7 @@ fn clock_skew_note(run: &Run) -> Option<String> {
         .filter(|fault| matches!(fault.effect, Some(Effect::Clock { .. })));
     let end = skews.map(|fault| fault.to).max()?;
     let stale_reads = Harm::StaleReads.parts(&Facts::new(&run.plan, &run.recording));
-    stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp.".to_owned())
+    stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp. The SLO `nothing-lost` checks for the writes that this loses.".to_owned())
 }
 
 fn pause_note(run: &Run) -> Option<String> {

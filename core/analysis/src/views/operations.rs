@@ -213,11 +213,12 @@ impl TimelineOperation {
                 format!("{}{result}, after {latency}", outcome.word())
             }
         };
-        let indeterminate_note = if self.is_indeterminate() {
-            "; it may or may not have taken effect"
-        } else {
-            ""
-        };
+        let indeterminate_note =
+            if self.is_indeterminate() && self.outcome != Some(Outcome::Compensated) {
+                "; it may or may not have taken effect"
+            } else {
+                ""
+            };
         format!(
             "{caller} {action} at {:.6} s: {outcome_text}{indeterminate_note}.",
             from.as_secs()
