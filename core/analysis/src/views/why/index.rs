@@ -30,21 +30,6 @@ pub(super) struct ObservationIndex<'a> {
 impl<'a> ObservationIndex<'a> {
     pub(super) fn of(plan: &Plan, recording: &'a Recording) -> Self {
         let mut index = Self::default();
-        let lock_of = |participant, transaction: u64| {
-            let key = recording.operations.get(transaction as u32 as usize)?.key;
-            let coordinator: &CoordinatorSettings = plan.settings[0]
-                .nodes
-                .get((transaction >> 32) as usize)?
-                .machine_as()?;
-            let step = coordinator
-                .parts
-                .iter()
-                .find(|step| plan.participant(**step) == participant);
-            Some(
-                step.and_then(|step| key.checked_rem(step.accounts))
-                    .unwrap_or(key),
-            )
-        };
         for observation in &recording.observations {
             if let Observed::Commitment {
                 transaction,
@@ -55,17 +40,12 @@ impl<'a> ObservationIndex<'a> {
                     .in_doubt_periods
                     .entry((transaction as u32, observation.process))
                     .or_insert((observation.at, Instant::NEVER));
+                let lock = lock_of(plan, recording, observation.process, transaction);
                 if matches!(turn, Turn::Committed | Turn::Aborted) {
                     in_doubt_period.1 = in_doubt_period.1.min(observation.at);
-                    index.locks.release(
-                        observation,
-                        transaction as u32,
-                        lock_of(observation.process, transaction),
-                    );
+                    index.locks.release(observation, transaction as u32, lock);
                 } else if turn == Turn::Prepared {
-                    index
-                        .locks
-                        .acquire(observation, lock_of(observation.process, transaction));
+                    index.locks.acquire(observation, lock);
                 }
             }
             if let Observed::Commitment {
@@ -129,6 +109,23 @@ impl<'a> ObservationIndex<'a> {
         let (_, role, term) = roles[..roles.partition_point(|change| change.0 <= at)].last()?;
         (*role == ReplicaRole::Leader).then_some(*term)
     }
+}
+
+/// The account or key that an unsharded transaction locks at a participant.
+fn lock_of(plan: &Plan, recording: &Recording, participant: u32, transaction: u64) -> Option<u32> {
+    let key = recording.operations.get(transaction as u32 as usize)?.key;
+    let coordinator: &CoordinatorSettings = plan.settings[0]
+        .nodes
+        .get((transaction >> 32) as usize)?
+        .machine_as()?;
+    let step = coordinator
+        .parts
+        .iter()
+        .find(|step| plan.participant(**step) == participant);
+    Some(
+        step.and_then(|step| key.checked_rem(step.accounts))
+            .unwrap_or(key),
+    )
 }
 
 /// The lock releases that precede each prepare vote.

@@ -72,9 +72,7 @@ impl<'a> CriticalPathBuilder<'a> {
             }
             let mut cause = self.classify_activity(process, &activity, activity.from.max(from));
             let handler = activity.process.unwrap_or(process);
-            // A vote at the end of the wait belongs to the lock's next holder.
-            vote = vote.or(Some((handler, activity.to))
-                .filter(|key| activity.to < end && locks.has_vote(*key)));
+            vote = vote.or_else(|| self.vote_before(end, (handler, activity.to)));
             // The message that let a participant prepare was the decision of the lock's holder, so the rest of the chain is the holder's.
             if cause.0 != Delay::Replication
                 && matches!(activity.trigger, Trigger::Message(_))
@@ -92,21 +90,15 @@ impl<'a> CriticalPathBuilder<'a> {
                 && run.is_transactional(process)
                 && activity.to < end
                 && !is_shipped;
-            let since = if is_lock {
-                from
-            } else {
-                activity.from.clamp(from, to)
-            };
-            let middle = since + (to - since).scaled(0.5);
+            let since = if is_lock { from } else { activity.from }.clamp(from, to);
             if is_lock {
                 cause.0 = Delay::Lock;
-            } else if cause == (Delay::Timer, here)
-                && let Some(delay) = self.protocol_timer(process, &activity, middle)
-            {
-                cause.0 = delay;
             } else if cause.0 == Delay::Timer {
-                cause.0 =
-                    self.classify_timer(process, is_shipped || cause.1 != here, activity.to == end);
+                let (is_local, middle) = (cause.1 == here, since + (to - since).scaled(0.5));
+                let known = is_local.then(|| self.protocol_timer(process, &activity, middle));
+                let fallback =
+                    self.classify_timer(process, is_shipped || !is_local, activity.to == end);
+                cause.0 = known.flatten().unwrap_or(fallback);
             }
             next_delay = cause.0;
             if matches!(
@@ -128,20 +120,23 @@ impl<'a> CriticalPathBuilder<'a> {
     /// that queued this transaction's record: the latest that descends from one of its fsyncs, or from its `start`.
     fn rejoin_transaction(
         &self,
-        coordinator: u32,
+        waiter: u32,
         start: Instant,
         earlier_sync: &Activity,
     ) -> Option<(Instant, ActivityChain<'a>)> {
         let run = self.run;
         if earlier_sync.trigger != Trigger::Sync
-            || node_of(run.plan, coordinator).kind != "orchestrator"
+            || !matches!(
+                &*node_of(run.plan, waiter).kind,
+                "orchestrator" | "participant"
+            )
         {
             return None;
         }
         let progress = run.observation_index.progress.get(&self.request()?)?;
         let is_of_transaction = |activity: Activity| {
             let event = (activity.process, activity.to);
-            event == (Some(coordinator), start)
+            event == (Some(waiter), start)
                 || progress
                     .iter()
                     .any(|seen| event == (Some(seen.process), seen.at))
@@ -160,6 +155,18 @@ impl<'a> CriticalPathBuilder<'a> {
             .next()
             .filter(|activity| activity.trigger != Trigger::Sync)?;
         Some((queued.to, chain))
+    }
+
+    /// The participant and time of an event, if this request's transaction voted then, before the `end` of the wait.
+    fn vote_before(&self, end: Instant, event: (u32, Instant)) -> Option<(u32, Instant)> {
+        let index = &self.run.observation_index;
+        if event.1 >= end || !index.locks.has_vote(event) {
+            return None;
+        }
+        let mut progress = index.progress.get(&self.request()?)?.iter();
+        progress
+            .any(|seen| (seen.process, seen.at) == event)
+            .then_some(event)
     }
 
     fn request(&self) -> Option<u32> {
