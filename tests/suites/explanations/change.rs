@@ -522,7 +522,11 @@ fn a_part_that_cannot_account_for_a_change_is_not_blamed() {
 fn an_unconfirmed_effect_agrees_with_the_table() {
     assert_means_say(
         12,
-        &[("rate-limiting", "rate=150/s", "65.0 % over 12 seeds.")],
+        &[(
+            "rate-limiting",
+            "rate=150/s",
+            "65.0 % over 12 seeds, but the evidence is too weak",
+        )],
     );
     assert_means_say(
         4,
