@@ -60,6 +60,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(incident_cost_note(&run.summary));
     notes.extend(clock_skew_note(run));
+    notes.extend(overlapping_faults_note(&run.summary));
     notes.extend(pause_note(run));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
@@ -80,6 +81,7 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
     let consequence = if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
         " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts."
     } else if 2 * repeats > totals.originals
+        && summary.nodes.iter().any(|node| node.queue_mean > 1.0)
         && 2 * totals.outcomes[Outcome::Timeout as usize] > totals.attempts
     {
         " Most attempts time out, and their retries multiply the load (a retry storm), which can sustain an overload after its trigger ends."
@@ -110,6 +112,12 @@ fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option
         settings["timeout"].as_str()?,
         settings["attempts"].as_u64()?,
     );
+    if !has_resent && node.kind == "orchestrator" && value(summary, "amplification") > Some(1.0) {
+        return Some(format!(
+            "The backoff of {} between attempts doubles each time, and gets up to 50 % of jitter.",
+            node.name
+        ));
+    }
     has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`: each wait doubles, and gets up to 50 % of jitter. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault. A crashed participant sends no refusal, so attempts to reach it time out.", node.name))
 }
 
@@ -233,7 +241,16 @@ fn clock_skew_note(run: &Run) -> Option<String> {
         .filter(|fault| matches!(fault.effect, Some(Effect::Clock { .. })));
     let end = skews.map(|fault| fault.to).max()?;
     let stale_reads = Harm::StaleReads.parts(&Facts::new(&run.plan, &run.recording));
-    stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp. The SLO `nothing-lost` checks for the writes that this loses.".to_owned())
+    stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp. A replica's timestamps never decrease, so its next write can end that early. The SLO `nothing-lost` checks for the writes that this loses.".to_owned())
+}
+
+fn overlapping_faults_note(summary: &Summary) -> Option<String> {
+    let has_overlap = summary.faults.iter().enumerate().any(|(index, fault)| {
+        summary.faults[..index]
+            .iter()
+            .any(|other| fault.from.max(other.from) < fault.to.min(other.to))
+    });
+    (has_overlap && value(summary, "availability") < Some(1.0)).then(|| "Each failed request has one cause, so a fault early on its path can mask a simultaneous fault later on it.".to_owned())
 }
 
 fn pause_note(run: &Run) -> Option<String> {

@@ -24,7 +24,7 @@ fn definition(outcome: Outcome) -> Option<&'static str> {
         Outcome::Rejected => "the callee shed the request, for example because its queue was full",
         Outcome::Refused => "the connection was refused or reset, for example because the callee was down",
         Outcome::Timeout => "no response arrived in time. The callee may still execute the request",
-        Outcome::NotLeader => "the replica was not the leader, and did nothing. A redirect to the leader counts as an attempt here, but not as a retry",
+        Outcome::NotLeader => "the replica was not the leader, and changed no data, though it may first spend its service time. A redirect to the leader counts as an attempt here, but not as a retry",
         Outcome::Deposed => "the leader lost its leadership during the request, which may still take effect",
         Outcome::BreakerOpen => "the caller's circuit breaker was open, so nothing was sent",
         Outcome::Unavailable => "too few replicas responded in time. A write may still take effect",
