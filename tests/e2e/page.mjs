@@ -250,7 +250,10 @@ export async function selectCall(page, name) {
 export const timeline = (page) => page.locator('[data-timeline=""]');
 
 /** The cursor on the timeline, in simulated seconds. */
-export const cursor = async (page) => Number(await timeline(page).getAttribute("aria-valuenow"));
+export async function cursor(page) {
+  await rendered(page);
+  return Number(await timeline(page).getAttribute("aria-valuenow"));
+}
 
 /** The end of the timeline, in simulated seconds. */
 export const end = async (page) => Number(await timeline(page).getAttribute("aria-valuemax"));

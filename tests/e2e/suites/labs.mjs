@@ -63,6 +63,7 @@ export const tests = {
     await page.context().setOffline(false);
     await page.getByRole("button", { name: "Try again" }).click();
     await page.waitForFunction((before) => document.querySelector(".story h1").textContent !== before, before);
+    await settled(page);
     assert.equal(await alert(page).isVisible(), false, "nothing is wrong any more");
     world.complaints = world.complaints.filter((complaint) => !complaint.includes("ERR_INTERNET_DISCONNECTED"));
   },
@@ -83,6 +84,7 @@ export const tests = {
     await openGallery(page);
     const count = async (words) => {
       await dialog(page).getByLabel("Search").fill(words);
+      await settled(page);
       return cards(page).count();
     };
     const all = await count("");

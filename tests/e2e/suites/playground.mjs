@@ -142,6 +142,7 @@ export const tests = {
     await path.locator("[aria-current]", { hasText: "3" }).waitFor();
     const site = page.getByRole("navigation", { name: "Site" });
     await site.getByRole("button", { name: "Menu" }).click();
+    await site.getByRole("link").first().waitFor();
     const addresses = await site.getByRole("link").evaluateAll((links) => links.map((one) => one.href));
     assert.deepEqual(addresses, ["check/", "docs/", "validate/"].map((folder) => world.address(folder)));
     await site.getByRole("button", { name: "New design" }).click();

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { deflateRawSync } from "node:zlib";
-import { LAB, button, cursor, node, sheet, shows, stretch, tab, view, violations } from "../page.mjs";
+import { LAB, button, cursor, node, rendered, sheet, shows, stretch, tab, view, violations } from "../page.mjs";
 
 const PHONE = { width: 390, height: 844 };
 
@@ -78,6 +78,7 @@ async function looksAround(world, name) {
   await page.mouse.down();
   await page.mouse.move(middle.x + 120, middle.y, { steps: 4 });
   await page.mouse.up();
+  await rendered(page);
   const dragged = await changed(page, later);
   assert.ok(dragged[0] < later[0], "dragging to the right shows what was earlier");
   assert.ok(Math.abs(length(dragged) - length(later)) < 1e-5, "dragging does not zoom");
@@ -198,6 +199,7 @@ export const tests = {
     await choose("Show", "failures and changes");
     await page.waitForFunction((all) => document.querySelectorAll(".log tbody tr").length < all, all);
     await choose("Show", "messages");
+    await rendered(page);
     await choose("Node", "Database");
     await page.waitForFunction(() => {
       const places = [...document.querySelectorAll(".log tbody td:nth-child(2)")];

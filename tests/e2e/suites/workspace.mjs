@@ -1,10 +1,10 @@
 // The canvas, the inspector and the text of the workspace.
 
 import assert from "node:assert/strict";
-import { afterRun, alert, button, editing, inspector, metrics, node, settled, shared, slider, typed, violations } from "../page.mjs";
+import { afterRun, alert, button, editing, inspector, metrics, node, rendered, settled, shared, slider, typed, violations } from "../page.mjs";
 import { SHOP, append, replaceText, text, textBox, write } from "../workspace.mjs";
 
-const box = (page, name) => node(page, name).locator(".p-box").boundingBox();
+const box = (page, name) => rendered(page).then(() => node(page, name).locator(".p-box").boundingBox());
 const near = (found, expected) => assert.ok(Math.abs(found - expected) < 2, `expected ${expected}, found ${found}`);
 const isInView = (locator) =>
   locator.first().evaluate((own) => {
