@@ -145,16 +145,19 @@ export const tests = {
   "a failed check leads to its witness, and its list closes": async (world) => {
     const reader = new Reader(await world.open("?lab=quorum", PAUSED));
     const [outcome, list] = ["summary", "ul"].map((part) => reader.page.locator(`.c-checks ${part}`));
-    await reader.sees(/Read: read, stale/);
-    const [openingMessage] = await reader.messages();
-    for (const dismiss of [() => outcome.press("Escape"), () => reader.seek(1), () => button(reader.page, "Show example: Stale reads").click()]) {
+    const showExample = async () => {
+      // Another stale read stays on screen until the worker has found the check's witness.
+      await reader.sees(/Read: read, stale/);
+      const [message] = await reader.messages();
+      await button(reader.page, "Show example: Stale reads").click();
+      await reader.figure.locator(`[data-message="${message}"]`).waitFor({ state: "detached" });
+    };
+    for (const dismiss of [() => outcome.press("Escape"), () => reader.seek(1), showExample]) {
       await outcome.click();
       await list.waitFor();
       await dismiss();
       await list.waitFor({ state: "hidden" });
     }
-    // The lab opens on another stale read, which stays until the worker has found the check's witness.
-    await reader.figure.locator(`[data-message="${openingMessage}"]`).waitFor({ state: "detached" });
     await reader.shares(world, /Read: read, stale/);
   },
 

@@ -4,7 +4,13 @@ import assert from "node:assert/strict";
 import { afterRun, alert, button, editing, inspector, metrics, node, rendered, settled, shared, slider, typed, violations } from "../page.mjs";
 import { SHOP, append, replaceText, text, textBox, write } from "../workspace.mjs";
 
-const box = (page, name) => rendered(page).then(() => node(page, name).locator(".p-box").boundingBox());
+/** A node's box. The canvas learns its size at the end of a frame, and then renders again. */
+async function box(page, name) {
+  await page.evaluate(() => new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve))));
+  await rendered(page);
+  return node(page, name).locator(".p-box").boundingBox();
+}
+
 const near = (found, expected) => assert.ok(Math.abs(found - expected) < 2, `expected ${expected}, found ${found}`);
 const isInView = (locator) =>
   locator.first().evaluate((own) => {
@@ -60,6 +66,8 @@ export const tests = {
   "fingers move a node and pinch, with the sliders and SLOs in view": async (world) => {
     const page = await world.open("", { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true });
     await button(page, /^edit$/i).tap();
+    await page.getByRole("group", { name: "Canvas" }).locator('[data-node="app"]').first().waitFor();
+    await settled(page);
     const [session, before] = [await page.context().newCDPSession(page), await box(page, "app")];
     const touch = async (...frames) => {
       for (const [index, points] of [...frames, []].entries()) {
