@@ -251,7 +251,8 @@ export const timeline = (page) => page.locator('[data-timeline=""]');
 
 /** The cursor on the timeline, in simulated seconds. */
 export async function cursor(page) {
-  await rendered(page);
+  // Like `rendered`, but `page` may be a frame locator.
+  await timeline(page).evaluate(() => new Promise((resolve) => setTimeout(resolve)));
   return Number(await timeline(page).getAttribute("aria-valuenow"));
 }
 
