@@ -7,6 +7,7 @@ use netsplit_core::luck::Distribution;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
 use netsplit_core::plan::PlannedFault;
+use netsplit_core::recording::RouteWindow;
 use netsplit_core::summary::{Holds, RouteSummary, Summary};
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
@@ -22,14 +23,19 @@ pub(super) const SATURATION: f64 = 0.95;
 
 pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
-    for (route, totals) in topology.routes.iter().zip(&run.summary.routes) {
+    for ((route, totals), series) in topology
+        .routes
+        .iter()
+        .zip(&run.summary.routes)
+        .zip(&run.recording.routes)
+    {
         let (callee, repeats) = (
             &topology.nodes[route.to as usize],
             totals.attempts.saturating_sub(totals.originals),
         );
         let call = &effective["calls"][&route.name];
         notes.extend(retry_note(&run.summary, totals, call));
-        notes.extend(amplification_note(&run.summary, call));
+        notes.extend(amplification_note(totals, series.window, call));
         notes.extend(slowdown_note(run, callee, totals, effective));
         let caller = &topology.nodes[route.from as usize];
         if caller.kind == "orchestrator"
@@ -224,13 +230,16 @@ fn incident_cost_note(summary: &Summary) -> Option<String> {
     (value(summary, "incident_cost") > Some(0.0)).then(|| "`incident_cost` is the extra failures divided by the request rate, so random arrivals can put it above or below the fault's duration.".to_owned())
 }
 
-/// Explains an amplification that is slightly above a call's limit of attempts.
-fn amplification_note(summary: &Summary, call: &Value) -> Option<String> {
-    let attempts = call["retry"]["attempts"]
-        .as_f64()
-        .filter(|count| *count > 1.0)?;
-    let excess = value(summary, "amplification")? - attempts;
-    (0.005..0.1).contains(&excess).then(|| format!("`amplification` can exceed {attempts}, because the measurement window includes the retries of earlier requests."))
+/// Explains an amplification that exceeds a call's limit of attempts in the measurement window, but not over the whole run.
+fn amplification_note(totals: &RouteSummary, window: RouteWindow, call: &Value) -> Option<String> {
+    let limit = call["retry"]["attempts"]
+        .as_u64()
+        .filter(|_| window.originals > 0)?;
+    (window.attempts > limit * window.originals && totals.attempts <= limit * totals.originals).then(|| format!(
+        "On {}, `amplification` exceeds {limit} only in the measurement window, which includes the retries of earlier requests. Over the whole run it is {:.2}.",
+        totals.route,
+        totals.attempts as f64 / totals.originals as f64
+    ))
 }
 
 fn clock_skew_note(run: &Run) -> Option<String> {
