@@ -3,7 +3,6 @@
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::{Harm, Mechanism};
 use netsplit_core::kernel::Effect;
-use netsplit_core::luck::Distribution;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
 use netsplit_core::plan::PlannedFault;
@@ -17,9 +16,7 @@ use serde_json::Value;
 
 use super::elections::election_notes;
 use super::notes::value;
-
-/// The utilisation from which a node counts as saturated.
-pub(super) const SATURATION: f64 = 0.95;
+use super::overload::{overload_notes, slowdown_note};
 
 pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
@@ -61,7 +58,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
         notes.extend(resend_note(&run.summary, node, effective));
         notes.extend(election_notes(run, node, effective));
     }
-    notes.extend((0..run.summary.nodes.len()).filter_map(|index| saturation_note(run, index)));
+    notes.extend((0..run.summary.nodes.len()).flat_map(|index| overload_notes(run, index)));
     notes.extend(lock_backlog_note(&run.summary, effective));
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(incident_cost_note(&run.summary));
@@ -125,83 +122,6 @@ fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option
         ));
     }
     has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`: each wait doubles, and gets up to 50 % of jitter. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault. A crashed participant sends no refusal, so attempts to reach it time out.", node.name))
-}
-
-/// Reports a `slow` fault under which a mean service time alone exceeds a call's timeout.
-fn slowdown_note(
-    run: &Run,
-    callee: &NodeShape,
-    totals: &RouteSummary,
-    effective: &Value,
-) -> Option<String> {
-    let timeout = effective["calls"][&totals.route]["timeout"]
-        .as_str()
-        .filter(|_| totals.outcomes[Outcome::Timeout as usize] > 0)?;
-    let limit = timeout.parse::<Span>().ok()?.as_secs();
-    let seconds = run.plan.faults.iter().find_map(|fault| {
-        let Some(Effect::Slow(factor)) = fault.effect else {
-            return None;
-        };
-        let is_target = fault.does_something()
-            && callee
-                .processes()
-                .any(|process| fault.processes.contains(&process));
-        let seconds = factor * longest_service_time(&effective["nodes"][&callee.name]);
-        (is_target && seconds > limit && fails_during(run, &totals.route, fault)).then_some(seconds)
-    })?;
-    Some(format!(
-        "While {} is slowed, its longest configured operation would take a mean of {}. That exceeds `timeout: {timeout}` of {} even without a queue.",
-        callee.name,
-        Unit::Seconds.print(seconds),
-        totals.route
-    ))
-}
-
-/// True if an attempt on a route fails in a time bin that overlaps a fault.
-fn fails_during(run: &Run, route: &str, fault: &PlannedFault) -> bool {
-    let bins = fault.from.0 / run.recording.bin.0..fault.to.0.div_ceil(run.recording.bin.0);
-    let routes = run.summary.routes.iter().zip(&run.recording.routes);
-    routes
-        .filter(|(totals, _)| totals.route == route)
-        .flat_map(|(_, series)| (0_u64..).zip(&series.failures))
-        .any(|(bin, count)| *count > 0 && bins.contains(&bin))
-}
-
-/// The largest mean, in seconds, of the service times anywhere in a node's settings.
-fn longest_service_time(settings: &Value) -> f64 {
-    let times = ["read", "write", "work"]
-        .into_iter()
-        .filter_map(|key| settings[key].as_str()?.parse::<Distribution>().ok()?.mean());
-    let fields = settings
-        .as_object()
-        .into_iter()
-        .flat_map(serde_json::Map::values);
-    let children = fields.chain(settings.as_array().into_iter().flatten());
-    times
-        .chain(children.map(longest_service_time))
-        .fold(0.0, f64::max)
-}
-
-/// The measured capacity of a saturated node.
-fn saturation_note(run: &Run, index: usize) -> Option<String> {
-    let (node, (start, end)) = (&run.summary.nodes[index], run.summary.window);
-    let utilisation = node.utilisation.filter(|ratio| *ratio >= SATURATION)?;
-    let routes = run
-        .summary
-        .topology
-        .routes
-        .iter()
-        .zip(&run.recording.routes);
-    let inbound =
-        routes.filter(|(route, _)| route.to as usize == index && !route.is_between_peers());
-    let attempts: u64 = inbound.map(|(_, series)| series.window.attempts).sum();
-    Some(format!(
-        "{} is saturated: its threads are {} busy, its callers attempt {}, and its throughput is {}.",
-        node.node,
-        Unit::Share.print(utilisation),
-        Unit::PerSecond.print(attempts as f64 / (end - start)),
-        Unit::PerSecond.print(node.throughput)
-    ))
 }
 
 /// Explains why transactions can stay slow after participants were in doubt for longer than a coordinator's timeout.

@@ -9,6 +9,7 @@ mod judged;
 mod junit;
 mod notes;
 mod outcomes;
+mod overload;
 mod periods;
 mod replicas;
 mod settings;

@@ -10,7 +10,7 @@ use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
 
-use super::behaviour::SATURATION;
+use super::overload::SATURATION;
 
 /// Common metrics that include the warm-up and the cool-down.
 const WHOLE_RUN_METRICS: &str = "peak wasted duplicates terms writes_lost in_doubt locked events_lost dead_letters redelivered events_twice rebalances marked_down";

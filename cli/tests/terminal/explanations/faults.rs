@@ -272,3 +272,26 @@ fn stacked_retries_are_not_blamed_on_the_measurement_window() {
         "{output}"
     );
 }
+
+#[test]
+fn a_backlog_states_its_peak_its_end_and_the_wasted_work() {
+    // 100 requests arrive during the pause. A capacity of 40/s under a load of 20/s drains them in 5 s.
+    let output = report(
+        "app: { kind: service, concurrency: 1, handlers: { any: [{ work: 25ms }] } }",
+        "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: pause, target: app, at: 5s, duration: 5s }]",
+        &["workload.users.arrivals=constant"],
+    );
+    assert!(
+        (98.0..=101.0).contains(&number_after(&output, "peaks at")),
+        "{output}"
+    );
+    assert!(
+        (14.6..=15.2).contains(&number_after(&output, "is gone at about")),
+        "{output}"
+    );
+    // The requests from 5 s to 13 s wait for over 1 s: 160 of 400.
+    assert!(
+        (39.0..=41.5).contains(&number_after(&output, "app spends")),
+        "{output}"
+    );
+}

@@ -1,0 +1,153 @@
+//! Notes on nodes that cannot keep up with their load.
+
+use netsplit_core::experiment::Run;
+use netsplit_core::kernel::Effect;
+use netsplit_core::luck::Distribution;
+use netsplit_core::plan::PlannedFault;
+use netsplit_core::summary::RouteSummary;
+use netsplit_core::time::Span;
+use netsplit_core::topology::NodeShape;
+use netsplit_core::unit::Unit;
+use netsplit_core::vocabulary::Outcome;
+use serde_json::Value;
+
+/// The utilisation from which a node counts as saturated.
+pub(super) const SATURATION: f64 = 0.95;
+
+/// The queue length from which a backlog is reported.
+const MIN_BACKLOG: u32 = 20;
+
+/// The fraction of a node's service time from which wasted work is reported.
+const MIN_WASTED_RATIO: f64 = 0.1;
+
+/// The notes on the node with this index.
+pub(super) fn overload_notes(run: &Run, index: usize) -> impl Iterator<Item = String> {
+    [
+        saturation_note(run, index),
+        backlog_note(run, index),
+        wasted_work_note(run, index),
+    ]
+    .into_iter()
+    .flatten()
+}
+
+/// Reports a `slow` fault under which a mean service time alone exceeds a call's timeout.
+pub(super) fn slowdown_note(
+    run: &Run,
+    callee: &NodeShape,
+    totals: &RouteSummary,
+    effective: &Value,
+) -> Option<String> {
+    let timeout = effective["calls"][&totals.route]["timeout"]
+        .as_str()
+        .filter(|_| totals.outcomes[Outcome::Timeout as usize] > 0)?;
+    let limit = timeout.parse::<Span>().ok()?.as_secs();
+    let seconds = run.plan.faults.iter().find_map(|fault| {
+        let Some(Effect::Slow(factor)) = fault.effect else {
+            return None;
+        };
+        let is_target = fault.does_something()
+            && callee
+                .processes()
+                .any(|process| fault.processes.contains(&process));
+        let seconds = factor * longest_service_time(&effective["nodes"][&callee.name]);
+        (is_target && seconds > limit && fails_during(run, &totals.route, fault)).then_some(seconds)
+    })?;
+    Some(format!(
+        "While {} is slowed, its longest configured operation would take a mean of {}. That exceeds `timeout: {timeout}` of {} even without a queue.",
+        callee.name,
+        Unit::Seconds.print(seconds),
+        totals.route
+    ))
+}
+
+/// True if an attempt on a route fails in a time bin that overlaps a fault.
+fn fails_during(run: &Run, route: &str, fault: &PlannedFault) -> bool {
+    let bins = fault.from.0 / run.recording.bin.0..fault.to.0.div_ceil(run.recording.bin.0);
+    let routes = run.summary.routes.iter().zip(&run.recording.routes);
+    routes
+        .filter(|(totals, _)| totals.route == route)
+        .flat_map(|(_, series)| (0_u64..).zip(&series.failures))
+        .any(|(bin, count)| *count > 0 && bins.contains(&bin))
+}
+
+/// The largest mean, in seconds, of the service times anywhere in a node's settings.
+fn longest_service_time(settings: &Value) -> f64 {
+    let times = ["read", "write", "work"]
+        .into_iter()
+        .filter_map(|key| settings[key].as_str()?.parse::<Distribution>().ok()?.mean());
+    let fields = settings
+        .as_object()
+        .into_iter()
+        .flat_map(serde_json::Map::values);
+    let children = fields.chain(settings.as_array().into_iter().flatten());
+    times
+        .chain(children.map(longest_service_time))
+        .fold(0.0, f64::max)
+}
+
+/// The measured capacity of a saturated node.
+fn saturation_note(run: &Run, index: usize) -> Option<String> {
+    let (node, (start, end)) = (&run.summary.nodes[index], run.summary.window);
+    let utilisation = node.utilisation.filter(|ratio| *ratio >= SATURATION)?;
+    let routes = run
+        .summary
+        .topology
+        .routes
+        .iter()
+        .zip(&run.recording.routes);
+    let inbound =
+        routes.filter(|(route, _)| route.to as usize == index && !route.is_between_peers());
+    let attempts: u64 = inbound.map(|(_, series)| series.window.attempts).sum();
+    Some(format!(
+        "{} is saturated: its threads are {} busy, its callers attempt {}, and its throughput is {}.",
+        node.node,
+        Unit::Share.print(utilisation),
+        Unit::PerSecond.print(attempts as f64 / (end - start)),
+        Unit::PerSecond.print(node.throughput)
+    ))
+}
+
+/// When the longest queue among a node's replicas peaks, and when it has drained.
+fn backlog_note(run: &Run, index: usize) -> Option<String> {
+    let (topology, recording) = (&run.summary.topology, &run.recording);
+    let lengths = topology.nodes[index].endpoints().flat_map(|process| {
+        let bins = recording.processes[process as usize]
+            .bins
+            .iter()
+            .enumerate();
+        bins.map(move |(bin, load)| (load.queue_max, std::cmp::Reverse(bin), process as usize))
+    });
+    let (peak, std::cmp::Reverse(peak_bin), process) =
+        lengths.max().filter(|(peak, ..)| *peak >= MIN_BACKLOG)?;
+    let complete_bins = recording.processes[process]
+        .bins
+        .iter()
+        .take((recording.end.0 / recording.bin.0) as usize);
+    let time = |bin: usize| Unit::Seconds.print(bin as f64 * recording.bin.as_secs());
+    let drained = complete_bins
+        .enumerate()
+        .skip(peak_bin + 1)
+        .find(|(_, load)| load.queue_area < recording.bin.0);
+    let ending = drained.map_or_else(
+        || "lasts until the run ends".to_owned(),
+        |(bin, _)| format!("is gone at about {}", time(bin)),
+    );
+    Some(format!(
+        "The queue of {} peaks at {} at about {}, and that backlog {ending}.",
+        topology.processes[process].name,
+        Unit::Count.print(f64::from(peak)),
+        time(peak_bin)
+    ))
+}
+
+fn wasted_work_note(run: &Run, index: usize) -> Option<String> {
+    let (node, totals) = (&run.summary.nodes[index], &run.recording.nodes[index]);
+    let ratio = totals.wasted as f64 / totals.worked as f64;
+    (ratio >= MIN_WASTED_RATIO && node.queue_max >= MIN_BACKLOG).then(|| format!(
+        "{} spends {} of its service time on requests whose callers give up before the work ends. Newer requests queue behind them, so goodput can fall far below capacity. \
+         See its `queue` limit, and the call's `cancel` and `deadline_propagation`.",
+        node.node,
+        Unit::Share.print(ratio)
+    ))
+}
