@@ -1,12 +1,14 @@
 //! Notes on the behaviour of mechanisms that a run has used. Several explain a result that is better than expected, and so has no cause.
 
+use std::collections::HashSet;
+
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::{Harm, Mechanism};
 use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
 use netsplit_core::plan::PlannedFault;
-use netsplit_core::recording::RouteWindow;
+use netsplit_core::recording::{RouteWindow, What};
 use netsplit_core::summary::{Holds, RouteSummary, Summary};
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
@@ -17,6 +19,7 @@ use serde_json::Value;
 use super::elections::election_notes;
 use super::notes::value;
 use super::overload::{overload_notes, slowdown_note};
+use super::settings::relies_on_call_policies;
 
 pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
@@ -65,6 +68,12 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend(clock_skew_note(run));
     notes.extend(overlapping_faults_note(&run.summary));
     notes.extend(pause_note(run));
+    notes.extend(
+        run.plan
+            .faults
+            .iter()
+            .find_map(|fault| healed_partition_note(run, fault)),
+    );
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
     notes.extend(round_robin_note(run, effective));
@@ -185,6 +194,50 @@ fn overlapping_faults_note(summary: &Summary) -> Option<String> {
 fn pause_note(run: &Run) -> Option<String> {
     let mut faults = run.plan.faults.iter();
     faults.any(|fault| matches!(fault.effect, Some(Effect::Pause)) && fault.does_something()).then(|| "A request to a paused process enters its node only when the process resumes, so the node's queue and time exclude that wait.".to_owned())
+}
+
+/// Measures how long after a partition heals the messages of calls wait for their retransmission.
+fn healed_partition_note(run: &Run, fault: &PlannedFault) -> Option<String> {
+    fault.effect.filter(|effect| *effect == Effect::Cut)?;
+    let (topology, mut blocked, mut last_arrival) =
+        (&run.summary.topology, HashSet::new(), fault.to);
+    let is_cut_call = |link: u32| {
+        let route = &topology.routes[topology.links[link as usize].route as usize];
+        let profile =
+            &run.plan.settings[0].profiles[run.plan.shape.link_profiles[link as usize] as usize];
+        profile.stream && relies_on_call_policies(&topology.nodes[route.from as usize])
+    };
+    let links: HashSet<_> = fault
+        .links
+        .iter()
+        .copied()
+        .filter(|link| is_cut_call(*link))
+        .collect();
+    for entry in &run.recording.entries {
+        match entry.what {
+            What::Lost {
+                link,
+                request,
+                kind,
+                attempt,
+            } if (fault.from..fault.to).contains(&entry.at) && links.contains(&link) => {
+                blocked.insert((link, request, kind, attempt));
+            }
+            What::Received {
+                link,
+                request,
+                kind,
+                attempt,
+            } if blocked.remove(&(link, request, kind, attempt)) => last_arrival = entry.at,
+            _ => {}
+        }
+    }
+    (last_arrival > fault.to).then(|| format!(
+        "A partition heals at {}, but messages that it blocked arrive up to {} later: as in TCP, each waits for its next retransmission, and that interval doubles from `network.retransmit`. \
+         A caller without a timeout waits until then, and the causes count that wait as part of the partition.",
+        Unit::Seconds.print(fault.to.as_secs()),
+        Unit::Seconds.print((last_arrival - fault.to).as_secs())
+    ))
 }
 
 fn abandoned_sagas_note(run: &Run) -> Option<String> {

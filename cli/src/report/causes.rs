@@ -310,7 +310,11 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
         let capacity = ["concurrency", "replicas"].map(|key| format!("nodes.{name}.{key}"));
         paths.retain(|path| !capacity.contains(path));
     }
-    if mechanism.delay() == Some(Delay::Retransmission) && uses_stream(run, place) {
+    if matches!(
+        mechanism.delay(),
+        Some(Delay::Retransmission | Delay::Partition)
+    ) && uses_stream(run, place)
+    {
         paths.push("network.retransmit".to_owned());
     }
     paths

@@ -295,3 +295,26 @@ fn a_backlog_states_its_peak_its_end_and_the_wasted_work() {
         "{output}"
     );
 }
+
+#[test]
+fn a_healed_partition_states_the_wait_for_retransmission() {
+    // The only thread blocks just after 5 s, and the fifth retransmission follows 31 timeouts later.
+    for (timeout, delay) in [("200ms", 1.2), ("300ms", 4.3)] {
+        let output = report(
+            "app: { kind: service, concurrency: 1, handlers: { any: [{ call: db }] } }, db: { kind: store }",
+            "faults: [{ fault: network-partition, from: [app], to: [db], at: 5s, duration: 5s }]",
+            &[
+                "workload.users.arrivals=constant",
+                &format!("network.retransmit={timeout}"),
+            ],
+        );
+        assert!(
+            (number_after(&output, "arrive up to") - delay).abs() < 0.06,
+            "{output}"
+        );
+        assert!(
+            section(&output, "Main causes").contains(&format!("`network.retransmit: {timeout}`")),
+            "{output}"
+        );
+    }
+}
