@@ -3,15 +3,15 @@
 use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Place, Vacancy};
+use netsplit_core::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Place};
 use netsplit_core::internal::{CausePart, DOMINANT_RATIO, ResultCauses};
 use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
 use netsplit_core::plan::PlannedFault;
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::Outcome;
 
 use super::notes::value;
+use super::related::related_paths;
 use super::settings::{Settings, relies_on_call_policies};
 use crate::output::sanitize_line;
 use crate::table::Table;
@@ -84,7 +84,7 @@ pub(super) fn format_causes(
         }
         for path in large_causes(result)
             .into_iter()
-            .flat_map(|cause| setting_paths(run, cause))
+            .flat_map(|cause| related_paths(run, cause, settings))
         {
             if !listed_paths.contains(&path) {
                 values.extend(settings.describe(&path));
@@ -240,82 +240,4 @@ fn large_causes(result: &ResultCauses) -> Vec<Cause> {
         .filter(|part| part.ratio >= MIN_RATIO_FOR_SETTINGS);
     causes.extend(large_parts.map(|part| part.cause));
     causes
-}
-
-/// False for a call that sends only datagrams, which the network never retransmits.
-fn uses_stream(run: &Run, place: Place) -> bool {
-    let mut links = run
-        .summary
-        .topology
-        .links
-        .iter()
-        .zip(&run.plan.shape.link_profiles);
-    links.any(|(link, profile)| {
-        let is_at_place = !matches!(place, Place::Call(route) if u32::from(route) != link.route);
-        is_at_place && run.plan.settings[0].profiles[*profile as usize].stream
-    })
-}
-
-/// The settings of a cause's mechanism at its node and at the calls to it.
-fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
-    let (topology, node) = (&run.summary.topology, place.node(&run.plan.shape));
-    let (name, mut paths) = (&topology.nodes[usize::from(node)].name, Vec::new());
-    if matches!(
-        mechanism.delay(),
-        Some(Delay::Preempted | Delay::BallotBackoff)
-    ) {
-        paths.push(format!("nodes.{name}.replication.proposers"));
-    }
-    for (index, route) in (0_u16..).zip(&topology.routes) {
-        if place == Place::Call(index)
-            || matches!(place, Place::Process(_)) && route.to == u32::from(node)
-        {
-            paths.extend(
-                mechanism
-                    .settings(name, &route.name)
-                    .into_iter()
-                    .map(|(path, _)| path),
-            );
-        }
-        // The timeout that expires may belong to any caller upstream.
-        if matches!(
-            mechanism,
-            Mechanism::TimedOut(_) | Mechanism::Spent(Delay::FailedAttempt)
-        ) && run.summary.routes[usize::from(index)].outcomes[Outcome::Timeout as usize] > 0
-        {
-            paths.extend(["timeout", "deadline"].map(|key| format!("calls.{}.{key}", route.name)));
-        }
-    }
-    // An orchestrator waits for its timeout before it resends, even after an immediate refusal.
-    if mechanism.is_stall() {
-        let inbound = topology
-            .routes
-            .iter()
-            .filter(|route| route.to == u32::from(node) && !route.is_between_peers());
-        let callers = inbound.map(|route| &topology.nodes[route.from as usize]);
-        paths.extend(
-            callers
-                .filter(|caller| caller.kind == "orchestrator")
-                .map(|caller| format!("nodes.{}.timeout", caller.name)),
-        );
-    }
-    if matches!(mechanism.delay(), Some(Delay::Lock | Delay::InDoubtLock)) {
-        paths.push(format!("nodes.{name}.accounts"));
-    }
-    if mechanism.delay() == Some(Delay::Leaderless(Vacancy::SlowVotes)) {
-        paths.push(format!("network.links.{name}->{name}.latency"));
-    }
-    // More threads shorten a queue, which is a separate part, but not the work. Replicas still relieve a shared CPU.
-    if mechanism.delay() == Some(Delay::Work) && !run.recording.cpus.contains_key(&node) {
-        let capacity = ["concurrency", "replicas"].map(|key| format!("nodes.{name}.{key}"));
-        paths.retain(|path| !capacity.contains(path));
-    }
-    if matches!(
-        mechanism.delay(),
-        Some(Delay::Retransmission | Delay::Partition)
-    ) && uses_stream(run, place)
-    {
-        paths.push("network.retransmit".to_owned());
-    }
-    paths
 }

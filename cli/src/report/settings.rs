@@ -54,14 +54,18 @@ impl<'a> Settings<'a> {
         }
     }
 
+    pub(super) fn is_written(&self, path: &str) -> bool {
+        value_at(self.written, path).is_some()
+    }
+
     /// The setting at a canonical path with its value; `None` if it has no single value.
     pub(super) fn describe(&self, path: &str) -> Option<String> {
         let value = value_at(&self.effective, path)
             .filter(|value| !(value.is_null() || value.is_object() || value.is_array()))?;
-        let origin = if value_at(self.written, path).is_none() {
-            " (default)"
-        } else {
+        let origin = if self.is_written(path) {
             ""
+        } else {
+            " (default)"
         };
         Some(format!(
             "`{}: {}`{origin}",

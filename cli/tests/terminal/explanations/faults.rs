@@ -318,3 +318,35 @@ fn a_healed_partition_states_the_wait_for_retransmission() {
         );
     }
 }
+
+#[test]
+fn related_settings_include_service_times_links_and_retries() {
+    for (extra_yaml, change, setting) in [
+        (
+            "calls: { app->db: { timeout: 200ms } }",
+            "nodes.db.concurrency=16",
+            "`nodes.db.handlers.any.0.work: 300ms`",
+        ),
+        (
+            "network: { links: { app->db: { latency: 200ms } } }",
+            "nodes.app.concurrency=100",
+            "`network.links.app->db.latency: 200ms`",
+        ),
+        (
+            "network: { loss: 10% }",
+            "nodes.app.concurrency=100",
+            "`network.loss: 10%`",
+        ),
+        (
+            "calls: { users->app: { timeout: 1s, retry: { attempts: 4 } } }",
+            "nodes.app.concurrency=4",
+            "`calls.users->app.retry.attempts: 4`",
+        ),
+    ] {
+        let output = report(TWO_TIERS, extra_yaml, &[change]);
+        assert!(
+            section(&output, "Main causes").contains(setting),
+            "{setting}: {output}"
+        );
+    }
+}

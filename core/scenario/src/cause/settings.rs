@@ -33,6 +33,7 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (M::ReplicaDown | M::Minority | M::Failed(Outcome::Unavailable), _) | (_, Some(Delay::NoQuorum)) => "@.replication.write @.replication.replicas @.replication.read",
         (M::UnreplicatedTail, _) => "@.replication.lag @.replication.batch @.replication.acknowledge!",
         (M::LaggingReplica, _) => "@.replication.lag @.replication.batch @.replication.reads",
+        (M::IsolatedReplica | M::SloppyQuorum, _) => "@.replication.reads @.replication.read @.replication.write @.replication.sloppy",
         (_, Some(Delay::FollowerLag)) => "@.replication.lag @.replication.batch",
         (_, Some(Delay::Leaderless(Vacancy::SplitVote))) => "@.replication.election_spread",
         (_, Some(Delay::Leaderless(Vacancy::NoMajority))) => "@.replication.replicas @.replication.election_quorum @.replication.commit_quorum",
