@@ -118,8 +118,8 @@ fn coinciding_fault(run: &Run, result: &ResultCauses) -> Option<String> {
         let time_ratio = (fault.to.min(end) - fault.from.max(start)) / (end - start);
         (ratio > time_ratio.midpoint(1.0).max(0.5)).then(|| {
             format!(
-                "{:.0} % of the cases occur during a fault: {}.",
-                100.0 * ratio,
+                "{count} of {} cases occur during a fault: {}.",
+                cases.len(),
                 fault.label
             )
         })
@@ -165,7 +165,7 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
             None if part.ratio < 0.01 => "under 1 %".to_owned(),
             None => format!("about {:.0} %", 100.0 * part.ratio),
         };
-        let phrase = format!("{}{}", part.phrase, clarification(part.cause.mechanism));
+        let phrase = format!("{}{}", part.phrase, clarification(part));
         match degrading_fault(run, part) {
             Some(label) => table.add_row(&[&amount, &format!("{phrase} (fault: {label})")]),
             None if parts.len() > 1 => table.add_row(&[&amount, &phrase]),
@@ -187,10 +187,14 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
 }
 
 /// What a part covers, where its phrase alone could mislead.
-fn clarification(mechanism: Mechanism) -> &'static str {
-    match mechanism {
+fn clarification(part: &CausePart) -> &'static str {
+    match part.cause.mechanism {
+        Mechanism::Spent(Delay::Leaderless(_)) if part.seconds.is_some() => {
+            " (including rejected attempts and backoff)"
+        }
         Mechanism::Spent(Delay::Retransmission) => " (including their transit time)",
         Mechanism::Spent(Delay::Replica) => " (including its service time)",
+        Mechanism::Compensating(_) => " (a step had already failed, so they could not succeed)",
         Mechanism::Unfinished(_) => " (unfinished when the run ends)",
         _ => "",
     }

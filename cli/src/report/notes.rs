@@ -51,6 +51,12 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
             "`wasted` counts work that ends after its caller has given up, not work whose response is merely late or lost.",
         ),
         (
+            has_fault
+                && summary.metric("lacking").is_some()
+                && summary.metric("writes_lost").is_none(),
+            "Lost writes were not checked. A quorum store counts them only with the SLO `nothing-lost`.",
+        ),
+        (
             has_closed_loop,
             "Closed-loop users send nothing while they wait, so a stall affects few requests (coordinated omission). An open loop measures its full cost.",
         ),

@@ -6,7 +6,7 @@ use netsplit_model::internal::cause::{Cause, Harm, Witness};
 use super::super::words;
 use super::evidence::split_metric_id;
 use super::latency::{self, LatencyBand};
-use super::profile::Profile;
+use super::profile::{Profile, Trace};
 use super::tally::CauseTotals;
 
 /// The contribution of one cause to a metric.
@@ -31,7 +31,12 @@ impl Profile {
         let traces = LatencyBand::of(base, kind)
             .zip(self.metric_value(id))
             .map_or_else(Vec::new, |(band, value)| {
-                band.representative_traces(self, value)
+                let traces = band.representative_traces(self, value);
+                if band.statistic == "mean" {
+                    traces
+                } else {
+                    near_percentile(traces, value)
+                }
             });
         let harm = Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied());
         let mut totals = match harm {
@@ -66,4 +71,15 @@ impl Profile {
         parts.sort_by(|left, right| right.ratio.total_cmp(&left.ratio));
         parts
     }
+}
+
+/// Drops the farthest traces, which come last, until the mean latency is within 10 % of the percentile.
+fn near_percentile(mut traces: Vec<&Trace>, latency: f64) -> Vec<&Trace> {
+    let mean = |traces: &[&Trace]| {
+        traces.iter().map(|trace| trace.latency).sum::<f64>() / traces.len() as f64
+    };
+    while traces.len() > 1 && (mean(&traces) - latency).abs() > latency / 10.0 {
+        traces.pop();
+    }
+    traces
 }
