@@ -350,3 +350,14 @@ fn related_settings_include_service_times_links_and_retries() {
         );
     }
 }
+
+#[test]
+fn transactions_left_in_doubt_name_the_crashed_coordinator() {
+    let output = report(
+        &TRANSFER_NODES.replace("steps:", "protocol: two-phase, steps:"),
+        "faults: [{ fault: crash, target: app, at: 5s, duration: 20s }]\nslos: [nobody-in-doubt]",
+        &["network.latency=100ms"],
+    );
+    let cause = line_with(section(&output, "Main causes"), "nobody-in-doubt:");
+    assert!(cause.contains("app while it is down"), "{output}");
+}

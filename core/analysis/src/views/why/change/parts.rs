@@ -1,7 +1,7 @@
 //! Splits one result of one run into all its measured parts.
 
 use netsplit_base::time::Instant;
-use netsplit_model::internal::cause::{Cause, Harm, Witness};
+use netsplit_model::internal::cause::{Cause, Witness};
 
 use super::super::words;
 use super::evidence::split_metric_id;
@@ -38,7 +38,7 @@ impl Profile {
                     near_percentile(traces, value)
                 }
             });
-        let harm = Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied());
+        let harm = self.harm_of(id);
         let mut totals = match harm {
             Some(harm) => self.totals_by_cause(harm, kind),
             None => latency::mean_time_by_cause(self, &traces),

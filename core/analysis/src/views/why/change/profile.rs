@@ -177,6 +177,20 @@ impl Profiler {
                     .request
                     .is_some_and(|id| requests.contains(&id))
             };
+            if verdict.id == "nobody-in-doubt" {
+                let (harm, parts, _) = self
+                    .harms
+                    .iter()
+                    .find(|(harm, ..)| *harm == Harm::InDoubt)?;
+                // The longest period in doubt explains the verdict only if it is still open.
+                let is_open = |part: &Part| {
+                    part.amount + 1e-6 >= (self.recording.end - part.witness.at).as_secs()
+                };
+                return parts
+                    .iter()
+                    .any(is_open)
+                    .then(|| (verdict.id.clone(), *harm));
+            }
             let mut of_data = self
                 .harms
                 .iter()
@@ -446,17 +460,17 @@ impl Profile {
             .map(|(part, _)| part)
     }
 
+    /// The harm that a metric measures, or that violates a verdict.
+    pub(super) fn harm_of(&self, id: &str) -> Option<Harm> {
+        Harm::of(split_metric_id(id).0).or_else(|| self.harm_by_verdict.get(id).copied())
+    }
+
     /// The main cause of a metric's harm or of a verdict's violation, and the clause that states it.
     pub fn attribution(&self, id: &str) -> Option<(Attribution, String)> {
         let (base, kind) = split_metric_id(id);
         let clause = match LatencyBand::of(base, kind) {
             Some(band) => latency::main_component(self, band, id)?,
-            None => super::harms::main_cause_clause(
-                self,
-                Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied())?,
-                kind,
-                "",
-            )?,
+            None => super::harms::main_cause_clause(self, self.harm_of(id)?, kind, "")?,
         };
         let (cause, witnesses) = clause.cause?;
         Some((
