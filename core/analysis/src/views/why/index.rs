@@ -128,14 +128,14 @@ fn lock_of(plan: &Plan, recording: &Recording, participant: u32, transaction: u6
     )
 }
 
-/// The lock releases that precede each prepare vote.
+/// Records the lock release before each prepare vote in two-phase commit, to distinguish a lock wait from network time.
 #[derive(Default)]
 pub(super) struct LockIndex {
-    /// By request.
+    /// When the coordinator committed or aborted each transaction, by request id.
     decision_times: SortedMap<u32, Instant>,
     /// By participant: the decision time of the transaction that last ended there.
     last_decision_times: SortedMap<u32, Instant>,
-    /// By participant and lock.
+    /// When each lock was last released, by participant and account.
     last_release_times: SortedMap<(u32, Option<u32>), Instant>,
     /// By participant and time of a vote: when its lock was last released.
     release_before_vote: SortedMap<(u32, Instant), Instant>,

@@ -96,9 +96,9 @@ impl<'a> CriticalPathBuilder<'a> {
             } else if cause.0 == Delay::Timer {
                 let (is_local, middle) = (cause.1 == here, since + (to - since).scaled(0.5));
                 let known = is_local.then(|| self.protocol_timer(process, &activity, middle));
-                let fallback =
-                    self.classify_timer(process, is_shipped || !is_local, activity.to == end);
-                cause.0 = known.flatten().unwrap_or(fallback);
+                cause.0 = known.flatten().unwrap_or_else(|| {
+                    self.classify_timer(process, is_shipped || !is_local, activity.to == end)
+                });
             }
             next_delay = cause.0;
             if matches!(
@@ -116,8 +116,10 @@ impl<'a> CriticalPathBuilder<'a> {
         self.add_remaining_wait(process, (from, to), end, lag);
     }
 
-    /// An fsync may have waited for that of another transaction, whose history is irrelevant. Returns the time and chain of the event
-    /// that queued this transaction's record: the latest that descends from one of its fsyncs, or from its `start`.
+    /// Finds the event that queued this transaction's log record while `earlier_sync` was running, and returns its time and lineage.
+    ///
+    /// With group commit, an fsync starts when the previous fsync ends, so its lineage leads into another transaction. The queuing event
+    /// is the latest that descends from this transaction's `start` or from an earlier fsync of this transaction.
     fn rejoin_transaction(
         &self,
         waiter: u32,
@@ -133,7 +135,7 @@ impl<'a> CriticalPathBuilder<'a> {
         {
             return None;
         }
-        let progress = run.observation_index.progress.get(&self.request()?)?;
+        let progress = run.observation_index.progress.get(&self.trace.request)?;
         let is_of_transaction = |activity: Activity| {
             let event = (activity.process, activity.to);
             event == (Some(waiter), start)
@@ -163,23 +165,15 @@ impl<'a> CriticalPathBuilder<'a> {
         if event.1 >= end || !index.locks.has_vote(event) {
             return None;
         }
-        let mut progress = index.progress.get(&self.request()?)?.iter();
+        let mut progress = index.progress.get(&self.trace.request)?.iter();
         progress
             .any(|seen| (seen.process, seen.at) == event)
             .then_some(event)
     }
 
-    fn request(&self) -> Option<u32> {
-        let mut traces = self.run.request_traces.iter();
-        traces.find_map(|(request, trace)| std::ptr::eq(trace, self.trace).then_some(*request))
-    }
-
     /// The kind of retry that the saga of this request waits for.
     fn saga_retry_delay(&self, at: Instant) -> Delay {
-        let is_compensating = self
-            .request()
-            .is_some_and(|request| self.run.is_compensating_at(request, at));
-        if is_compensating {
+        if self.run.is_compensating_at(self.trace.request, at) {
             Delay::CompensationRetry
         } else {
             Delay::StepRetry

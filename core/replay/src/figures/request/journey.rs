@@ -21,6 +21,8 @@ use super::Spent;
 #[doc(alias = "CallTree")]
 #[derive(Clone, Debug, Default)]
 pub struct Journey {
+    /// The id of the client request.
+    pub request: u32,
     pub calls: Vec<Call>,
     pub tasks: Vec<Task>,
     call_indices: BTreeMap<CallId, usize>,
@@ -94,7 +96,10 @@ pub fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Jo
     for step in steps {
         journeys
             .entry(step.request)
-            .or_default()
+            .or_insert_with(|| Journey {
+                request: step.request,
+                ..Journey::default()
+            })
             .apply_step(shape, step);
     }
     let calls = journeys.values_mut().flat_map(|journey| &mut journey.calls);
