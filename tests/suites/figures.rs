@@ -58,22 +58,25 @@ fn text_boxes(elements: &[Element]) -> Vec<(&str, Rect)> {
 
 /// The lines of a figure's callout that are cut on a phone, in an embed or on the page.
 pub(crate) fn cut_callout_lines(shown: &Figure) -> Vec<String> {
-    let mut cut_lines = Vec::new();
-    for (width, height) in VIEWPORT_SIZES {
-        let scene = figure::draw(shown, width, height);
-        let callout = scene.elements.last().expect("the top layer");
-        let lines = text_boxes(callout.children()).into_iter();
-        cut_lines.extend(
-            lines
-                .filter(|(line, rect)| line.ends_with('…') || rect.y < 0.0)
-                .map(|(line, _)| format!("{width}x{height}: the callout is cut: {line}")),
-        );
-    }
-    cut_lines
+    let at_size = |(width, height)| {
+        let problems = callout_problems(&figure::draw(shown, width, height).elements);
+        problems
+            .into_iter()
+            .map(move |problem| format!("{width}x{height}: {problem}"))
+    };
+    VIEWPORT_SIZES.into_iter().flat_map(at_size).collect()
+}
+
+fn callout_problems(layers: &[Element]) -> Vec<String> {
+    let lines = text_boxes(layers.last().expect("the top layer").children()).into_iter();
+    lines
+        .filter(|(line, rect)| line.ends_with('…') || rect.y < 0.0)
+        .map(|(line, _)| format!("the callout is cut: {line}"))
+        .collect()
 }
 
 fn drawing_problems(shown: &Figure) -> Vec<String> {
-    let mut problems = cut_callout_lines(shown);
+    let mut problems = Vec::new();
     if shown.description.trim().is_empty() {
         problems.push("no description".to_owned());
     }
@@ -85,6 +88,9 @@ fn drawing_problems(shown: &Figure) -> Vec<String> {
     for (width, height) in VIEWPORT_SIZES {
         let scene = figure::draw(shown, width, height);
         let mut report = |problem: &str| problems.push(format!("{width}x{height}: {problem}"));
+        for problem in callout_problems(&scene.elements) {
+            report(&problem);
+        }
         // SVG text prints NaN as 0, so the scene itself is inspected.
         if format!("{scene:?}").contains("NaN") {
             report("a number is NaN");
