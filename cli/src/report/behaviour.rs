@@ -1,6 +1,6 @@
 //! Notes on the behaviour of mechanisms that a run has used. Several explain a result that is better than expected, and so has no cause.
 
-use std::collections::HashSet;
+use std::collections::BTreeSet;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::{Harm, Mechanism};
@@ -200,14 +200,14 @@ fn pause_note(run: &Run) -> Option<String> {
 fn healed_partition_note(run: &Run, fault: &PlannedFault) -> Option<String> {
     fault.effect.filter(|effect| *effect == Effect::Cut)?;
     let (topology, mut blocked, mut last_arrival) =
-        (&run.summary.topology, HashSet::new(), fault.to);
+        (&run.summary.topology, BTreeSet::new(), fault.to);
     let is_cut_call = |link: u32| {
         let route = &topology.routes[topology.links[link as usize].route as usize];
         let profile =
             &run.plan.settings[0].profiles[run.plan.shape.link_profiles[link as usize] as usize];
         profile.stream && relies_on_call_policies(&topology.nodes[route.from as usize])
     };
-    let links: HashSet<_> = fault
+    let links: BTreeSet<_> = fault
         .links
         .iter()
         .copied()
@@ -218,17 +218,17 @@ fn healed_partition_note(run: &Run, fault: &PlannedFault) -> Option<String> {
             What::Lost {
                 link,
                 request,
-                kind,
                 attempt,
+                ..
             } if (fault.from..fault.to).contains(&entry.at) && links.contains(&link) => {
-                blocked.insert((link, request, kind, attempt));
+                blocked.insert((link, request, attempt));
             }
             What::Received {
                 link,
                 request,
-                kind,
                 attempt,
-            } if blocked.remove(&(link, request, kind, attempt)) => last_arrival = entry.at,
+                ..
+            } if blocked.remove(&(link, request, attempt)) => last_arrival = entry.at,
             _ => {}
         }
     }
