@@ -73,7 +73,7 @@ pub(crate) fn check_endpoint(
                     endpoint,
                     handlers.keys().map(String::as_str),
                 );
-                issues.add(path, problem);
+                issues.add(path, format!("{problem} (an endpoint needs an entry of that name in `nodes.{name}.handlers`)"));
             }
             continue;
         }
