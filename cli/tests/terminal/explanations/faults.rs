@@ -343,7 +343,11 @@ fn related_settings_include_service_times_links_and_retries() {
             "`calls.users->app.retry.attempts: 4`",
         ),
     ] {
-        let output = report(TWO_TIERS, extra_yaml, &[change]);
+        let output = report(
+            TWO_TIERS,
+            &format!("{extra_yaml}\nslos: [p99 <= 100ms]"),
+            &[change],
+        );
         assert!(
             section(&output, "Main causes").contains(setting),
             "{setting}: {output}"

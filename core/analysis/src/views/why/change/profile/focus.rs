@@ -54,7 +54,7 @@ impl Profiler {
         let has_verdict = ids.iter().any(|id| run.summary.verdict(id).is_some());
         for (harm, metric) in Harm::ALL {
             let may_violate = has_verdict
-                && harm < Harm::Failures
+                && (harm < Harm::Failures || harm == Harm::InDoubt)
                 && metric.is_none_or(|id| run.summary.metric(id).is_some());
             if may_violate || ids.iter().any(|id| Some(split_metric_id(id).0) == metric) {
                 // The failures of one request type may be a small part of the sample.
