@@ -52,10 +52,11 @@ impl Profile {
                 })
         };
         // A few stalled requests can hold every thread, and the uniform sample may miss them.
-        let stall = largest(&self.first_timeout_thread_times).filter(|part| {
+        let stall = largest(&self.stalled_thread_times).filter(|part| {
             let is_during = |witness: &&Witness| {
-                self.first_timeout
-                    .is_some_and(|start| (witness.at - start).as_secs() <= part.high_amount)
+                self.stall_start.is_some_and(|start| {
+                    (witness.at.as_secs() - start.as_secs()).abs() <= part.high_amount
+                })
             };
             part.cause.mechanism.is_stall()
                 && 2 * main.witnesses.iter().filter(is_during).count() > main.witnesses.len()

@@ -71,10 +71,10 @@ pub struct Profile {
     pub(super) thread_times_by_type: Vec<Vec<CauseTotals>>,
     /// For each node: that time over all tasks, in nanoseconds.
     pub(super) holding_times: Vec<f64>,
-    /// The arrival of the first request that timed out or never completed.
-    pub(super) first_timeout: Option<Instant>,
+    /// The arrival of the first request that timed out, or else of the slowest request.
+    pub(super) stall_start: Option<Instant>,
     /// For each node: the time for which that request holds a thread.
-    pub(super) first_timeout_thread_times: Vec<CauseTotals>,
+    pub(super) stalled_thread_times: Vec<CauseTotals>,
     /// Every duplicate write.
     pub(super) duplicate_writes: Vec<Part>,
     /// Each traced failure whose retries returned to a replica that was down, with the route.
@@ -124,7 +124,7 @@ impl Profiler {
             slowest(&successes, SAMPLE_SIZES[2]),
         ];
         let (mut followed, mut harms) = (samples.concat(), Vec::new());
-        followed.extend(first_timeout(recording));
+        followed.extend(stalled_request(recording));
         let has_violation = summary
             .verdicts
             .iter()
@@ -238,7 +238,7 @@ impl Profiler {
             .harms
             .iter()
             .filter(|(_, parts, sample)| sample.len() < parts.len());
-        let timed_out = first_timeout(recording);
+        let stalled = stalled_request(recording);
         let of_harm = |wanted| self.harms.iter().find(|(harm, ..)| *harm == wanted);
         let failures = of_harm(Harm::Failures).map_or(&[][..], |(.., sample)| sample);
         let same_host_retries = failures.iter().filter_map(|part| {
@@ -246,9 +246,8 @@ impl Profiler {
             Some((request, traced_run.same_host_retry_route(request)?))
         });
         Profile {
-            first_timeout: timed_out.map(|id| recording.operations[id as usize].arrived),
-            first_timeout_thread_times: traced_run
-                .thread_times(timed_out.as_slice(), recording.end),
+            stall_start: stalled.map(|id| recording.operations[id as usize].arrived),
+            stalled_thread_times: traced_run.thread_times(stalled.as_slice(), recording.end),
             duplicate_writes: of_harm(Harm::Duplicates)
                 .map_or_else(Vec::new, |(_, parts, _)| parts.clone()),
             same_host_retries: same_host_retries.collect(),
@@ -324,11 +323,15 @@ fn holding_times(recording: &Recording) -> Vec<f64> {
         .collect()
 }
 
-fn first_timeout(recording: &Recording) -> Option<u32> {
-    let mut requests = recording.operations.iter();
-    let index =
-        requests.position(|request| matches!(request.outcome, None | Some(Outcome::Timeout)))?;
-    Some(index as u32)
+/// The request that most likely met a stall first: the first that timed out, or else the slowest.
+fn stalled_request(recording: &Recording) -> Option<u32> {
+    let requests = (0..).zip(&recording.operations);
+    let timed_out = requests
+        .clone()
+        .find(|(_, request)| request.outcome == Some(Outcome::Timeout));
+    let (id, _) = timed_out
+        .or_else(|| requests.max_by_key(|(_, request)| request.latency_until(recording.end)))?;
+    Some(id)
 }
 
 fn peak_attempts(route: &RouteSeries) -> f64 {

@@ -13,7 +13,7 @@ use netsplit_model::internal::cause::Harm;
 
 use super::super::latency::{LatencyBand, TRACES_PER_PERCENTILE};
 use super::{
-    MAX_WITNESSES, Profile, Profiler, first_timeout, sample_parts, split_metric_id,
+    MAX_WITNESSES, Profile, Profiler, sample_parts, split_metric_id, stalled_request,
     stratified_sample, untraced_witnesses,
 };
 use crate::experiment::{Run, traced_rerun};
@@ -120,7 +120,7 @@ impl Profiler {
             self.sampled_requests[0] = stratified_sample(&measured, SAMPLE_SIZE);
             followed.extend(&self.sampled_requests[0]);
         }
-        followed.extend(first_timeout(&run.recording));
+        followed.extend(stalled_request(&run.recording));
         (followed, end)
     }
 }
