@@ -286,7 +286,7 @@ fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
         let hits_some_replicas = |fault: &PlannedFault| {
             let hit_count = callee
                 .endpoints()
-                .filter(|process| fault.processes.contains(process))
+                .filter(|replica| fault.processes.contains(&(callee.first + replica)))
                 .count();
             fault.does_something() && (1..callee.endpoints().len()).contains(&hit_count)
         };

@@ -111,7 +111,7 @@ fn saturation_note(run: &Run, index: usize) -> Option<String> {
 /// When the longest queue among a node's replicas peaks, and when it has drained.
 fn backlog_note(run: &Run, index: usize) -> Option<String> {
     let (topology, recording) = (&run.summary.topology, &run.recording);
-    let lengths = topology.nodes[index].endpoints().flat_map(|process| {
+    let lengths = topology.nodes[index].processes().flat_map(|process| {
         let bins = recording.processes[process as usize]
             .bins
             .iter()
@@ -144,7 +144,7 @@ fn backlog_note(run: &Run, index: usize) -> Option<String> {
 fn wasted_work_note(run: &Run, index: usize) -> Option<String> {
     let (node, totals) = (&run.summary.nodes[index], &run.recording.nodes[index]);
     let ratio = totals.wasted as f64 / totals.worked as f64;
-    (ratio >= MIN_WASTED_RATIO && node.queue_max >= MIN_BACKLOG).then(|| format!(
+    (ratio >= MIN_WASTED_RATIO && node.queue_mean > f64::from(MIN_BACKLOG) / 4.0).then(|| format!(
         "{} spends {} of its service time on requests whose callers give up before the work ends. Newer requests queue behind them, so goodput can fall far below capacity. \
          See its `queue` limit, and the call's `cancel` and `deadline_propagation`.",
         node.node,

@@ -41,7 +41,7 @@ pub(super) fn format_uneven_replicas(run: &Run) -> String {
     for node in &run.summary.topology.nodes {
         let mut loads: Vec<_> = node
             .endpoints()
-            .map(|process| ReplicaLoad::of(run, process as usize))
+            .map(|replica| ReplicaLoad::of(run, (node.first + replica) as usize))
             .collect();
         loads.sort_by(|left, right| right.total().total_cmp(&left.total()));
         if let Some(lowest) = loads.pop()

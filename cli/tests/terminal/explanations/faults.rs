@@ -365,3 +365,24 @@ fn transactions_left_in_doubt_name_the_crashed_coordinator() {
     let cause = line_with(section(&output, "Main causes"), "nobody-in-doubt:");
     assert!(cause.contains("app while it is down"), "{output}");
 }
+
+#[test]
+fn replica_notes_cover_a_node_that_is_not_the_first() {
+    let output = report(
+        TWO_TIERS,
+        "calls: { app->db: { timeout: 1s } }\nfaults: [{ fault: slow, target: db/2, factor: 20, at: 2s, duration: 18s }]",
+        &["nodes.db.replicas=2", "nodes.app.concurrency=100"],
+    );
+    let rows = section(&output, "Uneven replicas (whole run)")
+        .lines()
+        .skip(1);
+    let names: Vec<_> = rows
+        .filter_map(|row| row.split_whitespace().next())
+        .collect();
+    assert_eq!(names, ["db/2", "db/1"]);
+    assert_eq!(output.matches("The queue of").count(), 1, "{output}");
+    assert!(
+        output.contains("The queue of db/2") && output.contains("On app->db, round robin"),
+        "{output}"
+    );
+}
