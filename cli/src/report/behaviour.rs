@@ -85,13 +85,12 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
         .attempts
         .checked_sub(totals.originals)
         .filter(|count| *count > 0)?;
-    let fails_fast = [Outcome::Refused, Outcome::NotLeader]
-        .iter()
-        .any(|outcome| totals.outcomes[*outcome as usize] > 0);
+    let count = |outcome: Outcome| totals.outcomes[outcome as usize];
+    let fails_fast = count(Outcome::Refused) + count(Outcome::NotLeader) > count(Outcome::Timeout);
     let is_immediate =
         call["retry"]["attempts"].as_u64() > Some(1) && call["retry"]["backoff"] == "none";
     let consequence = if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
-        " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts."
+        " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts. To wait, add `backoff: exponential, base: 100ms` to `retry`."
     } else if 2 * repeats > totals.originals
         && summary.nodes.iter().any(|node| node.queue_mean > 1.0)
         && 2 * totals.outcomes[Outcome::Timeout as usize] > totals.attempts
@@ -124,7 +123,11 @@ fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option
         settings["timeout"].as_str()?,
         settings["attempts"].as_u64()?,
     );
-    if !has_resent && node.kind == "orchestrator" && value(summary, "amplification") > Some(1.0) {
+    let mut routes = topology.routes.iter().zip(&summary.routes);
+    let has_retried = routes.any(|(route, totals)| {
+        topology.nodes[route.from as usize].name == node.name && totals.attempts > totals.originals
+    });
+    if !has_resent && node.kind == "orchestrator" && has_retried {
         return Some(format!(
             "The backoff of {} between attempts doubles each time, and gets up to 50 % of jitter.",
             node.name
@@ -258,12 +261,13 @@ fn paxos_note(summary: &Summary, effective: &Value) -> Option<String> {
     let mut nodes = summary.topology.nodes.iter();
     let store =
         nodes.find(|node| effective["nodes"][&node.name]["replication"]["mode"] == "paxos")?;
-    let cost = match store.auxiliaries.count {
-        0 => String::new(),
+    let detail = match store.auxiliaries.count {
+        0 => " Every replica proposes; `proposers: 1` or `mode: multi-paxos` removes the rivalry."
+            .to_owned(),
         count => format!(" `cost` includes {}.", counted(count, "dedicated proposer")),
     };
     Some(format!(
-        "A proposer of {} runs one ballot at a time, so a request may first wait for the previous batch.{cost}",
+        "A proposer of {} runs one ballot at a time, so a request may first wait for the previous batch. Reads and writes of all keys share one log, so proposers compete even for different keys.{detail}",
         store.name
     ))
 }
@@ -272,10 +276,12 @@ fn paxos_note(summary: &Summary, effective: &Value) -> Option<String> {
 fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
     let (plan, topology) = (&run.plan, &run.summary.topology);
     let mut routes = topology.routes.iter().zip(&run.summary.routes);
+    // Only an immediate retry takes the very next turn.
     let has_retries = |totals: &RouteSummary| {
         let retry = &effective["calls"][&totals.route]["retry"];
-        totals.attempts > totals.originals
+        totals.outcomes[Outcome::Refused as usize] > totals.outcomes[Outcome::Timeout as usize]
             && retry["attempts"].as_u64() > Some(1)
+            && retry["backoff"] == "none"
             && retry["host"] != "same"
     };
     let (route, totals) = routes.find(|(route, totals)| {

@@ -48,7 +48,7 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
         ),
         (
             has_timeouts && value(summary, "wasted").is_some(),
-            "`wasted` counts work that ends after its caller has given up, not work whose response is merely late or lost.",
+            "`wasted` counts service time that ends after its caller has given up. It omits work whose response is merely late or lost, and replication work, such as a ballot or the reads and writes of a quorum's replicas.",
         ),
         (
             has_fault

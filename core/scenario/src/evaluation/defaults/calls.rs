@@ -99,7 +99,7 @@ pub(super) fn hedge_budget(
         .max_by_key(|(_, route)| route.to == u32::from(cause.place.node(&plan.shape)))?;
     Some(Finding {
         evidence: format!(
-            "{}; the hedge budget covers only {} % of the calls",
+            "{}; the hedge budget covers only {} % of the last 10 s of calls, beyond which a slow call gets no hedge",
             capital(clause),
             hedge.budget / 10
         ),
