@@ -61,7 +61,9 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
         notes.extend(resend_note(&run.summary, node, effective));
         notes.extend(election_notes(run, node, effective));
     }
-    notes.extend((0..run.summary.nodes.len()).flat_map(|index| overload_notes(run, index)));
+    notes.extend(
+        (0..run.summary.nodes.len()).flat_map(|index| overload_notes(run, index, effective)),
+    );
     notes.extend(lock_backlog_note(&run.summary, effective));
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(incident_cost_note(&run.summary));

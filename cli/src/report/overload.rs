@@ -21,10 +21,14 @@ const MIN_BACKLOG: u32 = 20;
 const MIN_WASTED_RATIO: f64 = 0.1;
 
 /// The notes on the node with this index.
-pub(super) fn overload_notes(run: &Run, index: usize) -> impl Iterator<Item = String> {
+pub(super) fn overload_notes(
+    run: &Run,
+    index: usize,
+    effective: &Value,
+) -> impl Iterator<Item = String> {
     [
         saturation_note(run, index),
-        backlog_note(run, index),
+        backlog_note(run, index, effective),
         wasted_work_note(run, index),
     ]
     .into_iter()
@@ -109,7 +113,7 @@ fn saturation_note(run: &Run, index: usize) -> Option<String> {
 }
 
 /// When the longest queue among a node's replicas peaks, and when it has drained.
-fn backlog_note(run: &Run, index: usize) -> Option<String> {
+fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
     let (topology, recording) = (&run.summary.topology, &run.recording);
     let lengths = topology.nodes[index].processes().flat_map(|process| {
         let bins = recording.processes[process as usize]
@@ -133,12 +137,59 @@ fn backlog_note(run: &Run, index: usize) -> Option<String> {
         || "lasts until the run ends".to_owned(),
         |(bin, _)| format!("is gone at about {}", time(bin)),
     );
+    let scope = if peak > run.summary.nodes[index].queue_max {
+        " (`max queue` covers only the measurement window)"
+    } else {
+        ""
+    };
     Some(format!(
-        "The queue of {} peaks at {} at about {}, and that backlog {ending}.",
+        "The queue of {} peaks at {} at about {}, and that backlog {ending}{scope}.{}",
         topology.processes[process].name,
         Unit::Count.print(f64::from(peak)),
-        time(peak_bin)
+        time(peak_bin),
+        spare_capacity(run, index, effective).unwrap_or_default()
     ))
+}
+
+/// The capacity of an unsaturated node that calls no other node: its threads divided by its mean service time.
+fn spare_capacity(run: &Run, index: usize, effective: &Value) -> Option<String> {
+    let (node, routes) = (&run.summary.nodes[index], &run.summary.topology.routes);
+    let utilisation = node
+        .utilisation
+        .filter(|ratio| (f64::EPSILON..SATURATION).contains(ratio))?;
+    let totals = &run.recording.nodes[index];
+    let thread_nanos_per_second = run.recording.windows[index].slot_area as f64
+        / (run.summary.window.1 - run.summary.window.0)
+        / utilisation;
+    let is_leaf = routes.iter().all(|route| route.from as usize != index);
+    // A request that is dropped or cancelled leaves without its service time.
+    let mut inbound = routes
+        .iter()
+        .zip(&run.summary.routes)
+        .filter(|(route, _)| route.to as usize == index);
+    let serves_all = inbound.all(|(route, calls)| {
+        let settings = &effective["calls"][&route.name];
+        let dropped = [
+            Outcome::Rejected,
+            Outcome::Refused,
+            Outcome::Cancelled,
+            Outcome::Error,
+        ]
+        .map(|outcome| calls.outcomes[outcome as usize]);
+        settings["cancel"] != true && dropped == [0; 4]
+    });
+    let has_deadlines = effective["calls"]
+        .as_object()
+        .is_some_and(|calls| calls.values().any(|call| call["propagate"] == true));
+    (is_leaf && serves_all && !has_deadlines && totals.worked > 0).then(|| {
+        format!(
+            " At its mean service time, {} can serve up to {}, and its mean throughput is {}.",
+            node.node,
+            Unit::PerSecond
+                .print(thread_nanos_per_second * totals.left as f64 / totals.worked as f64),
+            Unit::PerSecond.print(node.throughput)
+        )
+    })
 }
 
 fn wasted_work_note(run: &Run, index: usize) -> Option<String> {

@@ -289,6 +289,10 @@ fn a_backlog_states_its_peak_its_end_and_the_wasted_work() {
         (14.6..=15.2).contains(&number_after(&output, "is gone at about")),
         "{output}"
     );
+    assert!(
+        (number_after(&output, "can serve up to") - 40.0).abs() < 0.2,
+        "{output}"
+    );
     // The requests from 5 s to 13 s wait for over 1 s: 160 of 400.
     assert!(
         (39.0..=41.5).contains(&number_after(&output, "app spends")),
