@@ -59,6 +59,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     }
     for node in &topology.nodes {
         notes.extend(resend_note(&run.summary, node, effective));
+        notes.extend(fresh_quorum_note(run, node, effective));
         notes.extend(election_notes(run, node, effective));
     }
     notes.extend(
@@ -153,6 +154,40 @@ fn lock_backlog_note(summary: &Summary, effective: &Value) -> Option<String> {
     Some(format!(
         "A prepared transaction holds its locks until it learns the decision, here for up to {}. Transactions on the same accounts wait, and hold their other locks meanwhile, so the backlog can outlast a fault. See `accounts` and `max_timeout`.",
         Unit::Seconds.print(longest)
+    ))
+}
+
+/// Explains why quorums that do not overlap returned no stale read.
+fn fresh_quorum_note(run: &Run, store: &NodeShape, effective: &Value) -> Option<String> {
+    let size = |key: &str| effective["nodes"][&store.name]["replication"][key].as_u64();
+    if size("read")? + size("write")? > size("replicas")?
+        || value(&run.summary, "stale_reads")? > 0.0
+    {
+        return None;
+    }
+    let topology = &run.summary.topology;
+    let mean_latency = |is_between_peers: bool| {
+        let links = topology.links.iter().zip(&run.plan.shape.link_profiles);
+        let latencies: Vec<_> = links
+            .filter_map(|(link, profile)| {
+                let route = &topology.routes[link.route as usize];
+                let is_selected = topology.nodes[route.to as usize].name == store.name
+                    && route.is_between_peers() == is_between_peers
+                    && link.from != link.to;
+                run.plan.settings[0].profiles[*profile as usize]
+                    .latency
+                    .mean()
+                    .filter(|_| is_selected)
+            })
+            .collect();
+        (!latencies.is_empty()).then(|| latencies.iter().sum::<f64>() / latencies.len() as f64)
+    };
+    Some(format!(
+        "{} sends a write to all its replicas, whatever the write quorum. A read is stale only if it overtakes an acknowledged write to its key. \
+         Without faults, the write takes a mean of {} to reach a peer, whereas its acknowledgement and the next read together travel for {}.",
+        store.name,
+        Unit::Seconds.print(mean_latency(true)?),
+        Unit::Seconds.print(2.0 * mean_latency(false)?)
     ))
 }
 

@@ -390,3 +390,20 @@ fn replica_notes_cover_a_node_that_is_not_the_first() {
         "{output}"
     );
 }
+
+#[test]
+fn fresh_reads_from_disjoint_quorums_state_their_margin() {
+    let nodes = "app: { kind: store, replication: { mode: quorum, read: 1, write: 1 } }";
+    let mix = ["workload.users.mix.reads=50%", "workload.users.mix.keys=1"];
+    let run = |latency: &str| {
+        report(
+            nodes,
+            &format!(
+                "network: {{ latency: 2ms, links: {{ app->app: {{ latency: {latency} }} }} }}"
+            ),
+            &mix,
+        )
+    };
+    assert_eq!(numbers(line_with(&run("3ms"), "overtakes")), [3.0, 4.0]);
+    assert!(!run("50ms").contains("overtakes"));
+}
