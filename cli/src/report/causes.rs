@@ -49,25 +49,11 @@ pub(super) fn format_causes(
 ) -> String {
     let (mut text, mut listed_paths) = (String::new(), Vec::new());
     for result in results {
-        let clause = result
-            .main
-            .as_ref()
-            .map_or("no main cause was found", |(.., clause)| clause);
-        // Even a rare cause fails a verdict.
-        let is_dominant = result.main.is_none()
-            || result.parts.len() < 2
-            || run.summary.verdict(&result.id).is_none()
-                && result.parts.iter().any(|part| part.ratio >= DOMINANT_RATIO);
-        let qualifier = if is_dominant {
-            ""
-        } else {
-            ", among other causes"
-        };
         let _ = writeln!(
             text,
-            "  {}: {}{qualifier}.",
+            "  {}: {}.",
             result.id,
-            sanitize_line(clause)
+            sanitize_line(&headline(run, result))
         );
         for line in part_lines(run, &result.parts) {
             let _ = writeln!(text, "    {line}");
@@ -100,6 +86,29 @@ pub(super) fn format_causes(
         }
     }
     text
+}
+
+/// The main cause, qualified by its weight among the parts.
+fn headline(run: &Run, result: &ResultCauses) -> String {
+    let Some((main, factor, clause)) = &result.main else {
+        return "no main cause was found".to_owned();
+    };
+    let [largest, _, ..] = &result.parts[..] else {
+        return clause.clone();
+    };
+    // Even a rare cause fails a verdict.
+    let is_metric = run.summary.verdict(&result.id).is_none();
+    if is_metric && largest.ratio >= DOMINANT_RATIO {
+        clause.clone()
+    } else if is_metric
+        && factor.is_none()
+        && largest.cause.mechanism != main.mechanism
+        && largest.seconds.is_none()
+    {
+        "no single cause dominates".to_owned()
+    } else {
+        format!("{clause}, among other causes")
+    }
 }
 
 /// Names a fault during which a data integrity harm is concentrated.

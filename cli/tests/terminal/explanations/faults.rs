@@ -407,3 +407,16 @@ fn fresh_reads_from_disjoint_quorums_state_their_margin() {
     assert_eq!(numbers(line_with(&run("3ms"), "overtakes")), [3.0, 4.0]);
     assert!(!run("50ms").contains("overtakes"));
 }
+
+#[test]
+fn similar_causes_have_the_shares_of_their_routes() {
+    let output = report(
+        TRANSFER_NODES,
+        "",
+        &["nodes.a.refuse=40%", "nodes.b.refuse=60%", "warm_up=0s"],
+    );
+    let errors = |route| numbers(line_with(section(&output, "Routes"), route))[2];
+    let expected = 100.0 * errors("app->a") / (errors("app->a") + errors("app->b"));
+    let share = numbers(line_with(&output, "%  get rejected by a"))[0];
+    assert!((share - expected).abs() < 2.0, "{output}");
+}

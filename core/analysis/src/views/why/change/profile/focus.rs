@@ -18,7 +18,7 @@ use super::{
 };
 use crate::experiment::{Run, traced_rerun};
 
-/// The number of traced requests, and of traced failures. A main cause needs fewer than a comparison of two runs.
+/// The number of traced requests. A main cause needs fewer than a comparison of two runs.
 const SAMPLE_SIZE: usize = 100;
 
 /// The number of events between checks for the end of the rerun.
@@ -57,12 +57,8 @@ impl Profiler {
                 && (harm < Harm::Failures || harm == Harm::InDoubt)
                 && metric.is_none_or(|id| run.summary.metric(id).is_some());
             if may_violate || ids.iter().any(|id| Some(split_metric_id(id).0) == metric) {
-                // The failures of one request type may be a small part of the sample.
-                let is_plain =
-                    harm == Harm::Failures && ids.iter().all(|id| split_metric_id(id).1.is_none());
                 let parts = harm.parts(&facts);
-                let sample =
-                    sample_parts(&parts, if is_plain { SAMPLE_SIZE } else { MAX_WITNESSES });
+                let sample = sample_parts(&parts, MAX_WITNESSES);
                 harms.push((harm, parts, sample));
             }
         }
