@@ -420,3 +420,15 @@ fn similar_causes_have_the_shares_of_their_routes() {
     let share = numbers(line_with(&output, "%  get rejected by a"))[0];
     assert!((share - expected).abs() < 2.0, "{output}");
 }
+
+#[test]
+fn a_misshapen_backoff_or_parallel_step_gets_an_example() {
+    let text = "v: 1\nnodes: { users: { kind: client }, app: { kind: service, handlers: { any: [{ parallel: [{ call: db }] }] } } }\n\
+        calls: { users->app: { retry: { backoff: 300ms } } }";
+    let errors = crate::harness::run_with_stdin(&["run", "-"], text.as_bytes()).stderr;
+    assert!(
+        errors.contains("`backoff: exponential, base: 100ms`")
+            && errors.contains("`parallel: [db, cache]`"),
+        "{errors}"
+    );
+}

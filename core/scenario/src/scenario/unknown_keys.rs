@@ -44,7 +44,23 @@ pub(super) fn improve_messages(scenario: &Value, keys: &[UnknownKey], issues: &m
             && let Some(problem) = improved_message(scenario, &key.path, &key.known_keys)
         {
             issue.problem = problem;
+        } else if let Some(example) = value_example(scenario, &issue.path) {
+            issue.problem = format!("{}; write, for example, `{example}`", issue.problem);
         }
+    }
+}
+
+/// The right form for a value that users often get wrong.
+fn value_example(scenario: &Value, path: &str) -> Option<&'static str> {
+    let mut keys = path.rsplit('.');
+    match (
+        keys.next()?,
+        keys.next()?,
+        super::document::value_at(scenario, path)?,
+    ) {
+        ("backoff", "retry", _) => Some("backoff: exponential, base: 100ms"),
+        (_, "parallel", Value::Object(_)) => Some("parallel: [db, cache]"),
+        _ => None,
     }
 }
 
