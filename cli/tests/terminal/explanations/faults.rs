@@ -432,3 +432,21 @@ fn a_misshapen_backoff_or_parallel_step_gets_an_example() {
         "{errors}"
     );
 }
+
+#[test]
+fn failures_during_the_failover_of_an_orchestrator_name_the_election() {
+    for protocol in ["saga", "two-phase"] {
+        let output = report(
+            &TRANSFER_NODES.replace(
+                "steps:",
+                &format!("protocol: {protocol}, replicas: 3, steps:"),
+            ),
+            "calls: { users->app: { retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: leader:app, at: 5s }]\nslos: [availability >= 99.9%]",
+            &["workload.users.rate=100/s"],
+        );
+        assert!(
+            line_with(&output, "availability:").contains("for lack of a leader at app"),
+            "{output}"
+        );
+    }
+}

@@ -24,7 +24,7 @@ pub struct VacantPeriod {
     pub reason: Vacancy,
 }
 
-/// Each store's first process and its leaderless periods over the whole run, in time order.
+/// Each store's first process and its leaderless periods over the whole run, in time order. Replicated orchestrators follow the stores.
 pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
     let store_periods = |(group, leadership): (&NodeShape, Leadership)| {
         let (elections, mut periods) = (Elections::of(facts, group), Vec::<VacantPeriod>::new());
@@ -51,7 +51,13 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
         });
         (group.first, periods)
     };
-    facts.plan.led_stores().map(store_periods).collect()
+    let nodes = facts.plan.shape.topology.nodes.iter();
+    let orchestrators = nodes.filter(|node| node.kind == "orchestrator" && node.members() > 1);
+    let groups = facts
+        .plan
+        .led_stores()
+        .chain(orchestrators.map(|node| (node, Leadership::ByMajority)));
+    groups.map(store_periods).collect()
 }
 
 /// The leaderless periods in the measurement window, for the store that is without a leader the longest.
@@ -74,7 +80,10 @@ pub(crate) fn attribute_leaderless_time(facts: &Facts<'_>) -> Vec<Part> {
         measured_periods.map(attribute_period).collect()
     };
     let total = |parts: &[Part]| parts.iter().map(|part| part.amount).sum::<f64>();
-    let parts_by_store = vacancies(facts).into_iter().map(store_parts);
+    let parts_by_store = vacancies(facts)
+        .into_iter()
+        .take(facts.plan.led_stores().count())
+        .map(store_parts);
     parts_by_store
         .max_by(|left, right| total(left).total_cmp(&total(right)))
         .unwrap_or_default()
