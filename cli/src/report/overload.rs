@@ -1,5 +1,8 @@
 //! Notes on nodes that cannot keep up with their load.
 
+use std::cmp::Reverse;
+use std::ops::Range;
+
 use netsplit_core::experiment::Run;
 use netsplit_core::kernel::Effect;
 use netsplit_core::luck::Distribution;
@@ -120,14 +123,12 @@ fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
             .bins
             .iter()
             .enumerate();
-        bins.map(move |(bin, load)| (load.queue_max, std::cmp::Reverse(bin), process as usize))
+        bins.map(move |(bin, load)| (load.queue_max, Reverse(bin), process as usize))
     });
-    let (peak, std::cmp::Reverse(peak_bin), process) =
+    let (peak, Reverse(peak_bin), process) =
         lengths.max().filter(|(peak, ..)| *peak >= MIN_BACKLOG)?;
-    let complete_bins = recording.processes[process]
-        .bins
-        .iter()
-        .take((recording.end.0 / recording.bin.0) as usize);
+    let bin_count = ((recording.end.0 / recording.bin.0) as usize).max(1);
+    let complete_bins = recording.processes[process].bins.iter().take(bin_count);
     let time = |bin: usize| Unit::Seconds.print(bin as f64 * recording.bin.as_secs());
     let drained = complete_bins
         .enumerate()
@@ -137,22 +138,46 @@ fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
         || "lasts until the run ends".to_owned(),
         |(bin, _)| format!("is gone at about {}", time(bin)),
     );
+    let (period, bins) = match drained {
+        Some((bin, _)) => ("While it drains", peak_bin..bin),
+        None => (
+            "In the last tenth of the run",
+            bin_count - bin_count.div_ceil(10)..bin_count,
+        ),
+    };
     let scope = if peak > run.summary.nodes[index].queue_max {
         " (`max queue` covers only the measurement window)"
     } else {
         ""
     };
     Some(format!(
-        "The queue of {} peaks at {} at about {}, and that backlog {ending}{scope}.{}",
+        "The queue of {} peaks at {} at about {}, and that backlog {ending}{scope}. {period}, callers attempt {} at the node.{}",
         topology.processes[process].name,
         Unit::Count.print(f64::from(peak)),
         time(peak_bin),
-        spare_capacity(run, index, effective).unwrap_or_default()
+        Unit::PerSecond.print(attempt_rate(run, index, bins)),
+        capacity_sentence(run, index, effective).unwrap_or_default()
     ))
 }
 
+/// The attempts per second on the calls to a node, in a range of time bins.
+fn attempt_rate(run: &Run, index: usize, bins: Range<usize>) -> f64 {
+    let routes = run
+        .summary
+        .topology
+        .routes
+        .iter()
+        .zip(&run.recording.routes);
+    let inbound =
+        routes.filter(|(route, _)| route.to as usize == index && !route.is_between_peers());
+    let counts =
+        inbound.flat_map(|(_, series)| series.attempts.iter().take(bins.end).skip(bins.start));
+    counts.map(|count| f64::from(*count)).sum::<f64>()
+        / (bins.len() as f64 * run.recording.bin.as_secs())
+}
+
 /// The capacity of an unsaturated node that calls no other node: its threads divided by its mean service time.
-fn spare_capacity(run: &Run, index: usize, effective: &Value) -> Option<String> {
+fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<String> {
     let (node, routes) = (&run.summary.nodes[index], &run.summary.topology.routes);
     let utilisation = node
         .utilisation
@@ -183,11 +208,10 @@ fn spare_capacity(run: &Run, index: usize, effective: &Value) -> Option<String> 
         .is_some_and(|calls| calls.values().any(|call| call["propagate"] == true));
     (is_leaf && serves_all && !has_deadlines && totals.worked > 0).then(|| {
         format!(
-            " At its mean service time, {} can serve up to {}, and its mean throughput is {}.",
+            " At its mean service time, {} can serve up to {}.",
             node.node,
             Unit::PerSecond
                 .print(thread_nanos_per_second * totals.left as f64 / totals.worked as f64),
-            Unit::PerSecond.print(node.throughput)
         )
     })
 }

@@ -293,6 +293,10 @@ fn a_backlog_states_its_peak_its_end_and_the_wasted_work() {
         (number_after(&output, "can serve up to") - 40.0).abs() < 0.2,
         "{output}"
     );
+    assert!(
+        output.contains("While it drains, callers attempt 20.0 /s"),
+        "{output}"
+    );
     // The requests from 5 s to 13 s wait for over 1 s: 160 of 400.
     assert!(
         (39.0..=41.5).contains(&number_after(&output, "app spends")),
