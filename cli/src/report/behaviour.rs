@@ -7,7 +7,7 @@ use netsplit_core::internal::cause::{Harm, Mechanism};
 use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
-use netsplit_core::plan::PlannedFault;
+use netsplit_core::plan::{PlannedFault, RouteSettings};
 use netsplit_core::recording::{RouteWindow, What};
 use netsplit_core::summary::{Holds, RouteSummary, Summary};
 use netsplit_core::time::Span;
@@ -34,7 +34,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
             totals.attempts.saturating_sub(totals.originals),
         );
         let call = &effective["calls"][&route.name];
-        notes.extend(retry_note(&run.summary, totals, call));
+        notes.extend(retry_note(&run.summary, totals, series.window, call));
         notes.extend(amplification_note(totals, series.window, call));
         notes.extend(slowdown_note(run, callee, totals, effective));
         let caller = &topology.nodes[route.from as usize];
@@ -57,6 +57,8 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
             ));
         }
     }
+    let calls = run.summary.routes.iter().zip(&run.plan.settings[0].routes);
+    notes.extend(calls.filter_map(|(totals, settings)| final_failure_note(totals, settings)));
     for node in &topology.nodes {
         notes.extend(resend_note(&run.summary, node, effective));
         notes.extend(fresh_quorum_note(run, node, effective));
@@ -83,7 +85,12 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes
 }
 
-fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<String> {
+fn retry_note(
+    summary: &Summary,
+    totals: &RouteSummary,
+    window: RouteWindow,
+    call: &Value,
+) -> Option<String> {
     let repeats = totals
         .attempts
         .checked_sub(totals.originals)
@@ -92,7 +99,9 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
     let fails_fast = count(Outcome::Refused) + count(Outcome::NotLeader) > count(Outcome::Timeout);
     let is_immediate =
         call["retry"]["attempts"].as_u64() > Some(1) && call["retry"]["backoff"] == "none";
-    let consequence = if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
+    let consequence = if window.attempts == window.originals {
+        " None of them fell in the measurement window."
+    } else if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
         " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts. To wait, add `backoff: exponential, base: 100ms` to `retry`."
     } else if 2 * repeats > totals.originals
         && summary.nodes.iter().any(|node| node.queue_mean > 1.0)
@@ -107,6 +116,25 @@ fn retry_note(summary: &Summary, totals: &RouteSummary, call: &Value) -> Option<
     Some(format!(
         "On {}, {repeats} of {attempts} attempts came from retries or hedges, there or upstream.{consequence}",
         totals.route
+    ))
+}
+
+/// Names the failures that a call with retries does not retry.
+fn final_failure_note(totals: &RouteSummary, settings: &RouteSettings) -> Option<String> {
+    let counts = Outcome::ALL.iter().zip(&totals.outcomes);
+    let failures = counts.filter(|(outcome, count)| {
+        **count > 0 && !outcome.is_success() && **outcome != Outcome::Cancelled
+    });
+    let (outcome, count) = failures
+        .filter(|(outcome, _)| {
+            !settings.retried.contain(**outcome) && **outcome != Outcome::NotLeader
+        })
+        .max_by_key(|(_, count)| **count)?;
+    (settings.retry.attempts > 1).then(|| format!(
+        "On {}, {} ended as `{}`, which is not retried. A call retries only the failures in `retry.on`, by default the transient ones such as errors, timeouts and refused connections.",
+        totals.route,
+        counted(count, "attempt"),
+        outcome.word()
     ))
 }
 

@@ -454,3 +454,15 @@ fn failures_during_the_failover_of_an_orchestrator_name_the_election() {
         );
     }
 }
+
+#[test]
+fn a_compensated_saga_is_reported_as_not_retried() {
+    let (retry, note) = (
+        "calls: { users->app: { retry: { attempts: 3 } } }",
+        "`compensated`, which is not retried",
+    );
+    let output = report(TRANSFER_NODES, retry, &["nodes.b.refuse=20%"]);
+    let counts = numbers(line_with(section(&output, "Routes"), "users->app"));
+    assert_eq!(numbers(line_with(&output, note)).first(), counts.last());
+    assert!(!report(TRANSFER_NODES, "", &["nodes.b.refuse=20%"]).contains(note));
+}
