@@ -73,12 +73,12 @@ impl Profile {
     }
 }
 
-/// Drops the farthest traces, which come last, until the mean latency is within 10 % of the percentile.
+/// Drops the farthest traces, which come last, until the mean latency is within 3 % of the percentile.
 fn near_percentile(mut traces: Vec<&Trace>, latency: f64) -> Vec<&Trace> {
     let mean = |traces: &[&Trace]| {
         traces.iter().map(|trace| trace.latency).sum::<f64>() / traces.len() as f64
     };
-    while traces.len() > 1 && (mean(&traces) - latency).abs() > latency / 10.0 {
+    while traces.len() > 1 && (mean(&traces) - latency).abs() > 0.03 * latency {
         traces.pop();
     }
     traces
