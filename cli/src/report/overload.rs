@@ -136,7 +136,7 @@ fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
         .find(|(_, load)| load.queue_area < recording.bin.0);
     let ending = drained.map_or_else(
         || "lasts until the run ends".to_owned(),
-        |(bin, _)| format!("is gone at about {}", time(bin)),
+        |(bin, _)| format!("ends between {} and {}", time(bin - 1), time(bin + 1)),
     );
     let (period, bins) = match drained {
         Some((bin, _)) => ("While it drains", peak_bin..bin),
@@ -151,10 +151,11 @@ fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
         ""
     };
     Some(format!(
-        "The queue of {} peaks at {} at about {}, and that backlog {ending}{scope}. {period}, callers attempt {} at the node.{}",
+        "The queue of {} peaks at {} between {} and {}, and that backlog {ending}{scope}. {period}, callers attempt {} at the node.{}",
         topology.processes[process].name,
         Unit::Count.print(f64::from(peak)),
         time(peak_bin),
+        time(peak_bin + 1),
         Unit::PerSecond.print(attempt_rate(run, index, bins)),
         capacity_sentence(run, index, effective).unwrap_or_default()
     ))

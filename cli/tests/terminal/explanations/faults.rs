@@ -286,7 +286,7 @@ fn a_backlog_states_its_peak_its_end_and_the_wasted_work() {
         "{output}"
     );
     assert!(
-        (14.6..=15.2).contains(&number_after(&output, "is gone at about")),
+        (14.6..=15.0).contains(&number_after(&output, "ends between")),
         "{output}"
     );
     assert!(
