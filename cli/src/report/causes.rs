@@ -36,10 +36,20 @@ pub(super) fn has_unexplained_tail(run: &Run, results: &[ResultCauses]) -> bool 
             .profiles
             .iter()
             .any(|link| link.loss + link.added_loss > 0.0);
-    is_notable
-        && run.summary.truncated.is_none()
+    is_notable && can_add_cause(run, results, "p99")
+}
+
+/// True if requests fail within their SLO, so that `results` do not cover them.
+pub(super) fn has_unexplained_failures(run: &Run, results: &[ResultCauses]) -> bool {
+    value(&run.summary, "availability").is_some_and(|ratio| ratio < 1.0)
+        && can_add_cause(run, results, "availability")
+}
+
+/// True if the run is complete and unsampled, and `results` lack the metric `id`.
+fn can_add_cause(run: &Run, results: &[ResultCauses], id: &str) -> bool {
+    run.summary.truncated.is_none()
         && run.recording.sampled == 0
-        && results.iter().all(|result| result.id != "p99")
+        && results.iter().all(|result| result.id != id)
 }
 
 pub(super) fn format_causes(

@@ -88,7 +88,10 @@ impl Explanation {
         };
         // A lab's own text explains its run.
         if is_custom_design(&run.plan) {
-            let results = diagnosis.causes();
+            let mut results = diagnosis.causes();
+            if causes::has_unexplained_failures(run, &results) {
+                results.extend(Diagnosis::of_metric(run, seed, "availability").causes());
+            }
             explanation.causes = causes::format_causes(run, &results, &settings);
             if causes::has_unexplained_tail(run, &results) {
                 let mut tail = Diagnosis::of_metric(run, seed, "p99").causes();

@@ -44,7 +44,7 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
     for (applies, note) in [
         (
             value(summary, "duplicates") > Some(0.0),
-            "`duplicates` includes failed requests: a write that times out is not undone, and a retry or hedge executes it again.",
+            "`duplicates` counts each extra execution, including those of failed requests: a write that times out is not undone, and a retry or hedge executes it again.",
         ),
         (
             has_timeouts && value(summary, "wasted").is_some(),
@@ -131,6 +131,14 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
             let rounded: f64 = format!("{points:.1e}").parse().unwrap_or(points);
             format!(" Availability varies by about {rounded} points if failures are independent, and can vary far more under contention.")
         });
+    let duplicates = value(summary, "duplicates")
+        .filter(|count| *count > 0.0)
+        .map_or_else(String::new, |count| {
+            format!(
+                " `duplicates` varies by about {:.0} if they are independent.",
+                2.0 * count.sqrt()
+            )
+        });
     let remedy = if has_timed_fault {
         "More seeds reduce the noise; a longer `duration` would change the fraction of the run that the faults cover."
     } else if summary
@@ -143,7 +151,7 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
         "A longer `duration` reduces the noise."
     };
     Some(format!(
-        "One seed is a random sample: {load}p99 rests on the slowest {}.{availability} {remedy}",
+        "One seed is a random sample: {load}p99 rests on the slowest {}.{availability}{duplicates} {remedy}",
         counted((count / 100.0).floor() + 1.0, "request")
     ))
 }

@@ -466,3 +466,16 @@ fn a_compensated_saga_is_reported_as_not_retried() {
     assert_eq!(numbers(line_with(&output, note)).first(), counts.last());
     assert!(!report(TRANSFER_NODES, "", &["nodes.b.refuse=20%"]).contains(note));
 }
+
+#[test]
+fn failures_within_the_slo_have_a_cause() {
+    let output = report(
+        TWO_TIERS,
+        &(super::fault("crash", "db") + "slos: [availability >= 50%]"),
+        &[],
+    );
+    assert!(
+        section(&output, "Main causes").contains("availability: requests get refused by db"),
+        "{output}"
+    );
+}
