@@ -9,8 +9,7 @@ use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
 use netsplit_core::plan::{PlannedFault, RouteSettings};
 use netsplit_core::recording::{RouteWindow, What};
-use netsplit_core::summary::{Holds, RouteSummary, Summary};
-use netsplit_core::time::Span;
+use netsplit_core::summary::{RouteSummary, Summary};
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::Outcome;
@@ -20,6 +19,9 @@ use super::elections::election_notes;
 use super::notes::value;
 use super::overload::{overload_notes, slowdown_note};
 use super::settings::relies_on_call_policies;
+use super::transactions::{
+    abandoned_sagas_note, lock_backlog_note, resend_note, step_timeout_note,
+};
 
 pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
@@ -62,6 +64,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     for node in &topology.nodes {
         notes.extend(resend_note(&run.summary, node, effective));
         notes.extend(fresh_quorum_note(run, node, effective));
+        notes.extend(step_timeout_note(run, node, effective));
         notes.extend(election_notes(run, node, effective));
     }
     notes.extend(
@@ -135,53 +138,6 @@ fn final_failure_note(totals: &RouteSummary, settings: &RouteSettings) -> Option
         totals.route,
         counted(count, "attempt"),
         outcome.word()
-    ))
-}
-
-/// Explains why a transaction waits for an unresponsive participant instead of failing.
-fn resend_note(summary: &Summary, node: &NodeShape, effective: &Value) -> Option<String> {
-    let (topology, settings) = (&summary.topology, &effective["nodes"][&node.name]);
-    let has_resent = topology
-        .routes
-        .iter()
-        .zip(&summary.routes)
-        .any(|(route, totals)| {
-            topology.nodes[route.from as usize].name == node.name
-                && topology.nodes[route.to as usize].kind == "participant"
-                && totals.attempts > totals.originals
-        });
-    let (timeout, attempts) = (
-        settings["timeout"].as_str()?,
-        settings["attempts"].as_u64()?,
-    );
-    let mut routes = topology.routes.iter().zip(&summary.routes);
-    let has_retried = routes.any(|(route, totals)| {
-        topology.nodes[route.from as usize].name == node.name && totals.attempts > totals.originals
-    });
-    if !has_resent && node.kind == "orchestrator" && has_retried {
-        return Some(format!(
-            "The backoff of {} between attempts doubles each time, and gets up to 50 % of jitter.",
-            node.name
-        ));
-    }
-    has_resent.then(|| format!("{} resends to a participant that is unreachable, slow or waiting for a lock, with exponential backoff from `timeout: {timeout}`: each wait doubles, and gets up to 50 % of jitter. It gives up on a step or vote only after `attempts: {attempts}`, so a request can wait beyond the end of a fault. A crashed participant sends no refusal, so attempts to reach it time out.", node.name))
-}
-
-/// Explains why transactions can stay slow after participants were in doubt for longer than a coordinator's timeout.
-fn lock_backlog_note(summary: &Summary, effective: &Value) -> Option<String> {
-    let coordinator = summary
-        .topology
-        .nodes
-        .iter()
-        .find(|node| node.kind == "orchestrator")?;
-    let timeout: Span = effective["nodes"][&coordinator.name]["timeout"]
-        .as_str()?
-        .parse()
-        .ok()?;
-    let longest = value(summary, "in_doubt").filter(|seconds| *seconds > timeout.as_secs())?;
-    Some(format!(
-        "A prepared transaction holds its locks until it learns the decision, here for up to {}. Transactions on the same accounts wait, and hold their other locks meanwhile, so the backlog can outlast a fault. See `accounts` and `max_timeout`.",
-        Unit::Seconds.print(longest)
     ))
 }
 
@@ -305,20 +261,6 @@ fn healed_partition_note(run: &Run, fault: &PlannedFault) -> Option<String> {
          A caller without a timeout waits until then, and the causes count that wait as part of the partition.",
         Unit::Seconds.print(fault.to.as_secs()),
         Unit::Seconds.print((last_arrival - fault.to).as_secs())
-    ))
-}
-
-fn abandoned_sagas_note(run: &Run) -> Option<String> {
-    run.summary
-        .verdict("nothing-stuck")
-        .filter(|verdict| verdict.holds == Holds::No)?;
-    let count = Harm::AbandonedSagas
-        .parts(&Facts::new(&run.plan, &run.recording))
-        .len();
-    (count > 0).then(|| format!(
-        "{} used up `max_compensation_attempts`. The orchestrator waits out the last attempt's timeout, then abandons the saga and sends no further compensation, not even for earlier steps. \
-         An abandoned saga never ends, so `saga_p99` counts its age, which grows with `duration`.",
-        counted(count, "saga")
     ))
 }
 

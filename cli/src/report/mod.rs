@@ -15,6 +15,7 @@ mod related;
 mod replicas;
 mod settings;
 mod text;
+mod transactions;
 
 pub(crate) use json::run_json;
 pub(crate) use judged::{

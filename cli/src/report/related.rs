@@ -119,7 +119,7 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
         }
     }
     // An orchestrator waits for its timeout before it resends, even after an immediate refusal.
-    if mechanism.is_stall() {
+    if mechanism.is_stall() || mechanism == Mechanism::TimedOut(Delay::Unknown) {
         let inbound = topology
             .routes
             .iter()

@@ -479,3 +479,19 @@ fn failures_within_the_slo_have_a_cause() {
         "{output}"
     );
 }
+
+#[test]
+fn a_late_saga_step_states_the_range_of_its_timeout() {
+    let output = report(
+        "app: { kind: orchestrator, timeout: 200ms, steps: [{ call: pay, compensate: pay }] }, pay: { kind: service, handlers: { any: [{ work: 249ms }] } }",
+        "",
+        &["workload.users.arrivals=constant"],
+    );
+    // Every step is late, and ends in the middle of the jitter's range.
+    let note = line_with(&output, "waits between 200ms and 300ms");
+    assert!((390.0..=400.0).contains(&numbers(note)[0]), "{note}");
+    assert!(
+        (42.0..58.0).contains(&number_after(&output, "\n  sagas_compensated ")),
+        "{output}"
+    );
+}
