@@ -2,13 +2,14 @@
 
 use std::collections::BTreeMap;
 
+use netsplit_core::driver::replicated_log::ELECTION_TIMEOUT;
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Delay, Harm, Mechanism, Vacancy};
+use netsplit_core::internal::cause::{Delay, Harm, Mechanism, Vacancy, vacancies};
 use netsplit_core::observer::Facts;
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::{DecreeChange, Observed, ReplicaRole};
+use netsplit_core::vocabulary::{DecreeChange, Observed};
 use serde_json::Value;
 
 use super::notes::value;
@@ -51,20 +52,20 @@ fn orchestrator_election_note(run: &Run, node: &NodeShape) -> Option<String> {
     if node.kind != "orchestrator" {
         return None;
     }
-    let elections = run.recording.observations.iter().filter(|observation| {
-        node.processes().contains(&observation.process)
-            && matches!(
-                observation.what,
-                Observed::Became {
-                    role: ReplicaRole::Leader,
-                    ..
-                }
-            )
-    });
-    let at = Unit::Seconds.print(elections.skip(1).last()?.at.as_secs());
+    let groups = vacancies(&Facts::new(&run.plan, &run.recording));
+    let (_, periods) = groups.iter().find(|(first, _)| *first == node.first)?;
+    let gaps = periods.chunk_by(|earlier, later| earlier.to == later.from);
+    let (from, to) = gaps
+        .map(|gap| (gap[0].from, gap[gap.len() - 1].to))
+        .rfind(|(from, to)| from.0 > 0 && *to < run.recording.end)?;
     Some(format!(
-        "{} elects a new leader at {at}. During an election, no replica accepts requests, so a retry helps only if it waits.",
-        node.name
+        "{} has a working leader again at {}, after {} without one. Its election timeout is random between {} and {}, and is not a setting. \
+         During an election, no replica accepts requests, so a retry helps only if it waits.",
+        node.name,
+        Unit::Seconds.print(to.as_secs()),
+        Unit::Seconds.print((to - from).as_secs()),
+        ELECTION_TIMEOUT.start,
+        ELECTION_TIMEOUT.end
     ))
 }
 

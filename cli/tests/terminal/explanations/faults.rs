@@ -41,7 +41,13 @@ fn a_replicated_orchestrator_reports_its_election_and_no_default_size() {
         &[],
     );
     assert!(
-        (5.0..6.0).contains(&number_after(&output, "elects a new leader at")),
+        (5.0..6.0).contains(&number_after(&output, "working leader again at")),
+        "{output}"
+    );
+    let [again, gap] =
+        ["working leader again at", " s, after"].map(|prefix| number_after(&output, prefix));
+    assert!(
+        (again - 5.0 - gap / 1000.0).abs() < 0.01 && output.contains("between 300ms and 600ms"),
         "{output}"
     );
     assert!(!output.contains("copies: 1"), "{output}");

@@ -213,10 +213,14 @@ impl<C: Clone + 'static> Member<C> {
     }
 }
 
+/// The range from which each replica draws its election timeout.
+#[doc(hidden)]
+pub const ELECTION_TIMEOUT: std::ops::Range<Span> = Span::from_millis(300)..Span::from_millis(600);
+
 fn initial_raft<C: Clone + 'static>(replica_index: u32, replicas: u32) -> Raft<C, Nothing, TaskId> {
     let parameters = Parameters {
-        election_min: Span::from_millis(300),
-        election_max: Span::from_millis(600),
+        election_min: ELECTION_TIMEOUT.start,
+        election_max: ELECTION_TIMEOUT.end,
         heartbeat: Span::from_millis(75),
         ..Parameters::default()
     };
