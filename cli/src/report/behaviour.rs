@@ -36,7 +36,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
             totals.attempts.saturating_sub(totals.originals),
         );
         let call = &effective["calls"][&route.name];
-        notes.extend(retry_note(&run.summary, totals, series.window, call));
+        notes.extend(retry_note(run, callee, totals, series.window, call));
         notes.extend(amplification_note(totals, series.window, call));
         notes.extend(slowdown_note(run, callee, totals, effective));
         let caller = &topology.nodes[route.from as usize];
@@ -89,22 +89,36 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
 }
 
 fn retry_note(
-    summary: &Summary,
+    run: &Run,
+    callee: &NodeShape,
     totals: &RouteSummary,
     window: RouteWindow,
     call: &Value,
 ) -> Option<String> {
+    let summary = &run.summary;
     let repeats = totals
         .attempts
         .checked_sub(totals.originals)
         .filter(|count| *count > 0)?;
     let count = |outcome: Outcome| totals.outcomes[outcome as usize];
     let fails_fast = count(Outcome::Refused) + count(Outcome::NotLeader) > count(Outcome::Timeout);
+    // While another replica is up, the choice of replica matters, and waiting does not.
+    let hits_all_replicas = |fault: &PlannedFault| {
+        callee
+            .member_processes()
+            .all(|process| fault.processes.contains(&process))
+    };
+    let is_full_outage =
+        count(Outcome::NotLeader) > 0 || run.plan.faults.iter().any(hits_all_replicas);
     let is_immediate =
         call["retry"]["attempts"].as_u64() > Some(1) && call["retry"]["backoff"] == "none";
     let consequence = if window.attempts == window.originals {
         " None of them fell in the measurement window."
-    } else if fails_fast && is_immediate && value(summary, "availability") < Some(1.0) {
+    } else if fails_fast
+        && is_full_outage
+        && is_immediate
+        && value(summary, "availability") < Some(1.0)
+    {
         " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts. To wait, add `backoff: exponential, base: 100ms` to `retry`."
     } else if 2 * repeats > totals.originals
         && summary.nodes.iter().any(|node| node.queue_mean > 1.0)

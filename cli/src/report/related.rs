@@ -92,12 +92,6 @@ fn uses_stream(run: &Run, place: Place) -> bool {
 fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
     let (topology, node) = (&run.summary.topology, place.node(&run.plan.shape));
     let (name, mut paths) = (&topology.nodes[usize::from(node)].name, Vec::new());
-    if matches!(
-        mechanism.delay(),
-        Some(Delay::Preempted | Delay::BallotBackoff)
-    ) {
-        paths.push(format!("nodes.{name}.replication.proposers"));
-    }
     for (index, route) in (0_u16..).zip(&topology.routes) {
         if place == Place::Call(index)
             || matches!(place, Place::Process(_)) && route.to == u32::from(node)

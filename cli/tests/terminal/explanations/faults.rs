@@ -501,3 +501,22 @@ fn a_late_saga_step_states_the_range_of_its_timeout() {
         "{output}"
     );
 }
+
+#[test]
+fn backoff_is_suggested_only_if_no_replica_is_up() {
+    for (target, is_suggested) in [("app", true), ("app/1", false)] {
+        let output = report(
+            &format!("app: {SERVICE}"),
+            &format!(
+                "calls: {{ users->app: {{ retry: {{ attempts: 2 }} }} }}\n\
+                faults: [{{ fault: crash, target: {target}, at: 5s }}, {{ fault: crash, target: app/2, at: 5s }}]"
+            ),
+            &["nodes.app.replicas=3"],
+        );
+        assert!(
+            output.contains("availability: requests get refused"),
+            "{output}"
+        );
+        assert_eq!(output.contains("To wait, add"), is_suggested, "{output}");
+    }
+}

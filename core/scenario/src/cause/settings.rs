@@ -41,7 +41,7 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (_, Some(Delay::Leaderless(Vacancy::RareHeartbeats))) => "@.replication.election_timeout @.replication.heartbeat",
         (_, Some(Delay::Leaderless(Vacancy::SlowVotes))) => "@.replication.election_timeout @.replication.timeout @.fsync",
         (_, Some(Delay::Leaderless(_))) => "@.replication.election_timeout @.replication.timeout",
-        (_, Some(Delay::Preempted | Delay::BallotBackoff)) => "@.replication.backoff!",
+        (_, Some(Delay::Preempted | Delay::BallotBackoff)) => "@.replication.proposers! @.replication.backoff",
         (M::OlderTimestamp, _) => "@.replication.read_before_write! @.replication.hybrid_clock!",
         (M::DeposedLeader, _) => "@.replication.fencing!",
         (M::Overwritten, _) => "@.replication.conflicts!",
