@@ -520,3 +520,17 @@ fn backoff_is_suggested_only_if_no_replica_is_up() {
         assert_eq!(output.contains("To wait, add"), is_suggested, "{output}");
     }
 }
+
+#[test]
+fn threads_that_wait_for_a_callee_in_several_ways_name_it() {
+    // Each request holds a thread for 200 ms at app, 200 ms on the network and 300 ms at db.
+    let output = report(
+        &TWO_TIERS.replace("[{ call", "[{ work: 200ms }, { call"),
+        "network: { links: { app->db: { latency: 100ms } } }\nslos: [p99 <= 1s]",
+        &["nodes.app.concurrency=10"],
+    );
+    assert!(
+        output.contains("its threads spend their time waiting for db"),
+        "{output}"
+    );
+}

@@ -8,7 +8,7 @@ use super::super::critical::TracedRun;
 use super::super::words;
 use super::Attribution;
 use super::profile::Profile;
-use super::tally::CauseTotals;
+use super::tally::{CauseGrowth, CauseTotals};
 
 impl Profile {
     /// The main cause of a metric or verdict, a factor that contributes to it, and the clause that states both.
@@ -61,8 +61,11 @@ impl Profile {
             part.cause.mechanism.is_stall()
                 && 2 * main.witnesses.iter().filter(is_during).count() > main.witnesses.len()
         });
-        let holder = stall.or_else(|| largest(&self.thread_times))?;
+        let single = stall.or_else(|| largest(&self.thread_times));
+        let is_mixed = single.is_none();
+        let holder = single.or_else(|| self.dominant_callee(node))?;
         let activity = match holder.cause.mechanism {
+            _ if is_mixed => "waiting for @".to_owned(),
             Mechanism::Spent(Delay::Work | Delay::Queue) => "waiting for @".to_owned(),
             mechanism => words::activity(mechanism.delay()?),
         };
@@ -73,6 +76,14 @@ impl Profile {
                 holder.fill_in_place(&activity, shape)
             ),
         ))
+    }
+
+    /// The largest part of a node's thread time, if it is at a callee whose parts together take most of that time.
+    fn dominant_callee(&self, node: u16) -> Option<CauseGrowth> {
+        let (time, shape) = (&self.thread_times[usize::from(node)], &self.plan.shape);
+        let largest = time.largest_growth_since(&CauseTotals::default())?;
+        let callee = largest.cause.place.node(shape);
+        (callee != node && 2.0 * time.total_at(callee, shape) > time.total()).then_some(largest)
     }
 
     fn same_host_retry_factor(&self, main: &Attribution) -> Option<(Factor, String)> {

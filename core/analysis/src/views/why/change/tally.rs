@@ -109,6 +109,15 @@ impl CauseTotals {
             .fold(0.0, |sum, amount| sum + amount)
     }
 
+    /// The total at a node and on the calls to it.
+    pub(super) fn total_at(&self, node: u16, shape: &Shape) -> f64 {
+        let amounts = self.0.values().flat_map(SortedMap::iter);
+        amounts
+            .filter(|(place, _)| place.node(shape) == node)
+            .map(|(_, amount)| amount)
+            .sum()
+    }
+
     /// The amount of a cause at its node or route.
     pub(super) fn amount_of(&self, growth: &CauseGrowth) -> f64 {
         let places = self
