@@ -37,9 +37,12 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
         );
         let call = &effective["calls"][&route.name];
         notes.extend(retry_note(run, callee, totals, series.window, call));
-        notes.extend(amplification_note(totals, series.window, call));
         notes.extend(slowdown_note(run, callee, totals, effective));
         let caller = &topology.nodes[route.from as usize];
+        // Only a client has no upstream retries that multiply its attempts.
+        if caller.kind == "client" && call["hedge"].is_null() {
+            notes.extend(amplification_note(totals, series.window, call));
+        }
         if caller.kind == "orchestrator"
             && totals.outcomes[Outcome::Conflict as usize] > 0
             && totals.outcomes[Outcome::Timeout as usize] > 0

@@ -258,23 +258,19 @@ fn a_saga_behind_another_sagas_fsync_keeps_its_round_trips() {
 #[test]
 fn stacked_retries_are_not_blamed_on_the_measurement_window() {
     let note = "only in the measurement window";
-    let outage = "calls: { users->app: { retry: { attempts: 1 } }, app->db: { retry: { attempts: 2, backoff: exponential, base: 1s, jitter: none } } }\n\
+    let outage = "calls: { users->app: { retry: { attempts: 2, backoff: exponential, base: 1s, jitter: none } }, app->db: { retry: { attempts: 2 } } }\n\
         faults: [{ fault: crash, target: db, at: 0s, duration: 20s }]";
     // The load falls, so more retries enter the window than leave it.
     let settings = [
         "nodes.app.concurrency=1000",
         r#"workload.users.ramp={"to":"1/s","duration":"10s"}"#,
     ];
-    assert!(report(TWO_TIERS, outage, &settings).contains(note));
-    let output = report(
-        TWO_TIERS,
-        &outage.replace("attempts: 1", "attempts: 2"),
-        &settings,
-    );
+    assert!(line_with(&report(TWO_TIERS, outage, &settings), note).contains("users->app"));
+    // Four attempts for 4 s exceed two per request in a window of 8 s, but not in the run of 20 s.
+    let late_outage = ["warm_up=11s", "faults.0.at=12s", "faults.0.duration=4s"];
+    let output = report(TWO_TIERS, outage, &late_outage);
     assert!(
-        !output
-            .lines()
-            .any(|line| line.contains("app->db") && line.contains(note)),
+        number_after(&output, "\n  amplification ") > 2.0 && !output.contains(note),
         "{output}"
     );
 }
