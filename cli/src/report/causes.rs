@@ -209,10 +209,14 @@ fn part_lines(run: &Run, parts: &[CausePart]) -> Vec<String> {
 fn clarification(part: &CausePart) -> &'static str {
     match part.cause.mechanism {
         Mechanism::Spent(Delay::Leaderless(_)) if part.seconds.is_some() => {
-            " (including rejected attempts and backoff)"
+            " (including queueing, rejected attempts and backoff)"
         }
         Mechanism::Spent(Delay::Retransmission) => " (including their transit time)",
         Mechanism::Spent(Delay::Replica) => " (including its service time)",
+        Mechanism::Spent(Delay::Preempted | Delay::BallotBackoff)
+        | Mechanism::TimedOut(Delay::Preempted | Delay::BallotBackoff) => {
+            " (or queued for a thread meanwhile)"
+        }
         Mechanism::Compensating(_) => " (a step had already failed, so they could not succeed)",
         Mechanism::Unfinished(_) => " (unfinished when the run ends)",
         _ => "",

@@ -32,6 +32,7 @@ pub(super) fn overload_notes(
     [
         saturation_note(run, index),
         backlog_note(run, index, effective),
+        blocked_threads_note(run, index),
         wasted_work_note(run, index),
     ]
     .into_iter()
@@ -217,10 +218,43 @@ fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<Strin
     })
 }
 
+/// Explains a queue at a node whose threads mostly wait.
+fn blocked_threads_note(run: &Run, index: usize) -> Option<String> {
+    let (node, totals, window) = (
+        &run.summary.nodes[index],
+        &run.recording.nodes[index],
+        &run.recording.windows[index],
+    );
+    let utilisation = node
+        .utilisation
+        .filter(|ratio| *ratio > 0.5 && node.queue_mean > 0.1 && window.left > 0)?;
+    let thread_seconds = window.slot_area as f64 / 1e9;
+    let (held, service_time) = (
+        thread_seconds / window.left as f64,
+        totals.worked as f64 / totals.left as f64 / 1e9,
+    );
+    let busy_threads = thread_seconds / (run.summary.window.1 - run.summary.window.0);
+    let has_calls = run
+        .summary
+        .topology
+        .routes
+        .iter()
+        .any(|route| route.from as usize == index);
+    (has_calls && held > 2.0 * service_time).then(|| format!(
+        "A request holds a thread of {} for a mean of {}, also while it waits for calls or peers. That keeps {busy_threads:.1} of {:.0} threads busy, and a mean of {:.1} requests queue for one. See `concurrency`.",
+        node.node,
+        Unit::Seconds.print(held),
+        busy_threads / utilisation,
+        node.queue_mean
+    ))
+}
+
 fn wasted_work_note(run: &Run, index: usize) -> Option<String> {
     let (node, totals) = (&run.summary.nodes[index], &run.recording.nodes[index]);
     let ratio = totals.wasted as f64 / totals.worked as f64;
-    (ratio >= MIN_WASTED_RATIO && node.queue_mean > f64::from(MIN_BACKLOG) / 4.0).then(|| format!(
+    // Wasted work explains no queue if the threads hardly work.
+    let is_working = 10 * totals.worked > run.recording.windows[index].slot_area;
+    (is_working && ratio >= MIN_WASTED_RATIO && node.queue_mean > f64::from(MIN_BACKLOG) / 4.0).then(|| format!(
         "{} spends {} of its service time on requests whose callers give up before the work ends. Newer requests queue behind them, so goodput can fall far below capacity. \
          See its `queue` limit, and the call's `cancel` and `deadline_propagation`.",
         node.node,

@@ -529,4 +529,9 @@ fn threads_that_wait_for_a_callee_in_several_ways_name_it() {
         output.contains("its threads spend their time waiting for db"),
         "{output}"
     );
+    assert!(
+        (number_after(&output, "thread of app for a mean of") - 700.0).abs() < 30.0,
+        "{output}"
+    );
+    assert!(output.contains("10.0 of 10 threads"), "{output}");
 }
