@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Harm, Mechanism};
+use netsplit_core::internal::cause::{Harm, Mechanism, Part};
 use netsplit_core::kernel::Effect;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
@@ -77,6 +77,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(incident_cost_note(&run.summary));
     notes.extend(clock_skew_note(run));
+    notes.extend(late_duplicate_note(run));
     notes.extend(overlapping_faults_note(&run.summary));
     notes.extend(pause_note(run));
     notes.extend(
@@ -221,6 +222,38 @@ fn clock_skew_note(run: &Run) -> Option<String> {
     let end = skews.map(|fault| fault.to).max()?;
     let stale_reads = Harm::StaleReads.parts(&Facts::new(&run.plan, &run.recording));
     stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp. A replica's timestamps never decrease, so its next write can end that early. The SLO `nothing-lost` checks for the writes that this loses.".to_owned())
+}
+
+/// Reports the stale reads of a quorum store that return the value of a write that ran twice.
+fn late_duplicate_note(run: &Run) -> Option<String> {
+    run.summary.metric("lacking")?;
+    value(&run.summary, "duplicates").filter(|count| *count > 0.0 && run.recording.sampled == 0)?;
+    let facts = Facts::new(&run.plan, &run.recording);
+    let value_of = |part: &Part| {
+        Some(
+            run.recording
+                .operations
+                .get(part.witness.request? as usize)?
+                .value,
+        )
+    };
+    let duplicates: BTreeSet<_> = Harm::Duplicates
+        .parts(&facts)
+        .iter()
+        .filter_map(value_of)
+        .collect();
+    let mut reads = Harm::StaleReads.parts(&facts);
+    reads.retain(|read| {
+        read.cause.mechanism == Mechanism::Overwritten
+            && value_of(read).is_some_and(|value| duplicates.contains(&value))
+    });
+    let first = reads.iter().map(|read| read.witness.at).min()?;
+    Some(format!(
+        "From {}, {} returned the value of a write that ran twice. An attempt that timed out still runs once its replica resumes or is reachable. \
+         It gets its timestamp only then, and so overwrites later writes. See `retry.idempotent_only`.",
+        Unit::Seconds.print(first.as_secs()),
+        counted(reads.len(), "stale read")
+    ))
 }
 
 fn overlapping_faults_note(summary: &Summary) -> Option<String> {

@@ -535,3 +535,21 @@ fn threads_that_wait_for_a_callee_in_several_ways_name_it() {
     );
     assert!(output.contains("10.0 of 10 threads"), "{output}");
 }
+
+#[test]
+fn stale_reads_after_a_pause_name_the_duplicate_write() {
+    let output = report(
+        "app: { kind: store, replication: { mode: quorum } }",
+        &(super::fault("pause", "app/1")
+            + "calls: { users->app: { timeout: 200ms, retry: { attempts: 3 } } }"),
+        &[
+            "workload.users.mix.reads=50%",
+            "workload.users.mix.keys=20",
+            "workload.users.rate=100/s",
+        ],
+    );
+    assert!(
+        (10.0..11.0).contains(&numbers(line_with(&output, "a write that ran twice"))[0]),
+        "{output}"
+    );
+}
