@@ -151,12 +151,19 @@ fn final_failure_note(totals: &RouteSummary, settings: &RouteSettings) -> Option
             !settings.retried.contain(**outcome) && **outcome != Outcome::NotLeader
         })
         .max_by_key(|(_, count)| **count)?;
-    (settings.retry.attempts > 1).then(|| format!(
-        "On {}, {} ended as `{}`, which is not retried. A call retries only the failures in `retry.on`, by default the transient ones such as errors, timeouts and refused connections.",
-        totals.route,
-        counted(count, "attempt"),
-        outcome.word()
-    ))
+    let rule = if *outcome == Outcome::Compensated {
+        "It is the saga's final result, which `retry.on` cannot include."
+    } else {
+        "A call retries only the failures in `retry.on`, by default the transient ones such as errors, timeouts and refused connections."
+    };
+    (settings.retry.attempts > 1).then(|| {
+        format!(
+            "On {}, {} ended as `{}`, which is not retried. {rule}",
+            totals.route,
+            counted(count, "attempt"),
+            outcome.word()
+        )
+    })
 }
 
 /// Explains why quorums that do not overlap returned no stale read.

@@ -57,6 +57,10 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
             "Lost writes were not checked. A quorum store counts them only with the SLO `nothing-lost`.",
         ),
         (
+            has_timeouts && value(summary, "store_peak").is_some(),
+            "`store_peak` counts the calls that callers still wait for, so it omits those that have timed out.",
+        ),
+        (
             has_closed_loop,
             "Closed-loop users send nothing while they wait, so a stall affects few requests (coordinated omission). An open loop measures its full cost.",
         ),
@@ -169,7 +173,7 @@ fn recovery_note(run: &Run) -> Option<String> {
         );
     };
     Some(format!(
-        "`recovery` counts whole intervals of 1 s or 20 requests, whichever is longer, through the last one whose availability is clearly below 95 % of the level before the fault. \
+        "`recovery` counts whole intervals of 1 s or 20 requests, whichever is longer, from the end of the faults through the last one whose availability is clearly below 95 % of the level before the fault. \
          A few failures therefore give 0 or a whole interval. The last measured request that did not succeed started at {}.",
         Unit::Seconds.print(last_failure.arrived.as_secs())
     ))
