@@ -1,6 +1,7 @@
 //! The output of `run` explains results that differ from a quick estimate.
 
 mod faults;
+mod notes;
 
 use crate::harness::run_with_stdin;
 
