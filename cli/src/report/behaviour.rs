@@ -236,14 +236,8 @@ fn late_duplicate_note(run: &Run) -> Option<String> {
     run.summary.metric("lacking")?;
     value(&run.summary, "duplicates").filter(|count| *count > 0.0 && run.recording.sampled == 0)?;
     let facts = Facts::new(&run.plan, &run.recording);
-    let value_of = |part: &Part| {
-        Some(
-            run.recording
-                .operations
-                .get(part.witness.request? as usize)?
-                .value,
-        )
-    };
+    let request_of = |part: &Part| run.recording.operations.get(part.witness.request? as usize);
+    let value_of = |part: &Part| Some(request_of(part)?.value);
     let duplicates: BTreeSet<_> = Harm::Duplicates
         .parts(&facts)
         .iter()
@@ -254,7 +248,11 @@ fn late_duplicate_note(run: &Run) -> Option<String> {
         read.cause.mechanism == Mechanism::Overwritten
             && value_of(read).is_some_and(|value| duplicates.contains(&value))
     });
-    let first = reads.iter().map(|read| read.witness.at).min()?;
+    let first = reads
+        .iter()
+        .filter_map(request_of)
+        .map(|read| read.completed)
+        .min()?;
     Some(format!(
         "From {}, {} returned the value of a write that ran twice. An attempt that timed out still runs once its replica resumes or is reachable. \
          It gets its timestamp only then, and so overwrites later writes. See `retry.idempotent_only`.",

@@ -173,7 +173,7 @@ fn recovery_note(run: &Run) -> Option<String> {
         );
     };
     Some(format!(
-        "`recovery` counts whole intervals of 1 s or 20 requests, whichever is longer, from the end of the faults through the last one whose availability is clearly below 95 % of the level before the fault. \
+        "`recovery` counts whole intervals of 1 s or 20 requests, whichever is longer, from the end of the last fault (or the start of a permanent fault) through the last one whose availability is clearly below 95 % of the level before the fault. \
          A few failures therefore give 0 or a whole interval. The last measured request that did not succeed started at {}.",
         Unit::Seconds.print(last_failure.arrived.as_secs())
     ))
