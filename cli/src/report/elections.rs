@@ -6,6 +6,7 @@ use netsplit_core::driver::replicated_log::ELECTION_TIMEOUT;
 use netsplit_core::experiment::Run;
 use netsplit_core::internal::cause::{Delay, Harm, Mechanism, Vacancy, vacancies};
 use netsplit_core::observer::Facts;
+use netsplit_core::params::counted;
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
@@ -18,6 +19,7 @@ pub(super) fn election_notes(run: &Run, node: &NodeShape, effective: &Value) -> 
     let settings = &effective["nodes"][&node.name];
     let notes = [
         starvation_note(run, node),
+        ballot_note(run, node),
         orchestrator_election_note(run, node),
         disruption_note(run, node, effective),
         slow_vote_note(run, node, settings),
@@ -102,6 +104,36 @@ fn starvation_note(run: &Run, store: &NodeShape) -> Option<String> {
     }
     let (max_wins, slots) = (wins.into_values().max()?, winners.len());
     (slots >= 10 && 10 * max_wins > 9 * slots).then(|| format!("One proposer of {} won {max_wins} of {slots} slots, so requests at its rivals starve. Paxos does not guarantee fairness, and `backoff` delays only the losers. Use `proposers: 1` or `mode: multi-paxos`.", store.name))
+}
+
+/// Accounts for the time between the decisions of contested Paxos slots.
+fn ballot_note(run: &Run, store: &NodeShape) -> Option<String> {
+    value(&run.summary, "contested").filter(|ratio| *ratio > 0.1)?;
+    let (mut start_times, mut durations, mut ballots) = (BTreeMap::new(), BTreeMap::new(), 0);
+    for observation in Facts::new(&run.plan, &run.recording).observations_of(store) {
+        if let Observed::Decree { decree, change, .. } = observation.what {
+            let start = *start_times.entry(decree).or_insert(observation.at);
+            ballots += usize::from(change == DecreeChange::Begun);
+            if matches!(change, DecreeChange::Learned(_)) {
+                durations.entry(decree).or_insert(observation.at - start);
+            }
+        }
+    }
+    let longest = durations.values().max()?.as_secs();
+    let mean = durations
+        .values()
+        .map(|duration| duration.as_secs())
+        .sum::<f64>()
+        / durations.len() as f64;
+    Some(format!(
+        "{} runs {} to complete {}. A slot takes a mean of {}, and up to {}, until a proposer learns its value. \
+         `longest_decree` stops earlier, when a majority has accepted. A request whose proposer loses a slot waits for a later one.",
+        store.name,
+        counted(ballots, "ballot"),
+        counted(durations.len(), "slot"),
+        Unit::Seconds.print(mean),
+        Unit::Seconds.print(longest)
+    ))
 }
 
 fn rare_heartbeat_note(run: &Run, store: &str, replication: &Value) -> Option<String> {

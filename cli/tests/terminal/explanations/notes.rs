@@ -302,3 +302,16 @@ fn stale_reads_after_a_pause_name_the_duplicate_write() {
         "{output}"
     );
 }
+
+#[test]
+fn the_slots_of_an_overloaded_paxos_fill_the_run() {
+    let output = report(
+        "app: { kind: store, replication: { mode: paxos } }",
+        "network: { links: { app->app: { latency: 25ms } } }",
+        &[],
+    );
+    let seconds = number_after(&output, "ballots to complete")
+        * number_after(&output, "A slot takes a mean of")
+        / 1000.0;
+    assert!((17.0..=20.1).contains(&seconds), "{output}");
+}
