@@ -3,9 +3,7 @@
 use std::collections::BTreeSet;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Harm, Mechanism, Part};
 use netsplit_core::kernel::Effect;
-use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
 use netsplit_core::plan::{PlannedFault, RouteSettings};
 use netsplit_core::recording::{RouteWindow, What};
@@ -18,6 +16,7 @@ use serde_json::Value;
 use super::elections::election_notes;
 use super::notes::value;
 use super::overload::{overload_notes, slowdown_note};
+use super::quorums::{clock_skew_note, fresh_quorum_note, late_duplicate_note, sloppy_quorum_note};
 use super::settings::relies_on_call_policies;
 use super::transactions::{
     abandoned_sagas_note, lock_backlog_note, resend_note, step_timeout_note,
@@ -77,6 +76,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend(no_conflict_note(&run.summary));
     notes.extend(incident_cost_note(&run.summary));
     notes.extend(clock_skew_note(run));
+    notes.extend(sloppy_quorum_note(run));
     notes.extend(late_duplicate_note(run));
     notes.extend(overlapping_faults_note(&run.summary));
     notes.extend(pause_note(run));
@@ -166,40 +166,6 @@ fn final_failure_note(totals: &RouteSummary, settings: &RouteSettings) -> Option
     })
 }
 
-/// Explains why quorums that do not overlap returned no stale read.
-fn fresh_quorum_note(run: &Run, store: &NodeShape, effective: &Value) -> Option<String> {
-    let size = |key: &str| effective["nodes"][&store.name]["replication"][key].as_u64();
-    if size("read")? + size("write")? > size("replicas")?
-        || value(&run.summary, "stale_reads")? > 0.0
-    {
-        return None;
-    }
-    let topology = &run.summary.topology;
-    let mean_latency = |is_between_peers: bool| {
-        let links = topology.links.iter().zip(&run.plan.shape.link_profiles);
-        let latencies: Vec<_> = links
-            .filter_map(|(link, profile)| {
-                let route = &topology.routes[link.route as usize];
-                let is_selected = topology.nodes[route.to as usize].name == store.name
-                    && route.is_between_peers() == is_between_peers
-                    && link.from != link.to;
-                run.plan.settings[0].profiles[*profile as usize]
-                    .latency
-                    .mean()
-                    .filter(|_| is_selected)
-            })
-            .collect();
-        (!latencies.is_empty()).then(|| latencies.iter().sum::<f64>() / latencies.len() as f64)
-    };
-    Some(format!(
-        "{} sends a write to all its replicas, whatever the write quorum. A read is stale only if it overtakes an acknowledged write to its key. \
-         Without faults, the write takes a mean of {} to reach a peer, whereas its acknowledgement and the next read together travel for {}.",
-        store.name,
-        Unit::Seconds.print(mean_latency(true)?),
-        Unit::Seconds.print(2.0 * mean_latency(false)?)
-    ))
-}
-
 fn no_conflict_note(summary: &Summary) -> Option<String> {
     (value(summary, "conflicts") == Some(0.0)).then(|| "No measured writes to the same key were concurrent. To test conflict resolution, use fewer `keys`, a replication `lag` or a partition.".to_owned())
 }
@@ -217,47 +183,6 @@ fn amplification_note(totals: &RouteSummary, window: RouteWindow, call: &Value) 
         "On {}, `amplification` exceeds {limit} only in the measurement window, which includes the retries of earlier requests. Over the whole run it is {:.2}.",
         totals.route,
         totals.attempts as f64 / totals.originals as f64
-    ))
-}
-
-fn clock_skew_note(run: &Run) -> Option<String> {
-    let skews = run
-        .plan
-        .faults
-        .iter()
-        .filter(|fault| matches!(fault.effect, Some(Effect::Clock { .. })));
-    let end = skews.map(|fault| fault.to).max()?;
-    let stale_reads = Harm::StaleReads.parts(&Facts::new(&run.plan, &run.recording));
-    stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp. A replica's timestamps never decrease, so its next write can end that early. The SLO `nothing-lost` checks for the writes that this loses.".to_owned())
-}
-
-/// Reports the stale reads of a quorum store that return the value of a write that ran twice.
-fn late_duplicate_note(run: &Run) -> Option<String> {
-    run.summary.metric("lacking")?;
-    value(&run.summary, "duplicates").filter(|count| *count > 0.0 && run.recording.sampled == 0)?;
-    let facts = Facts::new(&run.plan, &run.recording);
-    let request_of = |part: &Part| run.recording.operations.get(part.witness.request? as usize);
-    let value_of = |part: &Part| Some(request_of(part)?.value);
-    let duplicates: BTreeSet<_> = Harm::Duplicates
-        .parts(&facts)
-        .iter()
-        .filter_map(value_of)
-        .collect();
-    let mut reads = Harm::StaleReads.parts(&facts);
-    reads.retain(|read| {
-        read.cause.mechanism == Mechanism::Overwritten
-            && value_of(read).is_some_and(|value| duplicates.contains(&value))
-    });
-    let first = reads
-        .iter()
-        .filter_map(request_of)
-        .map(|read| read.completed)
-        .min()?;
-    Some(format!(
-        "From {}, {} returned the value of a write that ran twice. An attempt that timed out still runs once its replica resumes or is reachable. \
-         It gets its timestamp only then, and so overwrites later writes. See `retry.idempotent_only`.",
-        Unit::Seconds.print(first.as_secs()),
-        counted(reads.len(), "stale read")
     ))
 }
 

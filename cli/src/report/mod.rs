@@ -11,6 +11,7 @@ mod notes;
 mod outcomes;
 mod overload;
 mod periods;
+mod quorums;
 mod related;
 mod replicas;
 mod settings;

@@ -315,3 +315,24 @@ fn the_slots_of_an_overloaded_paxos_fill_the_run() {
         / 1000.0;
     assert!((17.0..=20.1).contains(&seconds), "{output}");
 }
+
+#[test]
+fn a_sloppy_quorum_is_stale_between_the_restart_and_the_handoff() {
+    let output = report(
+        "app: { kind: store, replication: { mode: quorum, spares: 2, hinted_handoff: 2s } }",
+        "faults: [{ fault: crash, target: app/1, at: 5s, duration: 5s }, { fault: crash, target: app/2, at: 5s, duration: 5s }]\nslos: [stale_reads = 0]",
+        &[
+            "workload.users.mix.reads=50%",
+            "workload.users.mix.keys=50",
+            "workload.users.rate=200/s",
+        ],
+    );
+    assert!(
+        (10.0..=12.1).contains(&numbers(line_with(&output, "missed a hinted write"))[1]),
+        "{output}"
+    );
+    assert!(
+        output.contains("`nodes.app.replication.hinted_handoff: 2s`"),
+        "{output}"
+    );
+}
