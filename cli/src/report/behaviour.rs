@@ -311,7 +311,7 @@ fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
     }
     Some(format!(
         "On {}, a retry takes a turn of the round robin, which spreads attempts evenly, not requests. \
-         For example, with one of three replicas down, every second request retries; with two down and two attempts, every second request fails.",
+         For example, with one of three replicas down, every second request retries; with two of three down and two attempts, every second request fails.",
         route.name
     ))
 }

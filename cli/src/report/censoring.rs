@@ -1,9 +1,13 @@
 //! Finds censored durations: the run ended before the event that they wait for.
 
+use std::collections::BTreeMap;
+
 use netsplit_core::experiment::Run;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::listed;
 use netsplit_core::summary::Holds;
+use netsplit_core::transactions::saga::Phase;
+use netsplit_core::vocabulary::{Observed, SagaChange};
 
 use super::notes::value;
 
@@ -49,6 +53,25 @@ pub(super) fn censoring_note(run: &Run) -> Option<String> {
     let ids: Vec<_> = OPEN_ENDED_METRICS
         .split(' ')
         .filter(|id| !known.contains(id) && value(&run.summary, id) > Some(cool_down))
+        .filter(|id| *id != "saga_p99" || has_unfinished_saga(run))
         .collect();
     (!ids.is_empty()).then(|| format!("Any unfinished work is timed only to the end of the run, so these metrics may be lower bounds: {}.", listed(ids)))
+}
+
+/// True if a saga has not ended, or if sampling hides that.
+fn has_unfinished_saga(run: &Run) -> bool {
+    let mut last_phases = BTreeMap::new();
+    for observation in &run.recording.observations {
+        if let Observed::Saga {
+            saga,
+            change: SagaChange::Phase(phase),
+        } = observation.what
+        {
+            last_phases.insert(saga, phase);
+        }
+    }
+    run.recording.sampled > 0
+        || last_phases
+            .values()
+            .any(|phase| !matches!(phase, Phase::Ended(_)))
 }

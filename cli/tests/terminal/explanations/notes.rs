@@ -336,3 +336,15 @@ fn a_sloppy_quorum_is_stale_between_the_restart_and_the_handoff() {
         "{output}"
     );
 }
+
+#[test]
+fn finished_sagas_are_not_called_a_lower_bound() {
+    for (outage, is_bound) in [("faults.0.duration=2s", false), ("faults.0.at=14s", true)] {
+        let output = report(TRANSFER_NODES, &fault("crash", "b"), &[outage]);
+        assert_eq!(
+            output.contains("lower bounds: saga_p99"),
+            is_bound,
+            "{output}"
+        );
+    }
+}
