@@ -127,7 +127,7 @@ fn ballot_note(run: &Run, store: &NodeShape) -> Option<String> {
         / durations.len() as f64;
     Some(format!(
         "{} runs {} to complete {}. A slot takes a mean of {}, and up to {}, until a proposer learns its value. \
-         `longest_decree` stops earlier, when a majority has accepted. A request whose proposer loses a slot waits for a later one.",
+         `ballots` and `longest_decree` stop earlier, when a majority has accepted. A request whose proposer loses a slot waits for a later one.",
         store.name,
         counted(ballots, "ballot"),
         counted(durations.len(), "slot"),
