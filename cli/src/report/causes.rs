@@ -217,6 +217,9 @@ fn clarification(part: &CausePart) -> &'static str {
         | Mechanism::TimedOut(Delay::Preempted | Delay::BallotBackoff) => {
             " (or queued for a thread meanwhile)"
         }
+        Mechanism::Spent(Delay::Heartbeat) => {
+            " (which resends entries, and starts the confirmation of reads that arrived during the previous round)"
+        }
         Mechanism::Compensating(_) => " (a step had already failed, so they could not succeed)",
         Mechanism::Unfinished(_) => " (unfinished when the run ends)",
         _ => "",

@@ -348,3 +348,21 @@ fn finished_sagas_are_not_called_a_lower_bound() {
         );
     }
 }
+
+#[test]
+fn a_raft_read_waits_for_a_heartbeat_and_not_for_a_follower() {
+    for millis in [20.0, 40.0] {
+        let output = report(
+            &format!(
+                "app: {{ kind: store, replication: {{ mode: raft, heartbeat: {millis}ms }} }}"
+            ),
+            "network: { links: { app->app: { latency: 30ms } } }\nslos: [p99 <= 50ms]",
+            &["workload.users.mix.reads=100%", "workload.users.rate=200/s"],
+        );
+        let wait = numbers(line_with(&output, "ms  waiting for the next heartbeat"))[0];
+        assert!(
+            (wait - millis).abs() < 2.0 && !output.contains("lagging"),
+            "{output}"
+        );
+    }
+}

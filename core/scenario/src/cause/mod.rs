@@ -198,6 +198,8 @@ pub enum Delay {
     LeaseExpiry,
     /// Waiting until a leader ships its log to a follower.
     FollowerLag,
+    /// Waiting until a consensus leader sends its next heartbeat.
+    Heartbeat,
     /// Waiting until a projection has applied an event.
     ProjectionLag,
     /// A saga's backoff before it retries a compensation.

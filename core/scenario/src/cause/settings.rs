@@ -35,6 +35,7 @@ fn setting_patterns(mechanism: Mechanism) -> &'static str {
         (M::LaggingReplica, _) => "@.replication.lag @.replication.batch @.replication.reads",
         (M::IsolatedReplica, _) => "@.replication.reads @.replication.read @.replication.write",
         (M::SloppyQuorum, _) => "@.replication.spares @.replication.handoff @.replication.read @.replication.write",
+        (_, Some(Delay::Heartbeat)) => "@.replication.heartbeat @.replication.reads",
         (_, Some(Delay::FollowerLag)) => "@.replication.lag @.replication.batch",
         (_, Some(Delay::Leaderless(Vacancy::SplitVote))) => "@.replication.election_spread",
         (_, Some(Delay::Leaderless(Vacancy::NoMajority))) => "@.replication.replicas @.replication.election_quorum @.replication.commit_quorum",

@@ -106,6 +106,7 @@ pub fn activity(delay: Delay) -> String {
         Delay::ProjectionLag => "waiting for @ to apply the latest event",
         Delay::CompensationRetry => "in backoff at @ after a failed compensation",
         Delay::StepRetry => "waiting for @ to retry a saga step",
+        Delay::Heartbeat => "waiting for the next heartbeat of @'s leader",
         Delay::Permit => "waiting for a permit from @",
         Delay::Timer => "waiting for a timer of @ to expire",
         Delay::Unknown => "waiting for @",

@@ -121,6 +121,7 @@ fn families_of_mechanism(mechanism: Mechanism) -> Option<&'static [&'static str]
             | Delay::Replica
             | Delay::Preempted
             | Delay::BallotBackoff
+            | Delay::Heartbeat
             | Delay::FollowerLag => STORE_FIGURES,
             _ => return None,
         },

@@ -26,6 +26,7 @@ pub(super) fn category(delay: Delay) -> Spent {
         | Delay::Lock
         | Delay::InDoubtLock
         | Delay::LeaseExpiry
+        | Delay::Heartbeat
         | Delay::FollowerLag
         | Delay::ProjectionLag
         | Delay::CompensationRetry

@@ -1,6 +1,7 @@
 //! Splits a wait inside a store, a broker or a coordinator, by following the event that ended it back through its lineage.
 
 use netsplit_base::time::Instant;
+use netsplit_engine::driver::Leadership;
 use netsplit_engine::internal::{Activity, ActivityChain, QuorumStore, Trigger};
 use netsplit_model::internal::cause::Delay;
 
@@ -84,7 +85,10 @@ impl<'a> CriticalPathBuilder<'a> {
                 self.add_wait(process, cause, from, arrived);
                 return self.add_wait(process, (Delay::Lock, Place::Process(handler)), arrived, to);
             }
-            let is_shipped = matches!(next_delay, Delay::Replication | Delay::FollowerLag);
+            let is_shipped = matches!(
+                next_delay,
+                Delay::Replication | Delay::FollowerLag | Delay::Heartbeat
+            );
             // A transaction resumes when the holder of its lock finishes a statement.
             let is_lock = cause == (Delay::Timer, here)
                 && run.is_transactional(process)
@@ -103,7 +107,7 @@ impl<'a> CriticalPathBuilder<'a> {
             next_delay = cause.0;
             if matches!(
                 next_delay,
-                Delay::Replication | Delay::Timer | Delay::Unknown
+                Delay::Replication | Delay::Heartbeat | Delay::Timer | Delay::Unknown
             ) {
                 cause = lag.unwrap_or(cause);
             }
@@ -220,13 +224,14 @@ impl<'a> CriticalPathBuilder<'a> {
         let plan = self.run.plan;
         let traits = &plan.shape.traits[usize::from(plan.shape.processes[process as usize].node)];
         let is_replicated = traits.keeps_writes && node_of(plan, process).members() > 1;
-        let has_leader = plan
-            .led_stores()
-            .any(|(store, _)| store.processes().contains(&process));
-        match (is_replicated, has_leader) {
-            (true, true) if is_for_peer => Delay::FollowerLag,
+        let leadership = plan.led_stores().find_map(|(store, leadership)| {
+            store.processes().contains(&process).then_some(leadership)
+        });
+        match (is_replicated, leadership) {
+            (true, Some(Leadership::Appointed)) if is_for_peer => Delay::FollowerLag,
+            (true, Some(_)) if is_for_peer => Delay::Heartbeat,
             // A coordinator has given up on its quorum.
-            (true, false) if is_last => Delay::Replica,
+            (true, None) if is_last => Delay::Replica,
             _ => Delay::Timer,
         }
     }
