@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use netsplit_core::experiment::Run;
 use netsplit_core::kernel::Effect;
+use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
 use netsplit_core::plan::{PlannedFault, RouteSettings};
 use netsplit_core::recording::{RouteWindow, What};
@@ -79,6 +80,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend(sloppy_quorum_note(run));
     notes.extend(late_duplicate_note(run));
     notes.extend(overlapping_faults_note(&run.summary));
+    notes.extend(successive_faults_note(run));
     notes.extend(pause_note(run));
     notes.extend(
         run.plan
@@ -125,6 +127,7 @@ fn retry_note(
     {
         " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts. To wait, add `backoff: exponential, base: 100ms` to `retry`."
     } else if 2 * repeats > totals.originals
+        && value(summary, "contested") < Some(0.5)
         && summary.nodes.iter().any(|node| node.queue_mean > 1.0)
         && 2 * totals.outcomes[Outcome::Timeout as usize] > totals.attempts
     {
@@ -193,6 +196,34 @@ fn overlapping_faults_note(summary: &Summary) -> Option<String> {
             .any(|other| fault.from.max(other.from) < fault.to.min(other.to))
     });
     (has_overlap && value(summary, "availability") < Some(1.0)).then(|| "Each failed request has one cause, so a fault early on its path can mask a simultaneous fault later on it.".to_owned())
+}
+
+/// Counts the failed requests that lasted from one fault into the next.
+fn successive_faults_note(run: &Run) -> Option<String> {
+    let faults = || {
+        run.plan
+            .faults
+            .iter()
+            .filter(|fault| fault.does_something())
+    };
+    let count = Facts::new(&run.plan, &run.recording)
+        .measured()
+        .iter()
+        .filter(|request| {
+            let ends = faults()
+                .map(|fault| fault.to)
+                .filter(|end| request.arrived < *end);
+            request.outcome.is_some()
+                && !request.is_success()
+                && ends.min().is_some_and(|end| {
+                    faults().any(|fault| (end..request.completed).contains(&fault.from))
+                })
+        })
+        .count();
+    (count > 0 && run.recording.sampled == 0).then(|| format!(
+        "{} lasted from one fault into the next, so an attempt and its retry can meet different faults.",
+        counted(count, "failed request")
+    ))
 }
 
 fn pause_note(run: &Run) -> Option<String> {

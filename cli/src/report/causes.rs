@@ -212,7 +212,7 @@ fn clarification(part: &CausePart) -> &'static str {
             " (including queueing, rejected attempts and backoff)"
         }
         Mechanism::Spent(Delay::Retransmission) => " (including their transit time)",
-        Mechanism::Spent(Delay::Replica) => " (including its service time)",
+        Mechanism::Spent(Delay::Replica) => " (including service time that overlaps no fsync)",
         Mechanism::Spent(Delay::Preempted | Delay::BallotBackoff)
         | Mechanism::TimedOut(Delay::Preempted | Delay::BallotBackoff) => {
             " (or queued for a thread meanwhile)"

@@ -61,6 +61,13 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
             "`store_peak` counts the calls that callers still wait for, so it omits those that have timed out.",
         ),
         (
+            value(summary, "stale_reads") == Some(0.0)
+                && summary
+                    .verdict("linearizable")
+                    .is_some_and(|verdict| verdict.holds == Holds::No),
+            "`stale_reads` is weaker than linearizability. It does not order overlapping writes, such as a retried write and a write between its attempts, and it omits the warm-up.",
+        ),
+        (
             has_closed_loop,
             "Closed-loop users send nothing while they wait, so a stall affects few requests (coordinated omission). An open loop measures its full cost.",
         ),

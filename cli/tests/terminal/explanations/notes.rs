@@ -366,3 +366,20 @@ fn a_raft_read_waits_for_a_heartbeat_and_not_for_a_follower() {
         );
     }
 }
+
+#[test]
+fn a_retry_that_meets_the_next_fault_is_reported() {
+    let run = |start| {
+        report(
+            "app: { kind: service, replicas: 2, handlers: { any: [{ work: 300ms }] } }",
+            &format!(
+                "calls: {{ users->app: {{ retry: {{ attempts: 2 }} }} }}\n\
+            faults: [{{ fault: crash, target: app/1, at: 5s, duration: 5s }}, {{ fault: crash, target: app/2, at: {start}s, duration: 5s }}]"
+            ),
+            &["workload.users.arrivals=constant"],
+        )
+    };
+    // 300 ms of requests at 20/s are on their second attempt.
+    assert!((5.0..=7.0).contains(&numbers(line_with(&run(10), "into the next"))[0]));
+    assert!(!run(11).contains("into the next"));
+}
