@@ -18,17 +18,6 @@ const WHOLE_RUN_METRICS: &str = "peak wasted duplicates terms writes_lost in_dou
 /// The notes that apply to a run. `lacks_causes` is true if the run was too large to diagnose.
 pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) -> Vec<String> {
     let summary = &run.summary;
-    let has_fault = run.plan.faults.iter().any(PlannedFault::does_something);
-    let has_passed_verdict = summary
-        .verdicts
-        .iter()
-        .any(|verdict| verdict.holds == Holds::Yes && !is_accounting(&verdict.id));
-    let has_timeouts = summary
-        .routes
-        .iter()
-        .any(|route| route.outcomes[Outcome::Timeout as usize] > 0);
-    let mut workloads = effective["workload"].as_object().into_iter().flatten();
-    let has_closed_loop = workloads.any(|(_, workload)| workload["loop"] == "closed");
     let mut notes = Vec::new();
     notes.extend(window_note(run));
     notes.extend(noise_note(summary, effective, has_timed_fault(&run.plan)));
@@ -41,6 +30,24 @@ pub(super) fn reading_notes(run: &Run, effective: &Value, lacks_causes: bool) ->
     notes.extend(recovery_note(run));
     notes.extend(first_leader_note(run));
     notes.extend(super::censoring::censoring_note(run));
+    notes.extend(scope_notes(run, effective, lacks_causes));
+    notes
+}
+
+/// The notes that say what a metric, a verdict or the report leaves out.
+fn scope_notes(run: &Run, effective: &Value, lacks_causes: bool) -> Vec<String> {
+    let (summary, mut notes) = (&run.summary, Vec::new());
+    let has_fault = run.plan.faults.iter().any(PlannedFault::does_something);
+    let has_passed_verdict = summary
+        .verdicts
+        .iter()
+        .any(|verdict| verdict.holds == Holds::Yes && !is_accounting(&verdict.id));
+    let has_timeouts = summary
+        .routes
+        .iter()
+        .any(|route| route.outcomes[Outcome::Timeout as usize] > 0);
+    let mut workloads = effective["workload"].as_object().into_iter().flatten();
+    let has_closed_loop = workloads.any(|(_, workload)| workload["loop"] == "closed");
     for (applies, note) in [
         (
             value(summary, "duplicates") > Some(0.0),

@@ -85,10 +85,7 @@ impl<'a> CriticalPathBuilder<'a> {
                 self.add_wait(process, cause, from, arrived);
                 return self.add_wait(process, (Delay::Lock, Place::Process(handler)), arrived, to);
             }
-            let is_shipped = matches!(
-                next_delay,
-                Delay::Replication | Delay::FollowerLag | Delay::Heartbeat
-            );
+            let is_shipped = is_replication_step(next_delay);
             // A transaction resumes when the holder of its lock finishes a statement.
             let is_lock = cause == (Delay::Timer, here)
                 && run.is_transactional(process)
@@ -346,4 +343,12 @@ impl<'a> CriticalPathBuilder<'a> {
         }
         self.add_segment(delay, place, from, to);
     }
+}
+
+/// True for a message to a peer, or for a timer that precedes such a message.
+fn is_replication_step(delay: Delay) -> bool {
+    matches!(
+        delay,
+        Delay::Replication | Delay::FollowerLag | Delay::Heartbeat
+    )
 }
