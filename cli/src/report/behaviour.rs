@@ -47,7 +47,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
             && totals.outcomes[Outcome::Conflict as usize] > 0
             && totals.outcomes[Outcome::Timeout as usize] > 0
         {
-            notes.push(format!("A step that times out keeps running at {}. Until it ends, its retry or compensation fails as `conflict`.", callee.name));
+            notes.push(format!("A step that times out keeps running at {}. Until it ends, its retry or compensation fails as `conflict`, so a retry needs a `backoff` that outlasts it.", callee.name));
         }
         if callee.kind == "orchestrator" && repeats > 0 {
             notes.push(format!(

@@ -78,7 +78,7 @@ fn disruption_note(run: &Run, store: &NodeShape, effective: &Value) -> Option<St
     }
     let at = first_vacancy(run, store, Vacancy::Deposed)?;
     Some(format!(
-        "A higher term deposes a working leader of {} at {}. Without `pre_vote: true`, a replica that hears no leader raises its term, and forces an election when it reconnects.",
+        "A higher term deposes a working leader of {} at {}. Without `pre_vote: true`, a replica that hears no leader raises its term, and forces an election once the others hear from it.",
         store.name,
         Unit::Seconds.print(at)
     ))

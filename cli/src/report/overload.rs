@@ -210,7 +210,7 @@ fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<Strin
         .is_some_and(|calls| calls.values().any(|call| call["propagate"] == true));
     (is_leaf && serves_all && !has_deadlines && totals.worked > 0).then(|| {
         format!(
-            " At its mean service time, {} can serve up to {}.",
+            " At its mean service time, {} can serve up to {} with all its replicas.",
             node.node,
             Unit::PerSecond
                 .print(thread_nanos_per_second * totals.left as f64 / totals.worked as f64),

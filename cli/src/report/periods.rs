@@ -36,6 +36,10 @@ pub(super) fn format_periods(run: &Run) -> String {
         .collect();
     bounds.retain(|time| start < *time && *time < end);
     let requests = Facts::new(&run.plan, &run.recording).measured();
+    // Without a fault, thirds show whether failures are steady, or belong to the start or to a growing queue.
+    if bounds.is_empty() && value(&run.summary, "availability").is_some_and(|ratio| ratio < 1.0) {
+        bounds.extend([1.0, 2.0].map(|third| start + (end - start) * third / 3.0));
+    }
     if bounds.is_empty() || requests.is_empty() || run.recording.sampled > 0 {
         return String::new();
     }

@@ -42,7 +42,7 @@ pub(super) fn resend_note(
     });
     if !has_resent && node.kind == "orchestrator" && has_retried {
         return Some(format!(
-            "The backoff of {} between attempts doubles each time, and gets up to 50 % of jitter.",
+            "The backoff of {} before it repeats a compensation doubles each time, and gets up to 50 % of jitter. The retries of a step follow its call's `retry`.",
             node.name
         ));
     }

@@ -383,3 +383,17 @@ fn a_retry_that_meets_the_next_fault_is_reported() {
     assert!((5.0..=7.0).contains(&numbers(line_with(&run(10), "into the next"))[0]));
     assert!(!run(11).contains("into the next"));
 }
+
+#[test]
+fn failures_without_a_fault_are_split_by_time() {
+    let output = report(
+        "app: { kind: store, replication: { mode: raft } }",
+        "",
+        &["warm_up=0s"],
+    );
+    let rows = section(&output, "Requests by start time").lines().skip(1);
+    assert_eq!(
+        rows.map(|row| numbers(row)[3] > 0.0).collect::<Vec<_>>(),
+        [true, false, false]
+    );
+}
