@@ -110,12 +110,26 @@ fn starvation_note(run: &Run, store: &NodeShape) -> Option<String> {
 fn ballot_note(run: &Run, store: &NodeShape) -> Option<String> {
     value(&run.summary, "contested").filter(|ratio| *ratio > 0.1)?;
     let (mut start_times, mut durations, mut ballots) = (BTreeMap::new(), BTreeMap::new(), 0);
+    let (mut streaks, mut longest_streak) = (BTreeMap::<_, usize>::new(), 0);
     for observation in Facts::new(&run.plan, &run.recording).observations_of(store) {
-        if let Observed::Decree { decree, change, .. } = observation.what {
+        if let Observed::Decree {
+            decree,
+            change,
+            ballot,
+        } = observation.what
+        {
             let start = *start_times.entry(decree).or_insert(observation.at);
-            ballots += usize::from(change == DecreeChange::Begun);
-            if matches!(change, DecreeChange::Learned(_)) {
-                durations.entry(decree).or_insert(observation.at - start);
+            match change {
+                DecreeChange::Begun => {
+                    let streak = streaks.entry(ballot.proposer()).or_default();
+                    *streak += 1;
+                    (ballots, longest_streak) = (ballots + 1, longest_streak.max(*streak));
+                }
+                DecreeChange::Learned(chosen) if !durations.contains_key(&decree) => {
+                    durations.insert(decree, observation.at - start);
+                    streaks.remove(&chosen.proposed.proposer());
+                }
+                _ => {}
             }
         }
     }
@@ -127,7 +141,7 @@ fn ballot_note(run: &Run, store: &NodeShape) -> Option<String> {
         / durations.len() as f64;
     Some(format!(
         "{} runs {} to complete {}. A slot takes a mean of {}, and up to {}, until a proposer learns its value. \
-         `ballots` and `longest_decree` stop earlier, when a majority has accepted. A request whose proposer loses a slot waits for a later one.",
+         `ballots` and `longest_decree` stop earlier, when a majority has accepted. A request whose proposer loses a slot waits for a later one: a proposer runs up to {longest_streak} ballots before it wins a slot, and waits up to `backoff` whenever it is preempted.",
         store.name,
         counted(ballots, "ballot"),
         counted(durations.len(), "slot"),
