@@ -11,6 +11,7 @@ use netsplit_core::recording::{RouteWindow, What};
 use netsplit_core::summary::{RouteSummary, Summary};
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
+use netsplit_core::vocabulary::Feedback;
 use netsplit_core::vocabulary::Outcome;
 use serde_json::Value;
 
@@ -23,7 +24,8 @@ use super::transactions::{
     abandoned_sagas_note, lock_backlog_note, resend_note, step_timeout_note,
 };
 
-pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
+/// The notes on each route.
+fn call_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
     for ((route, totals), series) in topology
         .routes
@@ -64,7 +66,15 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     }
     let calls = run.summary.routes.iter().zip(&run.plan.settings[0].routes);
     notes.extend(calls.filter_map(|(totals, settings)| final_failure_note(totals, settings)));
-    for node in &topology.nodes {
+    notes.extend(
+        (0..topology.routes.len()).filter_map(|route| closed_breaker_note(run, route, effective)),
+    );
+    notes
+}
+
+pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
+    let mut notes = call_notes(run, effective);
+    for node in &run.summary.topology.nodes {
         notes.extend(resend_note(&run.summary, node, effective));
         notes.extend(fresh_quorum_note(run, node, effective));
         notes.extend(step_timeout_note(run, node, effective));
@@ -167,6 +177,42 @@ fn final_failure_note(totals: &RouteSummary, settings: &RouteSettings) -> Option
             outcome.word()
         )
     })
+}
+
+/// Explains why a circuit breaker that counts consecutive failures never opened.
+fn closed_breaker_note(run: &Run, route: usize, effective: &Value) -> Option<String> {
+    let totals = &run.summary.routes[route];
+    let breaker = &effective["calls"][&totals.route]["breaker"];
+    let counts_only_failures =
+        breaker["enabled"] == true && breaker["rate"].is_null() && breaker["slow"].is_null();
+    let threshold = breaker["failures"]
+        .as_u64()
+        .filter(|_| counts_only_failures && run.recording.sampled == 0)?;
+    let calls = run
+        .recording
+        .guarded
+        .iter()
+        .filter(|call| usize::from(call.asked.route) == route);
+    let mut results: Vec<_> = calls
+        .filter_map(|call| Some((call.asked.process, call.told?)))
+        .collect();
+    results.sort_by_key(|(caller, result)| (*caller, result.turn));
+    let by_caller = results.chunk_by(|(left, _), (right, _)| left == right);
+    let streaks = by_caller
+        .flat_map(|results| results.split(|(_, result)| result.shows == Feedback::Success));
+    let longest = streaks
+        .map(|streak| {
+            streak
+                .iter()
+                .filter(|(_, result)| result.shows == Feedback::Failure)
+                .count() as u64
+        })
+        .max()?;
+    ((1..threshold).contains(&longest) && totals.outcomes[Outcome::BreakerOpen as usize] == 0).then(|| format!(
+        "The circuit breaker of {} stays closed: it needs {threshold} consecutive failures, and sees at most {longest}. It covers all replicas of the callee, so any success resets the count. \
+         `outlier_detection` acts on each replica.",
+        totals.route
+    ))
 }
 
 fn no_conflict_note(summary: &Summary) -> Option<String> {

@@ -397,3 +397,18 @@ fn failures_without_a_fault_are_split_by_time() {
         [true, false, false]
     );
 }
+
+#[test]
+fn a_breaker_that_stays_closed_states_its_longest_streak() {
+    // Round robin alternates between the replicas.
+    let settings = ["nodes.app.replicas=2", "workload.users.arrivals=constant"];
+    let run = |target| {
+        report(
+            &format!("app: {SERVICE}"),
+            &(fault("crash", target) + "calls: { users->app: { breaker: { failures: 3 } } }"),
+            &settings,
+        )
+    };
+    assert!(run("app/1").contains("needs 3 consecutive failures, and sees at most 1."));
+    assert!(!run("app").contains("stays closed"));
+}
