@@ -412,3 +412,26 @@ fn a_breaker_that_stays_closed_states_its_longest_streak() {
     assert!(run("app/1").contains("needs 3 consecutive failures, and sees at most 1."));
     assert!(!run("app").contains("stays closed"));
 }
+
+#[test]
+fn only_an_open_period_in_doubt_is_a_lower_bound() {
+    for (outage, is_open) in [
+        ("faults.0.duration=3s", false),
+        ("faults.0.duration=20s", true),
+    ] {
+        let output = report(
+            TRANSFER_NODES,
+            &fault("crash", "app"),
+            &[
+                "nodes.app.protocol=two-phase",
+                "network.latency=50ms",
+                outage,
+            ],
+        );
+        assert!(
+            number_after(&output, "\n  left_in_doubt ") > 0.0,
+            "{output}"
+        );
+        assert_eq!(output.contains("in doubt (at least)"), is_open, "{output}");
+    }
+}
