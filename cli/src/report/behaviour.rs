@@ -133,7 +133,7 @@ fn retry_note(
     } else if fails_fast
         && is_full_outage
         && is_immediate
-        && value(summary, "availability") < Some(1.0)
+        && value(summary, "availability").is_some_and(|ratio| 0.0 < ratio && ratio < 1.0)
     {
         " Without `backoff`, a retry follows at once, so even a short outage can use up all attempts. To wait, add `backoff: exponential, base: 100ms` to `retry`."
     } else if 2 * repeats > totals.originals
@@ -157,7 +157,9 @@ fn retry_note(
 fn final_failure_note(totals: &RouteSummary, settings: &RouteSettings) -> Option<String> {
     let counts = Outcome::ALL.iter().zip(&totals.outcomes);
     let failures = counts.filter(|(outcome, count)| {
-        **count > 0 && !outcome.is_success() && **outcome != Outcome::Cancelled
+        **count > 0
+            && !outcome.is_success()
+            && !matches!(outcome, Outcome::Cancelled | Outcome::Declined)
     });
     let (outcome, count) = failures
         .filter(|(outcome, _)| {
@@ -167,7 +169,7 @@ fn final_failure_note(totals: &RouteSummary, settings: &RouteSettings) -> Option
     let rule = if *outcome == Outcome::Compensated {
         "It is the saga's final result, which `retry.on` cannot include."
     } else {
-        "A call retries only the failures in `retry.on`, by default the transient ones such as errors, timeouts and refused connections."
+        "A call retries only the failures in its `retry.on`."
     };
     (settings.retry.attempts > 1).then(|| {
         format!(

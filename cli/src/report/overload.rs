@@ -208,7 +208,16 @@ fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<Strin
     let has_deadlines = effective["calls"]
         .as_object()
         .is_some_and(|calls| calls.values().any(|call| call["propagate"] == true));
-    (is_leaf && serves_all && !has_deadlines && totals.worked > 0).then(|| {
+    // A mean over a slowdown is the capacity of neither period.
+    let processes = run.summary.topology.nodes[index].processes();
+    let is_slowed = run.plan.faults.iter().any(|fault| {
+        matches!(fault.effect, Some(Effect::Slow(_)))
+            && fault
+                .processes
+                .iter()
+                .any(|process| processes.contains(process))
+    });
+    (is_leaf && !is_slowed && serves_all && !has_deadlines && totals.worked > 0).then(|| {
         format!(
             " At its mean service time, {} can serve up to {} with all its replicas.",
             node.node,

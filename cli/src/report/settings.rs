@@ -110,7 +110,12 @@ impl<'a> Settings<'a> {
             {
                 rows.push((
                     format!("calls.{}", route.name),
-                    "no timeout, no retry".to_owned(),
+                    if topology.nodes[route.to as usize].endpoints().len() > 1 {
+                        "no timeout, no retry, balance: round-robin"
+                    } else {
+                        "no timeout, no retry"
+                    }
+                    .to_owned(),
                 ));
             }
         }
