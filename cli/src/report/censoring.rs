@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::cause::{Harm, Part};
+use netsplit_core::internal::cause::Harm;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::listed;
 use netsplit_core::summary::Holds;
@@ -21,13 +21,11 @@ pub(super) fn censored_ids(run: &Run) -> Vec<&'static str> {
     if value(summary, "first_leader") >= Some(summary.window.1 - summary.window.0 - 1e-9) {
         ids.push("first_leader");
     }
-    let is_open =
-        |period: &Part| period.amount + 1e-6 >= (run.recording.end - period.witness.at).as_secs();
     if value(summary, "left_in_doubt") > Some(0.0)
         && Harm::InDoubt
             .parts(&Facts::new(&run.plan, &run.recording))
             .iter()
-            .any(is_open)
+            .any(|period| period.lasts_until(run.recording.end))
     {
         ids.extend(["in_doubt", "locked"]);
     }

@@ -398,6 +398,11 @@ impl Cause {
 }
 
 impl Part {
+    /// For a duration that starts at its witness: true if it lasts until `end`, allowing for rounding.
+    pub fn lasts_until(&self, end: Instant) -> bool {
+        self.amount + 1e-6 >= (end - self.witness.at).as_secs()
+    }
+
     /// The same occurrence with another amount.
     #[must_use]
     pub fn weighing(self, amount: f64) -> Self {

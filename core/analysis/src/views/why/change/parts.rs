@@ -73,7 +73,7 @@ impl Profile {
     }
 }
 
-/// Drops the farthest traces, which come last, until the mean latency is within 3 % of the percentile.
+/// Drops outliers until the mean latency is within 3 % of the percentile. `traces` must be sorted by distance from `latency`.
 fn near_percentile(mut traces: Vec<&Trace>, latency: f64) -> Vec<&Trace> {
     let mean = |traces: &[&Trace]| {
         traces.iter().map(|trace| trace.latency).sum::<f64>() / traces.len() as f64

@@ -71,7 +71,7 @@ pub struct Profile {
     pub(super) thread_times_by_type: Vec<Vec<CauseTotals>>,
     /// For each node: that time over all tasks, in nanoseconds.
     pub(super) holding_times: Vec<f64>,
-    /// The arrival of the first request that timed out, or else of the slowest request.
+    /// The arrival time of the first request that timed out, or else of the slowest request.
     pub(super) stall_start: Option<Instant>,
     /// For each node: the time for which that request holds a thread.
     pub(super) stalled_thread_times: Vec<CauseTotals>,
@@ -183,12 +183,9 @@ impl Profiler {
                     .iter()
                     .find(|(harm, ..)| *harm == Harm::InDoubt)?;
                 // The longest period in doubt explains the verdict only if it is still open.
-                let is_open = |part: &Part| {
-                    part.amount + 1e-6 >= (self.recording.end - part.witness.at).as_secs()
-                };
                 return parts
                     .iter()
-                    .any(is_open)
+                    .any(|period| period.lasts_until(self.recording.end))
                     .then(|| (verdict.id.clone(), *harm));
             }
             let mut of_data = self
