@@ -11,8 +11,7 @@ use netsplit_core::recording::{RouteWindow, What};
 use netsplit_core::summary::{RouteSummary, Summary};
 use netsplit_core::topology::NodeShape;
 use netsplit_core::unit::Unit;
-use netsplit_core::vocabulary::Feedback;
-use netsplit_core::vocabulary::Outcome;
+use netsplit_core::vocabulary::{Feedback, Outcome};
 use serde_json::Value;
 
 use super::elections::election_notes;
@@ -296,6 +295,9 @@ fn healed_partition_note(run: &Run, fault: &PlannedFault) -> Option<String> {
         .copied()
         .filter(|link| is_cut_call(*link))
         .collect();
+    if links.is_empty() {
+        return None;
+    }
     for entry in &run.recording.entries {
         match entry.what {
             What::Lost {

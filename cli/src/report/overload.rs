@@ -7,6 +7,7 @@ use netsplit_core::experiment::Run;
 use netsplit_core::kernel::Effect;
 use netsplit_core::luck::Distribution;
 use netsplit_core::plan::PlannedFault;
+use netsplit_core::recording::RouteSeries;
 use netsplit_core::summary::RouteSummary;
 use netsplit_core::time::Span;
 use netsplit_core::topology::NodeShape;
@@ -94,19 +95,27 @@ fn longest_service_time(settings: &Value) -> f64 {
         .fold(0.0, f64::max)
 }
 
+/// The attempt counts of the calls to a node, excluding traffic between its replicas.
+fn inbound_series(run: &Run, index: usize) -> impl Iterator<Item = &RouteSeries> {
+    let routes = run.summary.topology.routes.iter();
+    routes
+        .zip(&run.recording.routes)
+        .filter(move |(route, _)| route.to as usize == index && !route.is_between_peers())
+        .map(|(_, series)| series)
+}
+
+fn has_outbound_route(run: &Run, index: usize) -> bool {
+    let mut routes = run.summary.topology.routes.iter();
+    routes.any(|route| route.from as usize == index)
+}
+
 /// The measured capacity of a saturated node.
 fn saturation_note(run: &Run, index: usize) -> Option<String> {
     let (node, (start, end)) = (&run.summary.nodes[index], run.summary.window);
     let utilisation = node.utilisation.filter(|ratio| *ratio >= SATURATION)?;
-    let routes = run
-        .summary
-        .topology
-        .routes
-        .iter()
-        .zip(&run.recording.routes);
-    let inbound =
-        routes.filter(|(route, _)| route.to as usize == index && !route.is_between_peers());
-    let attempts: u64 = inbound.map(|(_, series)| series.window.attempts).sum();
+    let attempts: u64 = inbound_series(run, index)
+        .map(|series| series.window.attempts)
+        .sum();
     Some(format!(
         "{} is saturated: its threads are {} busy, its callers attempt {}, and its throughput is {}.",
         node.node,
@@ -164,16 +173,8 @@ fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
 
 /// The attempts per second on the calls to a node, in a range of time bins.
 fn attempt_rate(run: &Run, index: usize, bins: Range<usize>) -> f64 {
-    let routes = run
-        .summary
-        .topology
-        .routes
-        .iter()
-        .zip(&run.recording.routes);
-    let inbound =
-        routes.filter(|(route, _)| route.to as usize == index && !route.is_between_peers());
-    let counts =
-        inbound.flat_map(|(_, series)| series.attempts.iter().take(bins.end).skip(bins.start));
+    let counts = inbound_series(run, index)
+        .flat_map(|series| series.attempts.iter().take(bins.end).skip(bins.start));
     counts.map(|count| f64::from(*count)).sum::<f64>()
         / (bins.len() as f64 * run.recording.bin.as_secs())
 }
@@ -188,7 +189,7 @@ fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<Strin
     let thread_nanos_per_second = run.recording.windows[index].slot_area as f64
         / (run.summary.window.1 - run.summary.window.0)
         / utilisation;
-    let is_leaf = routes.iter().all(|route| route.from as usize != index);
+    let is_leaf = !has_outbound_route(run, index);
     // A request that is dropped or cancelled leaves without its service time.
     let mut inbound = routes
         .iter()
@@ -243,13 +244,7 @@ fn blocked_threads_note(run: &Run, index: usize) -> Option<String> {
         totals.worked as f64 / totals.left as f64 / 1e9,
     );
     let busy_threads = thread_seconds / (run.summary.window.1 - run.summary.window.0);
-    let has_calls = run
-        .summary
-        .topology
-        .routes
-        .iter()
-        .any(|route| route.from as usize == index);
-    (has_calls && held > 2.0 * service_time).then(|| format!(
+    (has_outbound_route(run, index) && held > 2.0 * service_time).then(|| format!(
         "A request holds a thread of {} for a mean of {}, also while it waits for calls or peers. That keeps {busy_threads:.1} of {:.0} threads busy, and a mean of {:.1} requests queue for one. See `concurrency`.",
         node.node,
         Unit::Seconds.print(held),

@@ -27,7 +27,8 @@ const HARM_COLUMNS: [(Harm, &str); 9] = [
     (Harm::CommitAborts, "aborted"),
 ];
 
-/// A row for each period between the starts and ends of faults; empty if there is only one period, or if requests were sampled.
+/// A row for each period between the starts and ends of faults, or for each third of a run that fails without them.
+/// Empty if there is only one period, or if requests were sampled.
 pub(super) fn format_periods(run: &Run) -> String {
     let ((start, end), faults) = (run.summary.window, &run.summary.faults);
     let mut bounds: Vec<_> = faults

@@ -58,7 +58,7 @@ fn service_time_paths(path: &str, value: &Value) -> Vec<String> {
         .collect()
 }
 
-/// The written latency or packet loss of the link on which time is lost.
+/// The path of the latency or packet loss setting behind a network delay, if the scenario sets it.
 fn link_path(run: &Run, cause: Cause, settings: &Settings<'_>) -> Option<String> {
     let (route, key) = match (cause.place, cause.mechanism.delay()?) {
         (Place::Call(route), Delay::Network | Delay::Replication) => (route, "latency"),
@@ -88,7 +88,7 @@ fn uses_stream(run: &Run, place: Place) -> bool {
     })
 }
 
-/// The settings of a cause's mechanism at its node and at the calls to it.
+/// The paths of the settings that affect a cause's mechanism, at its node and on the calls to that node.
 fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
     let (topology, node) = (&run.summary.topology, place.node(&run.plan.shape));
     let (name, mut paths) = (&topology.nodes[usize::from(node)].name, Vec::new());

@@ -23,24 +23,22 @@ pub(super) fn resend_note(
     effective: &Value,
 ) -> Option<String> {
     let (topology, settings) = (&summary.topology, &effective["nodes"][&node.name]);
-    let has_resent = topology
-        .routes
-        .iter()
-        .zip(&summary.routes)
-        .any(|(route, totals)| {
-            topology.nodes[route.from as usize].name == node.name
-                && topology.nodes[route.to as usize].kind == "participant"
-                && totals.attempts > totals.originals
-        });
     let (timeout, attempts) = (
         settings["timeout"].as_str()?,
         settings["attempts"].as_u64()?,
     );
-    let mut routes = topology.routes.iter().zip(&summary.routes);
-    let has_retried = routes.any(|(route, totals)| {
-        topology.nodes[route.from as usize].name == node.name && totals.attempts > totals.originals
-    });
-    if !has_resent && node.kind == "orchestrator" && has_retried {
+    let routes = topology.routes.iter().zip(&summary.routes);
+    let retried_callees: Vec<_> = routes
+        .filter(|(route, totals)| {
+            topology.nodes[route.from as usize].name == node.name
+                && totals.attempts > totals.originals
+        })
+        .map(|(route, _)| &topology.nodes[route.to as usize])
+        .collect();
+    let has_resent = retried_callees
+        .iter()
+        .any(|callee| callee.kind == "participant");
+    if !has_resent && node.kind == "orchestrator" && !retried_callees.is_empty() {
         return Some(format!(
             "The backoff of {} before it repeats a compensation doubles each time, and gets up to 50 % of jitter. The retries of a step follow its call's `retry`.",
             node.name
