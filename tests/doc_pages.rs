@@ -19,10 +19,7 @@ impl Page {
         let link = self.path.replace("docs/", "](");
         headings.iter().any(|heading| {
             let mut parts = include_str!("../docs/README.md").split("\n## ");
-            parts
-                .find(|part| part.starts_with(heading))
-                .expect(heading)
-                .contains(&link)
+            parts.find(|part| part.starts_with(heading)).expect(heading).contains(&link)
         })
     }
 }
@@ -74,9 +71,5 @@ fn parse(path: String, text: &str) -> Page {
         blocks.push((language.trim().to_owned(), body.to_owned()));
         rest = after;
     }
-    Page {
-        path,
-        blocks,
-        code_spans: spans,
-    }
+    Page { path, blocks, code_spans: spans }
 }

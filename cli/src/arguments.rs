@@ -427,21 +427,16 @@ fn parse_setting(text: &str) -> Result<(String, String), String> {
 }
 
 fn seed(text: &str) -> Result<u32, String> {
-    text.parse()
-        .map_err(|_| format!("expected a whole number from 0 to {}", u32::MAX))
+    text.parse().map_err(|_| format!("expected a whole number from 0 to {}", u32::MAX))
 }
 
 fn request(text: &str) -> Result<u32, String> {
-    text.parse()
-        .map_err(|_| "expected a request number, starting at 0".to_owned())
+    text.parse().map_err(|_| "expected a request number, starting at 0".to_owned())
 }
 
 fn parse_seed_count(text: &str) -> Result<u32, String> {
     const MAX: u32 = 10_000;
-    let number = text
-        .parse()
-        .ok()
-        .filter(|number| (1..=MAX).contains(number));
+    let number = text.parse().ok().filter(|number| (1..=MAX).contains(number));
     number.ok_or_else(|| format!("expected a whole number from 1 to {MAX}"))
 }
 
@@ -486,9 +481,7 @@ fn to_one_sentence(text: &str) -> String {
         .take_while(|line| !line.starts_with("Usage:") && !line.starts_with("For more"))
         .filter(|line| !line.is_empty());
     let joined = lines.collect::<Vec<_>>().join(" ");
-    joined
-        .trim_start_matches("error: ")
-        .replace(" tip: ", "; tip: ")
+    joined.trim_start_matches("error: ").replace(" tip: ", "; tip: ")
 }
 
 #[cfg(test)]

@@ -78,9 +78,7 @@ pub fn invoke(
         interrupt,
     }));
     let result = commands::execute(&parsed_args.command);
-    let captured = CURRENT_STREAMS
-        .take()
-        .map(|streams| streams.captured_output);
+    let captured = CURRENT_STREAMS.take().map(|streams| streams.captured_output);
     let outcome = result.map_err(|issues| output::format_issues(&source::positioned(issues)))?;
     Ok(Captured {
         code: crate::exit_code(outcome),

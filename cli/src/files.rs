@@ -26,15 +26,9 @@ pub(crate) fn check_outputs(
         _ => None,
     };
     let mut seen_outputs = Vec::new();
-    for (flag, file) in outputs
-        .iter()
-        .filter_map(|(flag, file)| Some((flag, (*file)?)))
-    {
+    for (flag, file) in outputs.iter().filter_map(|(flag, file)| Some((flag, (*file)?))) {
         let conflict_error = |conflict: &str| {
-            Err(file_error(
-                file,
-                format!("{flag} would overwrite {conflict}; choose another file"),
-            ))
+            Err(file_error(file, format!("{flag} would overwrite {conflict}; choose another file")))
         };
         let file_id = file_identity(file);
         if file_id.is_some() && file_id == input_id {
@@ -61,10 +55,7 @@ pub(crate) fn check_outputs(
 pub(crate) fn write(file: &Path, text: &str) -> Result<(), Issues> {
     let result = resolve_destination(file).and_then(|destination| match destination {
         Destination::Standard(stream) => stream.as_file().write_all(text.as_bytes()),
-        Destination::Stream => File::options()
-            .append(true)
-            .open(file)?
-            .write_all(text.as_bytes()),
+        Destination::Stream => File::options().append(true).open(file)?.write_all(text.as_bytes()),
         Destination::File(path) => replace_file(&path, text),
     });
     result.map_err(|cause| file_error(file, format!("cannot write this file: {cause}")))
@@ -91,10 +82,7 @@ fn resolve_destination(file: &Path) -> io::Result<Destination> {
     // `canonicalize` alone fails on a link whose target does not exist yet.
     let mut path = std::path::absolute(file)?;
     for _ in 0..MAX_SYMLINKS {
-        let (folder, name) = path
-            .parent()
-            .zip(path.file_name())
-            .ok_or(ErrorKind::NotFound)?;
+        let (folder, name) = path.parent().zip(path.file_name()).ok_or(ErrorKind::NotFound)?;
         let folder = folder.canonicalize()?;
         if folder.starts_with("/proc") || folder.starts_with("/dev/fd") {
             return Ok(Destination::Stream);

@@ -76,10 +76,7 @@ pub(crate) fn print_issues(issues: &Issues) {
 
 /// The text that [`print_issues`] prints.
 pub(crate) fn format_issues(issues: &Issues) -> String {
-    let lines = issues
-        .0
-        .iter()
-        .map(|issue| sanitize_line(&issue.to_string()));
+    let lines = issues.0.iter().map(|issue| sanitize_line(&issue.to_string()));
     lines.collect::<Vec<_>>().join("\n")
 }
 
@@ -100,10 +97,7 @@ pub(crate) fn print_note(text: &str) {
 
 /// Replaces characters that could control a terminal or spoof output with U+FFFD. Line breaks are kept.
 pub(crate) fn sanitize(text: &str) -> String {
-    text.replace(
-        |character: char| character != '\n' && is_unsafe_character(character),
-        "\u{fffd}",
-    )
+    text.replace(|character: char| character != '\n' && is_unsafe_character(character), "\u{fffd}")
 }
 
 /// Like [`sanitize`], but also replaces line breaks. Used for titles and names.
@@ -132,10 +126,7 @@ mod tests {
         let expected = format!("a{0}[2J\nb{0}c{0}{0}{0}{0}{0}", '\u{fffd}');
         assert_eq!(sanitize(title), expected);
         assert_eq!(sanitize_line(title), expected.replace('\n', "\u{fffd}"));
-        assert_eq!(
-            sanitize_line("caf\u{e9} \u{5e9}\u{5dc}"),
-            "caf\u{e9} \u{5e9}\u{5dc}"
-        );
+        assert_eq!(sanitize_line("caf\u{e9} \u{5e9}\u{5dc}"), "caf\u{e9} \u{5e9}\u{5dc}");
     }
 
     #[test]

@@ -46,11 +46,7 @@ impl Progress {
 
     /// A spinner that counts the bytes of [`Self::wrap_reader`].
     pub(crate) fn byte_counter(message: &str) -> Self {
-        Self::start(
-            message,
-            None,
-            "{spinner} {elapsed} {decimal_bytes} {wide_msg}",
-        )
+        Self::start(message, None, "{spinner} {elapsed} {decimal_bytes} {wide_msg}")
     }
 
     fn start(message: &str, steps: Option<u64>, template: &str) -> Self {
@@ -59,10 +55,7 @@ impl Progress {
             return Self(ProgressBar::hidden(), interrupt.unwrap_or_default());
         }
         let bar = steps.map_or_else(ProgressBar::no_length, ProgressBar::new);
-        let progress = Self(
-            bar.with_style(progress_style(template)),
-            Interrupt::default(),
-        );
+        let progress = Self(bar.with_style(progress_style(template)), Interrupt::default());
         progress.set_message(message);
         progress.0.enable_steady_tick(REDRAW_INTERVAL);
         progress

@@ -38,9 +38,7 @@ pub(crate) fn open(source: &str) -> Result<Link, Issues> {
 /// # Errors
 /// Those of [`open`].
 pub(crate) fn open_with_text(source: &str) -> Result<(Link, Option<String>), Issues> {
-    let contents = (source == "-" || is_file(source))
-        .then(|| read_source(source))
-        .transpose()?;
+    let contents = (source == "-" || is_file(source)).then(|| read_source(source)).transpose()?;
     let mut link = match &contents {
         Some(contents) => parse_scenario(display_name(source), &contents.text)?,
         None if presets::find(source).is_some() => Link::open(&format!("lab={source}"), ""),
@@ -70,10 +68,7 @@ pub(crate) fn open_or_all_labs(text: Option<&str>) -> Result<Vec<(String, Link)>
     };
     match text {
         Some(text) => Ok(vec![open_named(text)?]),
-        None => presets::all()
-            .iter()
-            .map(|preset| open_named(preset.id))
-            .collect(),
+        None => presets::all().iter().map(|preset| open_named(preset.id)).collect(),
     }
 }
 
@@ -140,11 +135,7 @@ impl DecodedText {
 }
 
 fn read_source(source: &str) -> Result<DecodedText, Issues> {
-    let result = if source == "-" {
-        read_and_decode(standard_input())
-    } else {
-        read_file(source)
-    };
+    let result = if source == "-" { read_and_decode(standard_input()) } else { read_file(source) };
     result.map_err(|problem| source_error(display_name(source), &problem))
 }
 
@@ -173,9 +164,7 @@ fn parse_scenario(name: &str, text: &str) -> Result<Link, Issues> {
     let text = scenario_json(text).map_err(|refusal| source_error(name, &refusal.problem))?;
     let document = Document::parse(&text);
     SCENARIO_FILES.with_borrow_mut(|files| files.push(text));
-    Ok(Link::to(
-        document.map_err(|issues| with_source_name(name, issues))?,
-    ))
+    Ok(Link::to(document.map_err(|issues| with_source_name(name, issues))?))
 }
 
 /// Adds the line and column to each issue that originates in a scenario file. Issues caused by `--set` get no position.
@@ -283,11 +272,7 @@ fn read_bytes(input: impl Read, max_bytes: usize) -> Result<Vec<u8>, ReadError> 
 }
 
 fn source_error(path: &str, problem: &str) -> Issues {
-    Issue {
-        path: path.to_owned(),
-        problem: problem.to_owned(),
-    }
-    .into()
+    Issue { path: path.to_owned(), problem: problem.to_owned() }.into()
 }
 
 #[cfg(test)]

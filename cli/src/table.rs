@@ -18,10 +18,7 @@ impl Table {
     /// Creates an empty table whose columns in `numbers` are right-aligned.
     pub(crate) fn new(numbers: Range<usize>) -> Self {
         let rows = Vec::new();
-        Self {
-            numeric_columns: numbers,
-            rows,
-        }
+        Self { numeric_columns: numbers, rows }
     }
 
     /// Adds a row. Line breaks and control characters in a cell are replaced.
@@ -33,13 +30,8 @@ impl Table {
     /// The formatted rows, without line breaks.
     pub(crate) fn lines(&self) -> Vec<String> {
         let column_count = self.rows.iter().map(Vec::len).max().unwrap_or(0);
-        let widths: Vec<_> = (0..column_count)
-            .map(|column| self.column_width(column))
-            .collect();
-        self.rows
-            .iter()
-            .map(|row| self.format_row(row, &widths))
-            .collect()
+        let widths: Vec<_> = (0..column_count).map(|column| self.column_width(column)).collect();
+        self.rows.iter().map(|row| self.format_row(row, &widths)).collect()
     }
 
     /// The formatted rows, each followed by a line break.

@@ -33,15 +33,10 @@ pub(crate) fn run_experiment<E: Experiment + Send>(
         let spawn = |_| scope.spawn(worker);
         let workers: Vec<_> = (0..jobs.unwrap_or_else(core_count)).map(spawn).collect();
         for worker in workers {
-            worker
-                .join()
-                .unwrap_or_else(|cause| panic::resume_unwind(cause));
+            worker.join().unwrap_or_else(|cause| panic::resume_unwind(cause));
         }
     });
-    shared_state
-        .0
-        .into_inner()
-        .unwrap_or_else(PoisonError::into_inner)
+    shared_state.0.into_inner().unwrap_or_else(PoisonError::into_inner)
 }
 
 /// Runs `work` in a rayon pool of `jobs` threads.
@@ -63,9 +58,7 @@ fn run_worker<E: Experiment + Send>(
     let mut experiment = lock_ignoring_poison(shared);
     while !experiment.is_over() && !has_panicked.load(Ordering::Relaxed) {
         let Some((number, trial)) = experiment.next_trial() else {
-            experiment = trial_finished
-                .wait(experiment)
-                .unwrap_or_else(PoisonError::into_inner);
+            experiment = trial_finished.wait(experiment).unwrap_or_else(PoisonError::into_inner);
             continue;
         };
         drop(experiment);

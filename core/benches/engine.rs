@@ -116,9 +116,7 @@ fn record(plan: &Arc<Plan>) -> Recording {
 #[divan::bench(sample_count = 20)]
 fn kernel_mm8(bencher: Bencher<'_, '_>) {
     const EVENTS: u32 = 1_000_000;
-    bencher
-        .counter(ItemsCount::new(EVENTS))
-        .bench(|| Kernel::new().run(black_box(EVENTS)));
+    bencher.counter(ItemsCount::new(EVENTS)).bench(|| Kernel::new().run(black_box(EVENTS)));
 }
 
 /// Events per second of the whole engine, including recording.
@@ -136,9 +134,7 @@ fn engine_busy(bencher: Bencher<'_, '_>) {
 fn run(bencher: Bencher<'_, '_>, name: &str) {
     let plan = plan(name);
     let events = record(&plan).events;
-    bencher
-        .counter(ItemsCount::new(events))
-        .bench(|| record(black_box(&plan)));
+    bencher.counter(ItemsCount::new(events)).bench(|| record(black_box(&plan)));
 }
 
 /// Simulates the first `events` events of a longer run.
@@ -203,15 +199,8 @@ fn check_transactions(bencher: Bencher<'_, '_>) {
 fn raft_machine(bencher: Bencher<'_, '_>, in_flight: u64) {
     const WRITES: u64 = 10_000;
     let write = |request: u64| ClientCommand::Execute {
-        stamp: Some(Stamp {
-            session: request,
-            sequence: 0,
-            unanswered: 0,
-        }),
-        command: Command::Write {
-            key: request as u32 % 1000,
-            value: request as u32,
-        },
+        stamp: Some(Stamp { session: request, sequence: 0, unanswered: 0 }),
+        command: Command::Write { key: request as u32 % 1000, value: request as u32 },
     };
     bencher
         .counter(ItemsCount::new(WRITES))
@@ -242,18 +231,13 @@ fn raft_judged(bencher: Bencher<'_, '_>, users: u64) {
 fn raft(bencher: Bencher<'_, '_>, users: u64, run: fn(&Arc<Plan>)) {
     let plan = raft_plan(users);
     let writes = writes(&record(&plan));
-    bencher
-        .counter(ItemsCount::new(writes))
-        .bench(|| run(black_box(&plan)));
+    bencher.counter(ItemsCount::new(writes)).bench(|| run(black_box(&plan)));
 }
 
 fn raft_plan(users: u64) -> Arc<Plan> {
     let mut document = Document::parse(RAFT_TEXT).expect("written above");
     let duration = format!("{}ms", if users == 1 { 150 } else { 30 });
-    for (path, value) in [
-        ("workload.users.users", users.into()),
-        ("duration", duration.into()),
-    ] {
+    for (path, value) in [("workload.users.users", users.into()), ("duration", duration.into())] {
         document.set(path, value).expect("it is there");
     }
     let scenario = document.scenario().expect("it is fine");

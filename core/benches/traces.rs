@@ -25,10 +25,7 @@ fn main() {
     import();
     let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
     let peak = status.lines().find_map(|line| line.strip_prefix("VmHWM:"));
-    println!(
-        "Peak memory of the import: {}",
-        peak.map_or("unknown", str::trim)
-    );
+    println!("Peak memory of the import: {}", peak.map_or("unknown", str::trim));
     println!("\n```text");
     divan::main();
     println!("```");
@@ -47,17 +44,9 @@ fn span(trace: u64, depth: u64) -> Value {
     let id = |depth: u64| format!("{:016x}", (noise << 8) | (depth + 1));
     let route = format!("/api/route{}", trace % 8);
     let attributes = if depth == 2 * SERVICES - 1 {
-        [
-            ("db.system", "postgresql"),
-            ("db.name", "shop"),
-            ("db.statement", "SELECT * FROM items"),
-        ]
+        [("db.system", "postgresql"), ("db.name", "shop"), ("db.statement", "SELECT * FROM items")]
     } else {
-        [
-            ("http.method", "GET"),
-            ("http.route", &*route),
-            ("http.scheme", "http"),
-        ]
+        [("http.method", "GET"), ("http.route", &*route), ("http.scheme", "http")]
     };
     json!({
         "traceId": format!("{noise:016x}{:016x}", trace + 1),

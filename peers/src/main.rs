@@ -73,23 +73,21 @@ mod raft {
 
     fn measure(bencher: Bencher<'_, '_>, replicas: u32, in_flight: u64, batch: bool) {
         let counted = bencher.counter(ItemsCount::new(ENTRIES));
-        counted
-            .with_inputs(|| netsplit_raft::group(replicas, batch))
-            .bench_values(|mut group| {
-                netsplit_raft::replicate(&mut group, ENTRIES, in_flight);
-                group
-            });
+        counted.with_inputs(|| netsplit_raft::group(replicas, batch)).bench_values(|mut group| {
+            netsplit_raft::replicate(&mut group, ENTRIES, in_flight);
+            group
+        });
     }
 
     fn measure_tikv(bencher: Bencher<'_, '_>, replicas: u32, in_flight: u64, batch: bool) {
         let counted = bencher.counter(ItemsCount::new(ENTRIES));
-        counted
-            .with_inputs(|| tikv_raft::Group::new(u64::from(replicas), batch))
-            .bench_values(|mut group| {
+        counted.with_inputs(|| tikv_raft::Group::new(u64::from(replicas), batch)).bench_values(
+            |mut group| {
                 group.replicate(ENTRIES, in_flight);
                 assert!(group.applied().all(|applied| applied == ENTRIES));
                 group
-            });
+            },
+        );
     }
 }
 

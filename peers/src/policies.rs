@@ -34,9 +34,7 @@ pub(crate) fn netsplit_limiter(clock: &Clock, calls: u32) -> u32 {
         burst: BURST,
         wait: Span::ZERO,
     });
-    (0..calls)
-        .map(|_| u32::from(bucket.take(clock.now(), Span::ZERO) == Grant::Now))
-        .sum()
+    (0..calls).map(|_| u32::from(bucket.take(clock.now(), Span::ZERO) == Grant::Now)).sum()
 }
 
 /// Requests `calls` tokens from a `governor` limiter, and returns the number granted.

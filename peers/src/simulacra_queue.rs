@@ -53,11 +53,7 @@ impl Station {
 
 /// Simulates `events` events, and returns the time of the last in nanoseconds.
 pub(crate) fn run(events: u32) -> u64 {
-    let mut station = Station {
-        rng: SimRng::new(1),
-        busy: 0,
-        waiting: VecDeque::new(),
-    };
+    let mut station = Station { rng: SimRng::new(1), busy: 0, waiting: VecDeque::new() };
     let mut simulation = Simulation::new();
     simulation.schedule_in(Duration::from_nanos(0), Event::Arrival(0));
     for _ in 0..events {

@@ -37,9 +37,7 @@ impl Group {
             mail: VecDeque::new(),
             applied: vec![0; voters.len()],
         };
-        group.nodes[0]
-            .campaign()
-            .expect("it may stand for election");
+        group.nodes[0].campaign().expect("it may stand for election");
         group.deliver();
         assert_eq!(group.nodes[0].raft.state, StateRole::Leader);
         group
@@ -86,10 +84,7 @@ impl Group {
             self.mail.extend(ready.take_messages());
             self.applied[index] += count_commands(&ready.take_committed_entries());
             let store = node.raft.raft_log.store.clone();
-            store
-                .wl()
-                .append(ready.entries())
-                .expect("memory is enough");
+            store.wl().append(ready.entries()).expect("memory is enough");
             if let Some(state) = ready.hs() {
                 store.wl().set_hardstate(state.clone());
             }
@@ -107,8 +102,5 @@ impl Group {
 
 /// Counts the entries with a payload, which excludes a new leader's no-op entry.
 fn count_commands(entries: &[Entry]) -> u64 {
-    entries
-        .iter()
-        .filter(|entry| !entry.data.is_empty())
-        .count() as u64
+    entries.iter().filter(|entry| !entry.data.is_empty()).count() as u64
 }

@@ -3,11 +3,7 @@
 //! `cargo run -p netsplit-picture --example samples -- <folder>`
 
 #[path = "../tests/pictures/samples/mod.rs"]
-#[allow(
-    dead_code,
-    missing_docs,
-    reason = "written for the tests, which use the rest"
-)]
+#[allow(dead_code, missing_docs, reason = "written for the tests, which use the rest")]
 mod samples;
 
 use std::fmt::Write as _;
@@ -19,9 +15,7 @@ use netsplit_picture::theme::Theme;
 use netsplit_picture::{STYLE, svg};
 
 fn main() -> io::Result<()> {
-    let folder = env::args()
-        .nth(1)
-        .map_or_else(|| PathBuf::from("."), PathBuf::from);
+    let folder = env::args().nth(1).map_or_else(|| PathBuf::from("."), PathBuf::from);
     fs::create_dir_all(&folder)?;
     let scenes = [samples::diagrams(), samples::charts()].concat();
     for (name, scene) in &scenes {
@@ -30,20 +24,11 @@ fn main() -> io::Result<()> {
             fs::write(file, svg::standalone(scene, theme))?;
         }
     }
-    for (theme, is_vertical) in [
-        ("light", false),
-        ("dark", false),
-        ("light", true),
-        ("dark", true),
-    ] {
-        let page_scenes = scenes
-            .iter()
-            .filter(|(name, _)| name.ends_with("-down") == is_vertical);
+    for (theme, is_vertical) in [("light", false), ("dark", false), ("light", true), ("dark", true)]
+    {
+        let page_scenes = scenes.iter().filter(|(name, _)| name.ends_with("-down") == is_vertical);
         let suffix = if is_vertical { "-down" } else { "" };
-        fs::write(
-            folder.join(format!("{theme}{suffix}.html")),
-            overview_page(theme, page_scenes),
-        )?;
+        fs::write(folder.join(format!("{theme}{suffix}.html")), overview_page(theme, page_scenes))?;
     }
     Ok(())
 }
@@ -55,10 +40,7 @@ fn overview_page<'a>(
     let mut figures = String::new();
     for (name, scene) in scenes {
         let markup = svg::to_text(scene);
-        let _ = writeln!(
-            figures,
-            "<figure><figcaption>{name}</figcaption>{markup}</figure>"
-        );
+        let _ = writeln!(figures, "<figure><figcaption>{name}</figcaption>{markup}</figure>");
     }
     format!(
         "<!doctype html><html lang=\"en\" data-theme=\"{theme}\"><meta charset=\"utf-8\"><title>Samples</title>\n\

@@ -27,10 +27,7 @@ impl Curve {
                 samples.push((previous.0 + previous.1.distance(point), point));
             }
         }
-        Self {
-            segments: pieces,
-            samples,
-        }
+        Self { segments: pieces, samples }
     }
 
     /// The total arc length.
@@ -43,18 +40,11 @@ impl Curve {
         let target = fraction.clamp(0.0, 1.0) * self.length();
         let next_index = self.samples.partition_point(|sample| sample.0 < target);
         let Some(end) = self.samples.get(next_index) else {
-            return self
-                .samples
-                .last()
-                .map_or(Point::default(), |sample| sample.1);
+            return self.samples.last().map_or(Point::default(), |sample| sample.1);
         };
         let start = self.samples[next_index.saturating_sub(1)];
         let span = end.0 - start.0;
-        let local_fraction = if span > 0.0 {
-            (target - start.0) / span
-        } else {
-            0.0
-        };
+        let local_fraction = if span > 0.0 { (target - start.0) / span } else { 0.0 };
         start.1.towards(end.1, local_fraction)
     }
 
@@ -70,10 +60,7 @@ impl Curve {
             _ => {
                 // Sample two pixels to either side, because a fixed fraction of a long curve could span a bend.
                 let delta = 2.0 / self.length().max(4.0);
-                (
-                    self.point_at(fraction - delta),
-                    self.point_at(fraction + delta),
-                )
+                (self.point_at(fraction - delta), self.point_at(fraction + delta))
             }
         };
         let length = from.distance(to);
@@ -87,8 +74,7 @@ impl Curve {
     /// The point at a fraction of the arc length, offset to the right by `distance`.
     pub(crate) fn offset_point_at(&self, fraction: f64, distance: f64) -> Point {
         let direction = self.tangent_at(fraction);
-        self.point_at(fraction)
-            .shifted(-direction.y * distance, direction.x * distance)
+        self.point_at(fraction).shifted(-direction.y * distance, direction.x * distance)
     }
 
     /// Sample points for collision tests.
@@ -124,11 +110,7 @@ impl Curve {
     #[must_use]
     pub(crate) fn shifted(&self, dx: f64, dy: f64) -> Self {
         let pieces = self.segments.iter();
-        Self::new(
-            pieces
-                .map(|piece| piece.map(|point| point.shifted(dx, dy)))
-                .collect(),
-        )
+        Self::new(pieces.map(|piece| piece.map(|point| point.shifted(dx, dy))).collect())
     }
 }
 
@@ -141,10 +123,7 @@ fn first_distinct(piece: &[Point; 4], order: [usize; 3], from: Point) -> Point {
 /// The point of a cubic piece at a parameter from 0 to 1.
 pub(crate) fn bezier(piece: &[Point; 4], fraction: f64) -> Point {
     let [first, second, third] = [0, 1, 2].map(|i| piece[i].towards(piece[i + 1], fraction));
-    let (left, right) = (
-        first.towards(second, fraction),
-        second.towards(third, fraction),
-    );
+    let (left, right) = (first.towards(second, fraction), second.towards(third, fraction));
     left.towards(right, fraction)
 }
 

@@ -33,16 +33,10 @@ const MAX_NAME_WIDTH: f64 = 110.0;
 
 /// Draws an excerpt of an operation history. The scene is wider than `width` pixels if its labels need more space.
 pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
-    let name_widths = excerpt
-        .lanes
-        .iter()
-        .map(|lane| Face::Small.width(&lane.node));
+    let name_widths = excerpt.lanes.iter().map(|lane| Face::Small.width(&lane.node));
     let left = name_widths.fold(0.0, f64::max).min(MAX_NAME_WIDTH) + 14.0;
     let event_positions = event_positions(excerpt, left, width);
-    let painter = Painter {
-        excerpt,
-        event_positions,
-    };
+    let painter = Painter { excerpt, event_positions };
     let tops = painter.lane_tops();
     let bottom = tops.last().copied().unwrap_or_default();
     let right = painter.event_positions.last().copied().unwrap_or(left);
@@ -52,9 +46,7 @@ pub fn draw(excerpt: &Excerpt, width: f64) -> Scene {
         scene.elements.extend(painter.draw_lane(lane, *top, left));
     }
     for (number, dependency) in (1..).zip(&excerpt.circle) {
-        scene
-            .elements
-            .extend(painter.draw_dependency(dependency, number, &tops));
+        scene.elements.extend(painter.draw_dependency(dependency, number, &tops));
     }
     let at = Point::new(right, bottom + 18.0);
     let caption = "time \u{2192}";
@@ -69,10 +61,7 @@ fn accessible_label(excerpt: &Excerpt) -> String {
     if descriptions.is_empty() {
         return "Operations in the history".to_owned();
     }
-    format!(
-        "Operations that prove the violation. {}.",
-        descriptions.join(". ")
-    )
+    format!("Operations that prove the violation. {}.", descriptions.join(". "))
 }
 
 /// The x coordinate of each event, followed by the right edge. The positions fill at least `width`. If not all labels fit, only the labels of the
@@ -80,9 +69,7 @@ fn accessible_label(excerpt: &Excerpt) -> String {
 fn event_positions(excerpt: &Excerpt, left: f64, width: f64) -> Vec<f64> {
     let available_width = width - 6.0 - left;
     let with_all_labels = min_positions(excerpt, |_| true);
-    let fits = with_all_labels
-        .last()
-        .is_some_and(|end| *end <= available_width);
+    let fits = with_all_labels.last().is_some_and(|end| *end <= available_width);
     let event_positions = if fits || excerpt.proof.is_empty() {
         with_all_labels
     } else {
@@ -90,10 +77,7 @@ fn event_positions(excerpt: &Excerpt, left: f64, width: f64) -> Vec<f64> {
     };
     let end = event_positions.last().copied().unwrap_or_default().max(1.0);
     let scale = (available_width / end).max(1.0);
-    event_positions
-        .into_iter()
-        .map(|x| left + x * scale)
-        .collect()
+    event_positions.into_iter().map(|x| left + x * scale).collect()
 }
 
 /// The tightest event positions that fit the labels of the bars that `needs_label` selects.
@@ -119,11 +103,7 @@ fn end_of(bar: &Bar, event_count: usize) -> usize {
 
 /// The width that a bar's label needs.
 fn label_width(bar: &Bar, excerpt: &Excerpt) -> f64 {
-    let marker_width = if excerpt.last == Some(bar.request) {
-        MARKER_WIDTH
-    } else {
-        0.0
-    };
+    let marker_width = if excerpt.last == Some(bar.request) { MARKER_WIDTH } else { 0.0 };
     let widths = label_lines(bar).map(|line| Face::Detail.width(&line));
     widths.fold(0.0, f64::max) + marker_width + 2.0 * PAD + 4.0
 }
@@ -188,9 +168,7 @@ impl Painter<'_> {
     fn bar_bounds(&self, bar: &Bar, next: Option<&Bar>, top: f64, height: f64) -> Rect {
         let x = self.event_positions[bar.from as usize];
         let end = self.event_positions[end_of(bar, self.excerpt.places as usize)];
-        let end = next.map_or(end, |next| {
-            end.min(self.event_positions[next.from as usize] - 3.0)
-        });
+        let end = next.map_or(end, |next| end.min(self.event_positions[next.from as usize] - 3.0));
         Rect::new(x, top, (end - x).max(4.0), height)
     }
 
@@ -209,13 +187,7 @@ impl Painter<'_> {
             if fitted == text {
                 let baseline = rect.y + f64::from(line) * LINE_HEIGHT + LINE_HEIGHT;
                 let at = Point::new(rect.x + PAD + marker_width, baseline);
-                children.push(Element::words(
-                    "p-live",
-                    Face::Small,
-                    at,
-                    Anchor::Start,
-                    text,
-                ));
+                children.push(Element::words("p-live", Face::Small, at, Anchor::Start, text));
             }
         }
         let element = Element::group(self.bar_class(bar, is_evidence), Group::of(children));
@@ -262,21 +234,15 @@ impl Painter<'_> {
         let left = |rect: Rect| rect.x + (rect.width * 0.3).min(60.0);
         let right = |rect: Rect| rect.right() - (rect.width * 0.3).min(60.0);
         let (start, end, bow) = match from_lane.cmp(&to_lane) {
-            std::cmp::Ordering::Less => (
-                Point::new(left(from), from.bottom()),
-                Point::new(left(to), to.y),
-                (1.0, -1.0),
-            ),
-            std::cmp::Ordering::Greater => (
-                Point::new(right(from), from.y),
-                Point::new(right(to), to.bottom()),
-                (-1.0, 1.0),
-            ),
-            std::cmp::Ordering::Equal => (
-                Point::new(right(from), from.y),
-                Point::new(left(to), to.y),
-                (-1.0, -1.0),
-            ),
+            std::cmp::Ordering::Less => {
+                (Point::new(left(from), from.bottom()), Point::new(left(to), to.y), (1.0, -1.0))
+            }
+            std::cmp::Ordering::Greater => {
+                (Point::new(right(from), from.y), Point::new(right(to), to.bottom()), (-1.0, 1.0))
+            }
+            std::cmp::Ordering::Equal => {
+                (Point::new(right(from), from.y), Point::new(left(to), to.y), (-1.0, -1.0))
+            }
         };
         draw_curved_arrow(start, end, bow, number)
     }
@@ -301,10 +267,8 @@ fn draw_curved_arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> 
         coordinates(controls[1]),
         coordinates(head_base)
     );
-    let (half_width, head_length) = (
-        print(ARROWHEAD_LENGTH * 0.5),
-        print(-ARROWHEAD_LENGTH * bow.1),
-    );
+    let (half_width, head_length) =
+        (print(ARROWHEAD_LENGTH * 0.5), print(-ARROWHEAD_LENGTH * bow.1));
     let tip = format!(
         "M{}l-{half_width} 0l{half_width} {head_length}l{half_width} {}Z",
         coordinates(head_base),
@@ -321,13 +285,7 @@ fn draw_curved_arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> 
         Element::stroke("p-failed", curve, 2.0),
         Element::path("p-head p-tip p-way-failure", tip),
         Element::circle("p-sign is-bad", at, 9.5),
-        Element::words(
-            "p-sign-letter",
-            Face::Digit,
-            at.shifted(0.0, 4.3),
-            Anchor::Middle,
-            text,
-        ),
+        Element::words("p-sign-letter", Face::Digit, at.shifted(0.0, 4.3), Anchor::Middle, text),
     ]
 }
 
@@ -364,10 +322,7 @@ mod tests {
             let scene = draw_history(&STALE_READ, width);
             let text = to_text(&scene);
             assert!(scene.width >= width - 1.0, "{}", scene.width);
-            assert!(
-                text.contains(">write a value that is quite long</text>"),
-                "{text}"
-            );
+            assert!(text.contains(">write a value that is quite long</text>"), "{text}");
             assert!(text.contains(">read \u{2192} 1</text>"), "{text}");
             assert_eq!(text.matches("is-proof").count(), 3);
             assert_eq!(text.matches("is-aside").count(), 1);

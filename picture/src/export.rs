@@ -46,9 +46,7 @@ impl<'a> Renderer<'a> {
         height: Option<f64>,
     ) -> Result<Self, Issue> {
         if let Some(reason) = &run.summary.truncated {
-            return Err(Issue::whole(format!(
-                "cannot draw a truncated run. {reason}"
-            )));
+            return Err(Issue::whole(format!("cannot draw a truncated run. {reason}")));
         }
         let (topology, positions) = (&run.summary.topology, document.positions());
         Ok(Self {
@@ -61,10 +59,7 @@ impl<'a> Renderer<'a> {
                 (Some(width), None) => for_width(topology, &positions, width),
                 (None, _) => natural_layout(topology, &positions, height),
             },
-            size: (
-                width.unwrap_or(DEFAULT_SIZE.0),
-                height.unwrap_or(DEFAULT_SIZE.1),
-            ),
+            size: (width.unwrap_or(DEFAULT_SIZE.0), height.unwrap_or(DEFAULT_SIZE.1)),
         })
     }
 
@@ -76,12 +71,7 @@ impl<'a> Renderer<'a> {
         let at = Instant::from_secs(at);
         if id == DIAGRAM {
             let (topology, frame) = (&self.run.summary.topology, self.replay.frame(at));
-            return Ok(diagram::draw(
-                topology,
-                &self.layout,
-                &frame,
-                &Marks::default(),
-            ));
+            return Ok(diagram::draw(topology, &self.layout, &frame, &Marks::default()));
         }
         netsplit_analysis::internal::measure_causes(&self.replay, self.run);
         let snapshot = self.replay.figure(id, at).ok_or_else(|| {
@@ -130,45 +120,25 @@ fn natural_layout(
     // Text stays readable down to a scale of 0.75, so keep the horizontal layout if it is only slightly too tall.
     let scale =
         |layout: &Layout| scale_to_fit((layout.width, layout.height), None, height).min(0.75);
-    if scale(&vertical) > scale(&horizontal) {
-        vertical
-    } else {
-        horizontal
-    }
+    if scale(&vertical) > scale(&horizontal) { vertical } else { horizontal }
 }
 
 /// The error for an unknown id. It lists every valid id, because no other command does.
 fn not_found(noun: &str, id: &str, valid_ids: impl Iterator<Item = String>) -> Issue {
     let id_list = valid_ids.collect::<Vec<_>>().join(", ");
-    Issue::whole(format!(
-        "{noun}: expected one of {id_list}, found {:?}",
-        shorten(id)
-    ))
+    Issue::whole(format!("{noun}: expected one of {id_list}, found {:?}", shorten(id)))
 }
 
 /// The largest scale factor at which `size` fits within `width` and `height`; 1 if both are `None`.
 pub fn scale_to_fit(size: (f64, f64), width: Option<f64>, height: Option<f64>) -> f64 {
-    let factors = [
-        width.map(|max| max / size.0),
-        height.map(|max| max / size.1),
-    ];
-    factors
-        .into_iter()
-        .flatten()
-        .reduce(f64::min)
-        .unwrap_or(1.0)
+    let factors = [width.map(|max| max / size.0), height.map(|max| max / size.1)];
+    factors.into_iter().flatten().reduce(f64::min).unwrap_or(1.0)
 }
 
 /// Adds the simulated time below a frame of an animation.
 pub fn with_timestamp(mut scene: Scene, at: f64) -> Scene {
     let position = Point::new(scene.width - 12.0, scene.height + FOOTER_HEIGHT / 2.0);
     scene.height += FOOTER_HEIGHT;
-    scene.push(Element::words(
-        "",
-        Face::Name,
-        position,
-        Anchor::End,
-        format!("{at:.3} s"),
-    ));
+    scene.push(Element::words("", Face::Name, position, Anchor::End, format!("{at:.3} s")));
     scene
 }

@@ -51,22 +51,12 @@ impl Point {
 impl Rect {
     /// A rectangle from its top left corner and its size.
     pub const fn new(x: f64, y: f64, width: f64, height: f64) -> Self {
-        Self {
-            x,
-            y,
-            width,
-            height,
-        }
+        Self { x, y, width, height }
     }
 
     /// A rectangle from its centre and its size.
     pub fn around(center: Point, width: f64, height: f64) -> Self {
-        Self::new(
-            center.x - width / 2.0,
-            center.y - height / 2.0,
-            width,
-            height,
-        )
+        Self::new(center.x - width / 2.0, center.y - height / 2.0, width, height)
     }
 
     /// The x coordinate of the right edge.
@@ -87,11 +77,7 @@ impl Rect {
     /// Returns this rectangle translated by `(dx, dy)`.
     #[must_use]
     pub fn shifted(&self, dx: f64, dy: f64) -> Self {
-        Self {
-            x: self.x + dx,
-            y: self.y + dy,
-            ..*self
-        }
+        Self { x: self.x + dx, y: self.y + dy, ..*self }
     }
 
     /// This rectangle with x and y exchanged.

@@ -97,11 +97,7 @@ pub fn shown(text: &str, limit: usize) -> String {
     let mut visible_chars: Vec<char> = Vec::new();
     let mut combining_marks = 0;
     for letter in text.chars().take(limit * 8).filter_map(visible_char) {
-        combining_marks = if is_combining_mark(letter) {
-            combining_marks + 1
-        } else {
-            0
-        };
+        combining_marks = if is_combining_mark(letter) { combining_marks + 1 } else { 0 };
         let is_extra_space = letter == ' ' && visible_chars.last().is_none_or(|last| *last == ' ');
         if combining_marks <= 2 && !is_extra_space {
             visible_chars.push(letter);
@@ -115,11 +111,7 @@ fn truncate(visible_chars: &[char], original: &str, limit: usize) -> String {
     if is_too_long {
         with_ellipsis(&visible_chars[..visible_chars.len().min(limit.saturating_sub(1))])
     } else {
-        visible_chars
-            .iter()
-            .collect::<String>()
-            .trim_end()
-            .to_owned()
+        visible_chars.iter().collect::<String>().trim_end().to_owned()
     }
 }
 

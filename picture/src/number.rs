@@ -28,11 +28,7 @@ pub(crate) fn append_coordinate(text: &mut String, value: f64) {
 
 /// Formats a ratio as a percentage: `41 %`, `0.3 %`. Only exactly 0 and 1 give 0 % and 100 %.
 pub fn percent(share: f64) -> String {
-    let percentage = if share.is_finite() {
-        share * 100.0
-    } else {
-        0.0
-    };
+    let percentage = if share.is_finite() { share * 100.0 } else { 0.0 };
     match percentage {
         h if h <= 0.0 => "0 %".to_owned(),
         h if h < 0.1 => "<0.1 %".to_owned(),
@@ -44,20 +40,12 @@ pub fn percent(share: f64) -> String {
 
 /// Formats a count with its noun: `1 replica`, `3 replicas`.
 pub fn plural(count: usize, noun: &str) -> String {
-    if count == 1 {
-        format!("1 {noun}")
-    } else {
-        format!("{count} {noun}s")
-    }
+    if count == 1 { format!("1 {noun}") } else { format!("{count} {noun}s") }
 }
 
 /// Removes trailing zeros from a decimal number: `2.50` becomes `2.5`, and `3.0` becomes `3`.
 pub fn trimmed(text: &str) -> &str {
-    if text.contains('.') {
-        text.trim_end_matches('0').trim_end_matches('.')
-    } else {
-        text
-    }
+    if text.contains('.') { text.trim_end_matches('0').trim_end_matches('.') } else { text }
 }
 
 #[cfg(test)]

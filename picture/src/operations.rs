@@ -41,11 +41,8 @@ pub fn draw(
     let lanes = &operations.lanes;
     let lanes_height = lanes.len().max(1) as f64 * LANE_HEIGHT;
     let plot = options.plot_area(lanes_height);
-    let mut scene = Scene::new(
-        "p-operations",
-        options.width,
-        lanes_height + HEADER_HEIGHT + FOOTER_HEIGHT,
-    );
+    let mut scene =
+        Scene::new("p-operations", options.width, lanes_height + HEADER_HEIGHT + FOOTER_HEIGHT);
     scene.interactive = options.interactive;
     scene.label = accessible_label(operations, highlight);
     scene.elements.extend(options.draw_background(plot));
@@ -88,9 +85,7 @@ fn tab_stop(operations: &Operations, highlight: Highlight<'_>) -> Option<u32> {
     let first_evidence = highlight.evidence.iter().copied().find(exists);
     let earliest = || bars().min_by(|left, right| left.from.total_cmp(&right.from));
     let selected = highlight.chosen.filter(exists);
-    selected
-        .or(first_evidence)
-        .or_else(|| earliest().map(|bar| bar.request))
+    selected.or(first_evidence).or_else(|| earliest().map(|bar| bar.request))
 }
 
 /// Draws the lane labels, and a separator line between the lanes of different nodes.
@@ -146,10 +141,8 @@ impl Painter<'_> {
         let to = bar.to.map_or(self.axis.right, |to| self.axis.x(to));
         let rect = Rect::new(from, top, (to - from).max(MIN_BAR_WIDTH), BAR_HEIGHT);
         let is_evidence = self.highlight.evidence.contains(&bar.request);
-        let mut children = vec![
-            Element::rect("p-touch", touch_target(rect), 0.0),
-            outline(bar, rect),
-        ];
+        let mut children =
+            vec![Element::rect("p-touch", touch_target(rect), 0.0), outline(bar, rect)];
         children.extend(failure_marker(bar, rect));
         let marker_width = if is_evidence { 13.0 } else { 0.0 };
         if is_evidence {
@@ -167,26 +160,16 @@ impl Painter<'_> {
             children,
         };
         let element = Element::group(self.bar_class(bar, is_evidence, is_selected), group);
-        element
-            .keyed(format!("{}-{}", bar.request, bar.from))
-            .titled(shown(&bar.says, 240))
+        element.keyed(format!("{}-{}", bar.request, bar.from)).titled(shown(&bar.says, 240))
     }
 
     fn tabindex(&self, request: u32) -> i32 {
-        if self.tab_stop == Some(request) {
-            0
-        } else {
-            -1
-        }
+        if self.tab_stop == Some(request) { 0 } else { -1 }
     }
 
     fn bar_class(&self, bar: &Bar, is_evidence: bool, is_selected: bool) -> String {
         let mut class = String::from("p-press p-operation");
-        let kind = if bar.label.starts_with('w') {
-            " is-write"
-        } else {
-            " is-read"
-        };
+        let kind = if bar.label.starts_with('w') { " is-write" } else { " is-read" };
         class.push_str(match bar.tone {
             Tone::Plain | Tone::Good => kind,
             Tone::Busy => " is-busy",
@@ -217,10 +200,7 @@ pub(crate) fn outline(bar: &Bar, rect: Rect) -> Element {
     }
     let (left, right) = (print(rect.x), print(rect.right()));
     let (top, bottom) = (print(rect.y), print(rect.bottom()));
-    Element::path(
-        "p-operation-bar",
-        format!("M{right} {top}H{left}V{bottom}H{right}"),
-    )
+    Element::path("p-operation-bar", format!("M{right} {top}H{left}V{bottom}H{right}"))
 }
 
 /// A cross at the end of a failed operation.
@@ -249,11 +229,5 @@ fn bar_label(bar: &Bar, rect: Rect, marker_width: f64, max_x: f64) -> Option<Ele
         (outside_x + width <= max_x).then_some(outside_x)?
     };
     let at = Point::new(x, baseline);
-    Some(Element::words(
-        "p-live",
-        Face::Small,
-        at,
-        Anchor::Start,
-        text,
-    ))
+    Some(Element::words("p-live", Face::Small, at, Anchor::Start, text))
 }

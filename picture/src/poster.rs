@@ -73,11 +73,7 @@ impl Poster {
         for variant in &block.variants {
             let mut design = document.clone();
             change(&mut design, &variant.settings)?;
-            runs.push((
-                variant.name.as_str(),
-                runner::run(&design, link.seed)?,
-                design,
-            ));
+            runs.push((variant.name.as_str(), runner::run(&design, link.seed)?, design));
         }
         if runs.is_empty() {
             runs.push(("", runner::run(&document, link.seed)?, document.clone()));
@@ -90,17 +86,11 @@ impl Poster {
             .filter(|_| runs.len() == 1)
             .and_then(|index| step_comparison(&link.document, index));
         let finding = Finder::default().find(worst_design, run, baseline.as_ref(), &brief)?;
-        let panels = runs
-            .into_iter()
-            .map(|run| Panel::new(run, link, &finding))
-            .collect();
+        let panels = runs.into_iter().map(|run| Panel::new(run, link, &finding)).collect();
         let (clip, (from, to)) = (&finding.clip, finding.clip.range);
-        let autoplays = link
-            .shown("autoplay")
-            .map_or(link.at.is_none(), |value| value == "1");
+        let autoplays = link.shown("autoplay").map_or(link.at.is_none(), |value| value == "1");
         let instants = if autoplays && from < to {
-            clip.speed(&design.outline)
-                .instants((from, to), FRAME_COUNT)
+            clip.speed(&design.outline).instants((from, to), FRAME_COUNT)
         } else {
             vec![link.at.unwrap_or(clip.still)]
         };
@@ -132,18 +122,12 @@ impl Poster {
             1 => self.draw(WIDE_SIZE, 1),
             _ => self.draw(NARROW_SIZE, 2),
         };
-        Ok([
-            (".svg", wide_svg?),
-            (".narrow.svg", self.draw(NARROW_SIZE, 1)?),
-        ])
+        Ok([(".svg", wide_svg?), (".narrow.svg", self.draw(NARROW_SIZE, 1)?)])
     }
 
     fn draw(&self, size: (f64, f64), columns: usize) -> Result<String, Issue> {
         let has_captions = self.has_captions
-            && self
-                .panels
-                .iter()
-                .any(|panel| panel.name.len() + panel.headline_metric.len() > 0);
+            && self.panels.iter().any(|panel| panel.name.len() + panel.headline_metric.len() > 0);
         let top = if has_captions { CAPTION_HEIGHT } else { 0.0 };
         let rows = self.panels.len().div_ceil(columns);
         let (width, height) = (size.0 * columns as f64, (top + size.1) * rows as f64);
@@ -155,24 +139,17 @@ impl Poster {
             let _ = writeln!(out, "<g transform=\"translate({x:.1} {y:.1})\">{svg}</g>");
         };
         for (index, panel) in self.panels.iter().enumerate() {
-            let (x, y) = (
-                size.0 * (index % columns) as f64,
-                (top + size.1) * (index / columns) as f64,
-            );
+            let (x, y) =
+                (size.0 * (index % columns) as f64, (top + size.1) * (index / columns) as f64);
             if has_captions {
                 write_translated((x, y), &svg::to_text(&panel.caption(size.0)));
             }
             let frames = panel.render_frames(size, &self.frame_times, &self.clip)?;
             let Scene { width, height, .. } = frames[self.still_frame_index];
             let scale = scale_to_fit((width, height), Some(size.0), Some(size.1)).min(MAX_SCALE);
-            let corner = (
-                x + (size.0 - width * scale) / 2.0,
-                y + top + (size.1 - height * scale) / 2.0,
-            );
-            write_translated(
-                corner,
-                &svg::file(&frames, self.still_frame_index, None, scale),
-            );
+            let corner =
+                (x + (size.0 - width * scale) / 2.0, y + top + (size.1 - height * scale) / 2.0);
+            write_translated(corner, &svg::file(&frames, self.still_frame_index, None, scale));
         }
         Ok(svg::with_fragments(&(out + "</svg>")))
     }
@@ -185,14 +162,8 @@ fn requested_brief(
     step: Option<u32>,
     summaries: &[&Summary],
 ) -> Brief {
-    let mut brief = Brief {
-        step,
-        ..Brief::of(link)
-    };
-    let diagram = link
-        .shown("view")
-        .filter(|view| *view == DIAGRAM)
-        .map(str::to_owned);
+    let mut brief = Brief { step, ..Brief::of(link) };
+    let diagram = link.shown("view").filter(|view| *view == DIAGRAM).map(str::to_owned);
     let step_figure = step.and_then(|index| outline.tries.get(index as usize)?.figure.clone());
     brief.figure = step_figure.or(brief.figure).or(diagram);
     if brief.metrics.is_empty() && summaries.len() > 1 {
@@ -207,14 +178,9 @@ fn requested_brief(
 fn opening_step<'a>(block: &Resolved, scenario: &'a Scenario) -> Option<(u32, &'a Try)> {
     let has_introduction =
         !scenario.story.claim.is_empty() || !question(&block.link.document).is_empty();
-    let requested_step = block
-        .link
-        .shown("step")
-        .and_then(|step| step.parse::<usize>().ok());
+    let requested_step = block.link.shown("step").and_then(|step| step.parse::<usize>().ok());
     let number = requested_step.or((block.steps > 0 && !has_introduction).then_some(1))?;
-    (0..)
-        .zip(&scenario.story.tries.0)
-        .nth(number.checked_sub(1)?)
+    (0..).zip(&scenario.story.tries.0).nth(number.checked_sub(1)?)
 }
 
 impl Panel {
@@ -225,20 +191,13 @@ impl Panel {
             None => finding.metrics.iter().find_map(|id| summary.metric(id)),
         };
         let headline_metric = metric.and_then(|metric| {
-            Some(format!(
-                "{} {}",
-                metric.name,
-                metric.unit.print(metric.value?)
-            ))
+            Some(format!("{} {}", metric.name, metric.unit.print(metric.value?)))
         });
         let subject = match link.shown("view") {
             Some("charts") => {
                 let first_chart = summary.charts.first().map(|chart| chart.id.as_str());
                 PanelContent::Chart(
-                    link.shown("chart")
-                        .or(first_chart)
-                        .unwrap_or_default()
-                        .to_owned(),
+                    link.shown("chart").or(first_chart).unwrap_or_default().to_owned(),
                 )
             }
             _ => PanelContent::Figure(available_figure(&finding.figure, &run)),
@@ -283,24 +242,10 @@ impl Panel {
             ));
         } else {
             let number = Face::Detail.fit(&self.headline_metric, width * 0.6);
-            let name = Face::Title.fit(
-                &self.name,
-                width - 3.0 * MARGIN - Face::Detail.width(&number),
-            );
-            scene.push(Element::words(
-                "",
-                Face::Title,
-                at(MARGIN),
-                Anchor::Start,
-                name,
-            ));
-            scene.push(Element::words(
-                "",
-                Face::Detail,
-                at(width - MARGIN),
-                Anchor::End,
-                number,
-            ));
+            let name =
+                Face::Title.fit(&self.name, width - 3.0 * MARGIN - Face::Detail.width(&number));
+            scene.push(Element::words("", Face::Title, at(MARGIN), Anchor::Start, name));
+            scene.push(Element::words("", Face::Detail, at(width - MARGIN), Anchor::End, number));
         }
         scene
     }
@@ -309,10 +254,7 @@ impl Panel {
 /// The id of the figure to draw. If the design lacks the requested figure, its most specific figure is used, as on the page.
 fn available_figure(requested_id: &str, run: &Run) -> String {
     let names = figures::names(&run.plan);
-    let figure = names
-        .iter()
-        .find(|name| name.matches(requested_id))
-        .or(names.first());
+    let figure = names.iter().find(|name| name.matches(requested_id)).or(names.first());
     let figure = figure.filter(|_| requested_id != DIAGRAM);
     figure.map_or(DIAGRAM, |name| &name.id).to_owned()
 }

@@ -153,12 +153,7 @@ impl Scene {
 
 impl Element {
     fn new(class: impl Into<Cow<'static, str>>, shape: Shape) -> Self {
-        Self {
-            class: class.into(),
-            key: None,
-            title: None,
-            shape,
-        }
+        Self { class: class.into(), key: None, title: None, shape }
     }
 
     /// A rectangle.
@@ -196,15 +191,7 @@ impl Element {
         content: impl Into<String>,
     ) -> Self {
         let content = content.into();
-        Self::new(
-            class,
-            Shape::Text {
-                at,
-                anchor,
-                face,
-                content,
-            },
-        )
+        Self::new(class, Shape::Text { at, anchor, face, content })
     }
 
     /// Creates an element that renders `group` as an SVG `g` element.
@@ -309,9 +296,7 @@ impl Element {
         match &self.shape {
             Shape::Text { face, .. } if self.class.is_empty() => face.class().to_owned(),
             Shape::Text { face, .. } => {
-                let classes = self
-                    .split_size_class()
-                    .map_or(&*self.class, |(classes, _)| classes);
+                let classes = self.split_size_class().map_or(&*self.class, |(classes, _)| classes);
                 [face.class(), " ", classes].concat()
             }
             _ => self.class.clone().into_owned(),
@@ -323,11 +308,9 @@ impl Shape {
     fn attributes(&self) -> Vec<(&'static str, String)> {
         match self {
             Self::Rect { rect, radius } => rect_attributes(rect, *radius),
-            Self::Circle { center, radius } => vec![
-                ("cx", print(center.x)),
-                ("cy", print(center.y)),
-                ("r", print(*radius)),
-            ],
+            Self::Circle { center, radius } => {
+                vec![("cx", print(center.x)), ("cy", print(center.y)), ("r", print(*radius))]
+            }
             Self::Line { from, to } => vec![
                 ("x1", print(from.x)),
                 ("y1", print(from.y)),
@@ -335,9 +318,7 @@ impl Shape {
                 ("y2", print(to.y)),
             ],
             Self::Path { data, stroke } => path_attributes(data, *stroke),
-            Self::Text {
-                at, anchor, face, ..
-            } => text_attributes(*at, *anchor, *face),
+            Self::Text { at, anchor, face, .. } => text_attributes(*at, *anchor, *face),
             Self::Group(group) => group.attributes(),
         }
     }
@@ -363,11 +344,8 @@ fn path_attributes(data: &str, stroke: Option<f64>) -> Vec<(&'static str, String
 }
 
 fn text_attributes(at: Point, anchor: Anchor, face: Face) -> Vec<(&'static str, String)> {
-    let mut attributes = vec![
-        ("x", print(at.x)),
-        ("y", print(at.y)),
-        ("font-size", print(face.size())),
-    ];
+    let mut attributes =
+        vec![("x", print(at.x)), ("y", print(at.y)), ("font-size", print(face.size()))];
     match anchor {
         Anchor::Start => {}
         Anchor::Middle => attributes.push(("text-anchor", "middle".to_owned())),
@@ -379,10 +357,7 @@ fn text_attributes(at: Point, anchor: Anchor, face: Face) -> Vec<(&'static str, 
 impl Group {
     /// A group of these elements, without any attributes.
     pub fn of(children: Vec<Element>) -> Self {
-        Self {
-            children,
-            ..Self::default()
-        }
+        Self { children, ..Self::default() }
     }
 
     fn attributes(&self) -> Vec<(&'static str, String)> {
@@ -391,10 +366,7 @@ impl Group {
         attributes.extend(self.role.map(|role| ("role", role.to_owned())));
         attributes.extend(self.label.clone().map(|label| ("aria-label", label)));
         attributes.extend(self.tabindex.map(|index| ("tabindex", index.to_string())));
-        attributes.extend(
-            self.pressed
-                .map(|is_pressed| ("aria-pressed", is_pressed.to_string())),
-        );
+        attributes.extend(self.pressed.map(|is_pressed| ("aria-pressed", is_pressed.to_string())));
         attributes.extend(self.hidden.then(|| ("aria-hidden", "true".to_owned())));
         attributes
     }

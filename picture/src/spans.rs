@@ -103,14 +103,9 @@ impl LabelPlacer {
             return None;
         }
         let has_room = |occupied_ranges: &[(f64, f64)]| {
-            occupied_ranges
-                .iter()
-                .all(|(a, b)| end + 16.0 < *a || start > *b + 16.0)
+            occupied_ranges.iter().all(|(a, b)| end + 16.0 < *a || start > *b + 16.0)
         };
-        let row = self
-            .rows
-            .iter_mut()
-            .find(|(_, occupied_ranges)| has_room(occupied_ranges))?;
+        let row = self.rows.iter_mut().find(|(_, occupied_ranges)| has_room(occupied_ranges))?;
         row.1.push((start, end));
         let at = Point::new(start, row.0);
         Some(Element::words(class, Face::Notice, at, Anchor::Start, text))
@@ -144,10 +139,7 @@ pub(crate) fn labels_above(
     active_faults(faults)
         .filter_map(|fault| {
             let text = Face::Notice
-                .fit(
-                    &shown(&fault.label, 40),
-                    ((axis.right - axis.left) / 3.0).max(180.0),
-                )
+                .fit(&shown(&fault.label, 40), ((axis.right - axis.left) / 3.0).max(180.0))
                 .into_owned();
             // A permanent fault has no start to mark, so its label goes on the right, away from the crowded start of the run.
             let x = if is_permanent(axis, fault) {
@@ -184,9 +176,8 @@ mod tests {
         let shaded = ranges_to_shade(&spans);
         for moment in (0..210).map(|tenths| f64::from(tenths) / 10.0 + 0.05) {
             let count = |ranges: &[(f64, f64)]| {
-                let covering_ranges = ranges
-                    .iter()
-                    .filter(|(from, to)| (*from..*to).contains(&moment));
+                let covering_ranges =
+                    ranges.iter().filter(|(from, to)| (*from..*to).contains(&moment));
                 covering_ranges.count()
             };
             let shaded_ranges: Vec<_> = shaded.iter().map(|(_, from, to)| (*from, *to)).collect();

@@ -34,10 +34,7 @@ pub fn draw(
     let path_data = downsampled_path(values, 2 * width.max(8.0) as usize, point);
     scene.push(Element::path("p-trace p-stroke-1", path_data));
     if let Some(fraction) = cursor_share.filter(|fraction| (0.0..=1.0).contains(fraction)) {
-        let (top, bottom) = (
-            Point::new(x(fraction), 0.0),
-            Point::new(x(fraction), height),
-        );
+        let (top, bottom) = (Point::new(x(fraction), 0.0), Point::new(x(fraction), height));
         scene.push(Element::line("p-cursor", top, bottom).keyed("cursor"));
     }
     scene

@@ -26,34 +26,18 @@ pub fn draw(
     faults: &[FaultSpan],
     cursor: Option<f64>,
 ) -> Scene {
-    let axis = TimeAxis::between(
-        width,
-        label_column_width(state_timelines, width),
-        0.0,
-        duration,
-    );
+    let axis = TimeAxis::between(width, label_column_width(state_timelines, width), 0.0, duration);
     let bottom = state_timelines.rows.len() as f64 * ROW_HEIGHT + 2.0;
     let mut scene = Scene::new("p-states", width, bottom + AXIS_HEIGHT);
     scene.label = format!("{} over time", shown(&state_timelines.title, 80));
-    scene.elements.extend(spans::draw_fault_shading(
-        "p-span", &axis, faults, 0.0, bottom,
-    ));
+    scene.elements.extend(spans::draw_fault_shading("p-span", &axis, faults, 0.0, bottom));
     for (index, row) in state_timelines.rows.iter().enumerate() {
         let top = index as f64 * ROW_HEIGHT;
         scene.elements.push(row_label(row, &axis, top));
-        scene
-            .elements
-            .extend(row.spans.iter().map(|span| state_bar(span, &axis, top)));
-        scene.elements.extend(
-            row.spans
-                .iter()
-                .filter_map(|span| state_label(span, &axis, top)),
-        );
+        scene.elements.extend(row.spans.iter().map(|span| state_bar(span, &axis, top)));
+        scene.elements.extend(row.spans.iter().filter_map(|span| state_label(span, &axis, top)));
     }
-    let ends = (
-        Point::new(axis.left, bottom),
-        Point::new(axis.right, bottom),
-    );
+    let ends = (Point::new(axis.left, bottom), Point::new(axis.right, bottom));
     scene.push(Element::line("p-axis", ends.0, ends.1));
     scene.elements.extend(axis.draw_tick_labels(bottom + 14.0));
     let is_within_run = |at: &f64| (0.0..=duration).contains(at);
@@ -70,27 +54,18 @@ fn label_column_width(state_timelines: &StateTimeline, width: f64) -> f64 {
     let labels = state_timelines.rows.iter().map(|row| &row.label);
     let label_widths = labels.map(|label| Face::Small.width(&name(label)) + LABEL_PADDING);
     let default_width = (width * 0.16).clamp(LEFT, 132.0);
-    label_widths
-        .fold(default_width, f64::max)
-        .min(default_width.max(width * 0.3))
+    label_widths.fold(default_width, f64::max).min(default_width.max(width * 0.3))
 }
 
 fn row_label(row: &StateTimelineRow, axis: &TimeAxis, top: f64) -> Element {
-    let text = Face::Small
-        .fit(&name(&row.label), axis.left - LABEL_PADDING)
-        .into_owned();
+    let text = Face::Small.fit(&name(&row.label), axis.left - LABEL_PADDING).into_owned();
     let at = Point::new(axis.left - 7.0, top + ROW_HEIGHT / 2.0 + 4.0);
     Element::words("p-live", Face::Small, at, Anchor::End, text)
 }
 
 fn span_rect(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Rect {
     let (from, to) = (axis.x(span.from), axis.x(span.to));
-    Rect::new(
-        from,
-        top + (ROW_HEIGHT - SPAN_HEIGHT) / 2.0,
-        (to - from).max(1.5),
-        SPAN_HEIGHT,
-    )
+    Rect::new(from, top + (ROW_HEIGHT - SPAN_HEIGHT) / 2.0, (to - from).max(1.5), SPAN_HEIGHT)
 }
 
 fn state_bar(span: &StateTimelineSpan, axis: &TimeAxis, top: f64) -> Element {

@@ -75,10 +75,7 @@ impl StretchOptions<'_> {
     pub(crate) fn cursor_line(&self, plot: Rect) -> Option<Element> {
         let at = self.cursor.filter(|at| self.is_range_visible(*at, *at))?;
         let x = self.axis().x(at);
-        let (top, bottom) = (
-            Point::new(x, plot.y - 5.0),
-            Point::new(x, plot.bottom() + 3.0),
-        );
+        let (top, bottom) = (Point::new(x, plot.y - 5.0), Point::new(x, plot.bottom() + 3.0));
         Some(Element::line("p-cursor", top, bottom).keyed("cursor"))
     }
 }

@@ -157,13 +157,8 @@ mod tests {
     fn scene_with_markup() -> Scene {
         let mut scene = Scene::new("p-test", 100.0, 50.0);
         scene.label = "a \"label\"".to_owned();
-        let text = Element::words(
-            "",
-            Face::Name,
-            Point::new(1.0, 1.0 / 3.0),
-            Anchor::Middle,
-            "<b>\u{1}&",
-        );
+        let text =
+            Element::words("", Face::Name, Point::new(1.0, 1.0 / 3.0), Anchor::Middle, "<b>\u{1}&");
         scene.push(text.titled("it's"));
         scene
     }

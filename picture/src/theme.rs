@@ -37,9 +37,7 @@ impl Theme {
 
 /// The style sheet's rules, with every CSS variable replaced by its value in `theme`.
 pub fn resolved(theme: Theme) -> String {
-    let classes = STYLE
-        .split_once(CLASSES_MARKER)
-        .map_or(STYLE, |(_, rest)| rest);
+    let classes = STYLE.split_once(CLASSES_MARKER).map_or(STYLE, |(_, rest)| rest);
     let mut text = classes.trim().to_owned();
     for (name, value) in theme.variables() {
         text = text.replace(&format!("var({name})"), value);
@@ -94,10 +92,7 @@ mod tests {
         for theme in [Theme::Light, Theme::Dark] {
             for (text, background) in &pairs {
                 let ratio = contrast(theme, text, background);
-                assert!(
-                    ratio >= 4.5,
-                    "{theme:?}: {text} on {background} is {ratio:.2}"
-                );
+                assert!(ratio >= 4.5, "{theme:?}: {text} on {background} is {ratio:.2}");
             }
         }
     }

@@ -39,11 +39,7 @@ impl TimeAxis {
             left,
             right: (width - RIGHT).max(left + 1.0),
             from,
-            duration: if duration.is_finite() && duration > 0.0 {
-                duration
-            } else {
-                1.0
-            },
+            duration: if duration.is_finite() && duration > 0.0 { duration } else { 1.0 },
         }
     }
 
@@ -59,11 +55,8 @@ impl TimeAxis {
 
     /// The x coordinate of a time, without clamping.
     pub(crate) fn x_unclamped(&self, seconds: f64) -> f64 {
-        let fraction = if seconds.is_finite() {
-            (seconds - self.from) / self.duration
-        } else {
-            0.0
-        };
+        let fraction =
+            if seconds.is_finite() { (seconds - self.from) / self.duration } else { 0.0 };
         self.left + (self.right - self.left) * fraction
     }
 
@@ -98,13 +91,7 @@ impl TimeAxis {
             } else {
                 (Anchor::Middle, x)
             };
-            Element::words(
-                "p-faint",
-                Face::Small,
-                Point::new(x, baseline),
-                anchor,
-                text,
-            )
+            Element::words("p-faint", Face::Small, Point::new(x, baseline), anchor, text)
         };
         self.ticks().into_iter().map(tick_label).collect()
     }
@@ -134,9 +121,7 @@ fn format_time(seconds: f64, step: f64) -> String {
 
 /// The smallest round tick step of at least `min_step` seconds: decimal below a minute, and in minutes above.
 fn round_step(min_step: f64) -> f64 {
-    const LONG_STEPS: [f64; 9] = [
-        30.0, 60.0, 120.0, 300.0, 600.0, 1200.0, 1800.0, 3600.0, 7200.0,
-    ];
+    const LONG_STEPS: [f64; 9] = [30.0, 60.0, 120.0, 300.0, 600.0, 1200.0, 1800.0, 3600.0, 7200.0];
     if min_step > 20.0 {
         let step = LONG_STEPS.into_iter().find(|step| *step >= min_step);
         return step.unwrap_or_else(|| (min_step / 7200.0).ceil() * 7200.0);
@@ -148,10 +133,7 @@ fn round_step(min_step: f64) -> f64 {
 pub(crate) fn round_up_to_nice_step(min_step: f64) -> f64 {
     let decade = libm::pow(10.0, libm::floor(libm::log10(min_step.max(1e-12))));
     let steps = [1.0, 2.0, 5.0].into_iter().map(|step| step * decade);
-    steps
-        .into_iter()
-        .find(|step| *step >= min_step * (1.0 - 1e-9))
-        .unwrap_or(10.0 * decade)
+    steps.into_iter().find(|step| *step >= min_step * (1.0 - 1e-9)).unwrap_or(10.0 * decade)
 }
 
 #[cfg(test)]
@@ -186,10 +168,7 @@ mod tests {
         }
         for (from, to) in [(12.4311, 12.4319), (0.369, 0.3735), (0.0002, 0.0012)] {
             let fine_ticks = TimeAxis::between(500.0, 90.0, from, to).ticks();
-            assert!(
-                fine_ticks.windows(2).all(|pair| pair[0].1 != pair[1].1),
-                "{fine_ticks:?}"
-            );
+            assert!(fine_ticks.windows(2).all(|pair| pair[0].1 != pair[1].1), "{fine_ticks:?}");
         }
     }
 
@@ -202,10 +181,7 @@ mod tests {
                 assert!(ticks.len() >= 2 || width < 200.0, "{duration} {width}");
                 for pair in ticks.windows(2) {
                     let spacing = axis.x(pair[1].0) - axis.x(pair[0].0);
-                    assert!(
-                        spacing >= Face::Small.width(&pair[1].1),
-                        "{duration} {width}"
-                    );
+                    assert!(spacing >= Face::Small.width(&pair[1].1), "{duration} {width}");
                 }
             }
         }

@@ -74,11 +74,7 @@ fn fault_label_placer(axis: &TimeAxis, top: f64, width: f64, faults: usize) -> L
     let rows: Vec<f64> = [top - 9.0, top - 22.0]
         .into_iter()
         .filter(|base| *base >= 19.0)
-        .take(if faults > MAX_FAULTS_IN_TWO_ROWS {
-            1
-        } else {
-            2
-        })
+        .take(if faults > MAX_FAULTS_IN_TWO_ROWS { 1 } else { 2 })
         .collect();
     LabelPlacer::new(&rows, axis.left.min(2.0), width - RIGHT.min(2.0))
 }
@@ -156,11 +152,7 @@ fn draw_playhead(axis: &TimeAxis, bar: Rect, cursor: f64) -> Element {
     let x = axis.x(cursor);
     let top = 5.5;
     let children = vec![
-        Element::line(
-            "p-playhead",
-            Point::new(x, top),
-            Point::new(x, bar.bottom() + 7.0),
-        ),
+        Element::line("p-playhead", Point::new(x, top), Point::new(x, bar.bottom() + 7.0)),
         Element::circle("p-knob", Point::new(x, top), 4.5),
     ];
     Element::group("p-head-of-time", Group::of(children)).keyed("playhead")

@@ -36,10 +36,7 @@ pub(crate) fn label_width(lane: &Lane) -> f64 {
 
 /// The end of a row or of its last segment, in seconds.
 pub(crate) fn end_time(lane: &Lane) -> f64 {
-    lane.segments
-        .iter()
-        .map(|&(_, end, _)| end)
-        .fold(lane.to, f64::max)
+    lane.segments.iter().map(|&(_, end, _)| end).fold(lane.to, f64::max)
 }
 
 impl RowPainter {
@@ -50,10 +47,8 @@ impl RowPainter {
     /// The x coordinate and anchor of a row's text beside its bar; `None` if it fits on neither side.
     fn text_position(&self, lane: &Lane) -> Option<(f64, Anchor)> {
         let width = Face::Small.width(&shown(&lane.text, TEXT_LIMIT));
-        let (before, after) = (
-            self.axis.x(lane.from) - TEXT_GAP,
-            self.axis.x(end_time(lane)) + TEXT_GAP,
-        );
+        let (before, after) =
+            (self.axis.x(lane.from) - TEXT_GAP, self.axis.x(end_time(lane)) + TEXT_GAP);
         if after + width <= self.right() {
             return Some((after, Anchor::Start));
         }
@@ -68,17 +63,10 @@ impl RowPainter {
         let fitted_text = Face::Small.fit(&text, self.right() - min_text_x);
         let (at, anchor, band) = if let Some((x, anchor)) = self.text_position(lane) {
             let thickness = thickness.min(height - 2.0);
-            (
-                Point::new(x, middle + 4.0),
-                anchor,
-                (middle - thickness / 2.0, thickness),
-            )
+            (Point::new(x, middle + 4.0), anchor, (middle - thickness / 2.0, thickness))
         } else {
             let thickness = thickness.min(height - MIN_ROW_HEIGHT);
-            let x = self
-                .axis
-                .x(lane.from)
-                .min(self.right() - Face::Small.width(&fitted_text));
+            let x = self.axis.x(lane.from).min(self.right() - Face::Small.width(&fitted_text));
             let y = middle - thickness / 2.0 + 6.0;
             (Point::new(x, y - 3.5), Anchor::Start, (y, thickness))
         };
@@ -96,13 +84,7 @@ impl RowPainter {
                 shown(&lane.label, TEXT_LIMIT),
             );
             let label = Face::Small.fit(&label, self.axis.left - at.x - TEXT_GAP);
-            elements.push(Element::words(
-                "p-live",
-                Face::Small,
-                at,
-                Anchor::Start,
-                label,
-            ));
+            elements.push(Element::words("p-live", Face::Small, at, Anchor::Start, label));
         }
         elements
     }
@@ -124,24 +106,14 @@ impl RowPainter {
             return vec![Element::circle(class, full_bar.center(), 3.5).titled(title)];
         }
         let mut elements = vec![Element::rect("p-bar-up", full_bar, 0.0).titled(title)];
-        for &(from, to, spent) in lane
-            .segments
-            .iter()
-            .filter(|segment| self.is_visible(segment))
-        {
-            elements.push(Element::rect(
-                component_class(spent),
-                rect(from, to, top, height),
-                0.0,
-            ));
+        for &(from, to, spent) in lane.segments.iter().filter(|segment| self.is_visible(segment)) {
+            elements.push(Element::rect(component_class(spent), rect(from, to, top, height), 0.0));
         }
         let call_spacing = height / lane.calls.len() as f64;
         let strand_height = (call_spacing * 0.6).max(1.0);
         for (index, segments) in lane.calls.iter().enumerate() {
-            let visible_segments = segments
-                .iter()
-                .skip(1)
-                .filter(|segment| self.is_visible(segment));
+            let visible_segments =
+                segments.iter().skip(1).filter(|segment| self.is_visible(segment));
             for &(from, to, spent) in segments.iter().take(1).chain(visible_segments) {
                 let bar = rect(from, to, top + index as f64 * call_spacing, strand_height);
                 elements.push(Element::rect(component_class(spent), bar, 0.0));

@@ -28,11 +28,8 @@ pub fn bars(why: &Why, width: f64) -> Scene {
     let rows = 3.0 + why.parts.len() as f64;
     let top = 2.0 * (ROW_HEIGHT + BAR_HEIGHT + 6.0);
     let mut scene = Scene::new("p-why", width, top + rows * ROW_HEIGHT + 4.0);
-    scene.label = format!(
-        "{} {}",
-        why.says,
-        why.parts.iter().map(describe_part).collect::<String>()
-    );
+    scene.label =
+        format!("{} {}", why.says, why.parts.iter().map(describe_part).collect::<String>());
     let scale = (width - 2.0 * SIDE_MARGIN).max(1.0) / why.slow.mean.max(why.usual.mean).max(1e-9);
     let slow_time = |part: &Part| part.slow;
     let typical_time = |part: &Part| part.usual;
@@ -43,23 +40,11 @@ pub fn bars(why: &Why, width: f64) -> Scene {
     for (index, (name, group, time)) in groups.into_iter().enumerate() {
         let y = index as f64 * (ROW_HEIGHT + BAR_HEIGHT + 6.0);
         let at = Point::new(SIDE_MARGIN, y + 14.0);
-        let text = Face::Small
-            .fit(&heading(name, group), width - 2.0 * SIDE_MARGIN)
-            .into_owned();
-        scene.push(Element::words(
-            "p-live",
-            Face::Small,
-            at,
-            Anchor::Start,
-            text,
-        ));
-        scene
-            .elements
-            .extend(draw_stacked_bar(why, time, scale, y + ROW_HEIGHT));
+        let text = Face::Small.fit(&heading(name, group), width - 2.0 * SIDE_MARGIN).into_owned();
+        scene.push(Element::words("p-live", Face::Small, at, Anchor::Start, text));
+        scene.elements.extend(draw_stacked_bar(why, time, scale, y + ROW_HEIGHT));
     }
-    scene
-        .elements
-        .extend(draw_legend(why, width, top + ROW_HEIGHT));
+    scene.elements.extend(draw_legend(why, width, top + ROW_HEIGHT));
     scene
 }
 
@@ -83,11 +68,7 @@ fn draw_stacked_bar(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> 
         let rect = Rect::new(x, top, (width - 1.0).max(0.5), BAR_HEIGHT);
         x += width;
         if width > 0.0 {
-            let title = format!(
-                "{}, {}",
-                shown(&part.says, 80),
-                Unit::Seconds.print(time(part))
-            );
+            let title = format!("{}, {}", shown(&part.says, 80), Unit::Seconds.print(time(part)));
             elements.push(Element::rect(component_class(part.spent), rect, 0.0).titled(title));
         }
         let number = (index + 1).to_string();
@@ -100,17 +81,9 @@ fn draw_stacked_bar(why: &Why, time: fn(&Part) -> f64, scale: f64, top: f64) -> 
 
 /// A number on a contrasting background.
 fn number_badge(center: Point, number: String) -> [Element; 2] {
-    let text = Element::words(
-        "p-live",
-        Face::Small,
-        center.shifted(0.0, 4.0),
-        Anchor::Middle,
-        number,
-    );
-    [
-        Element::rect("p-ground", Rect::around(center, 14.0, 14.0), 3.0),
-        text,
-    ]
+    let text =
+        Element::words("p-live", Face::Small, center.shifted(0.0, 4.0), Anchor::Middle, number);
+    [Element::rect("p-ground", Rect::around(center, 14.0, 14.0), 3.0), text]
 }
 
 /// Below this width, the legend omits the difference column to leave room for labels.
@@ -118,24 +91,14 @@ const MIN_FULL_LEGEND_WIDTH: f64 = 480.0;
 
 /// Lists each latency component with its mean in both groups and their difference.
 fn draw_legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
-    let shown_columns = if width < MIN_FULL_LEGEND_WIDTH {
-        2.0
-    } else {
-        3.0
-    };
+    let shown_columns = if width < MIN_FULL_LEGEND_WIDTH { 2.0 } else { 3.0 };
     let column_numbers = [1.0, 2.0, 3.0].into_iter();
     let column_numbers = column_numbers.take_while(move |column| *column <= shown_columns);
     let columns = column_numbers
         .map(move |column| width - SIDE_MARGIN - (shown_columns - column) * NUMBER_WIDTH);
     let draw_row = |base: f64, cells: [String; 3]| {
         let cell = move |(x, text): (f64, String)| {
-            Element::words(
-                "p-live",
-                Face::Small,
-                Point::new(x, base),
-                Anchor::End,
-                text,
-            )
+            Element::words("p-live", Face::Small, Point::new(x, base), Anchor::End, text)
         };
         columns.clone().zip(cells).map(cell)
     };
@@ -166,17 +129,8 @@ fn draw_legend(why: &Why, width: f64, top: f64) -> Vec<Element> {
     );
     elements.push(Element::line("p-axis", left, right));
     let at = Point::new(SIDE_MARGIN + 10.0, baseline);
-    elements.push(Element::words(
-        "p-live",
-        Face::Small,
-        at,
-        Anchor::Start,
-        "Latency",
-    ));
-    elements.extend(draw_row(
-        baseline,
-        latency_cells(why.slow.mean, why.usual.mean),
-    ));
+    elements.push(Element::words("p-live", Face::Small, at, Anchor::Start, "Latency"));
+    elements.extend(draw_row(baseline, latency_cells(why.slow.mean, why.usual.mean)));
     elements
 }
 
@@ -195,17 +149,10 @@ pub fn waterfall(request: &Waterfall, width: f64) -> Scene {
     scene.label = shown(&request.says, 240);
     for (seconds, _) in axis.ticks() {
         let x = axis.x(seconds);
-        scene.push(Element::line(
-            "p-grid",
-            Point::new(x, 0.0),
-            Point::new(x, height),
-        ));
+        scene.push(Element::line("p-grid", Point::new(x, 0.0), Point::new(x, height)));
     }
     scene.elements.extend(axis.draw_tick_labels(height + 16.0));
-    let row_painter = RowPainter {
-        left: SIDE_MARGIN,
-        axis,
-    };
+    let row_painter = RowPainter { left: SIDE_MARGIN, axis };
     for (index, row) in request.rows.iter().enumerate() {
         scene.elements.extend(row_painter.draw(
             &lane_for_row(row, axis.to()),
@@ -221,8 +168,7 @@ fn lane_for_row(row: &Row, end: f64) -> Lane {
     let mut lane = Lane::default();
     (lane.depth, lane.from, lane.to) = (row.depth, row.from, row.to.unwrap_or(end));
     lane.label.clone_from(&row.says);
-    lane.segments
-        .extend(row.spent.map(|spent| (lane.from, lane.to, spent)));
+    lane.segments.extend(row.spent.map(|spent| (lane.from, lane.to, spent)));
     let duration = row.lasts().map(|seconds| Unit::Seconds.print(seconds));
     lane.text = duration.unwrap_or_else(|| "unfinished".to_owned());
     if row.tone == Tone::Bad {
@@ -239,20 +185,11 @@ mod tests {
     use super::*;
 
     fn queue_component(slow: f64, usual: f64) -> Part {
-        Part {
-            spent: Spent::Queue,
-            says: "waiting for a slot at db".to_owned(),
-            slow,
-            usual,
-        }
+        Part { spent: Spent::Queue, says: "waiting for a slot at db".to_owned(), slow, usual }
     }
 
     fn group(mean: f64) -> Group {
-        Group {
-            requests: 10,
-            from: mean,
-            mean,
-        }
+        Group { requests: 10, from: mean, mean }
     }
 
     #[test]

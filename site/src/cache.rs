@@ -16,8 +16,7 @@ pub(crate) fn load_labs() -> Result<Vec<Lab>, String> {
     let scenarios = &[presets::all(), presets::challenges()].concat();
     let snapshots = load_or_simulate(&program.with_extension("labs"), &build_id, scenarios)?;
     let labs = scenarios.iter().zip(snapshots);
-    labs.map(|(preset, snapshot)| Lab::new(preset, snapshot))
-        .collect()
+    labs.map(|(preset, snapshot)| Lab::new(preset, snapshot)).collect()
 }
 
 fn load_or_simulate(
@@ -31,10 +30,7 @@ fn load_or_simulate(
     {
         return Ok(snapshots);
     }
-    let snapshots: Vec<_> = presets
-        .iter()
-        .map(Snapshot::simulate)
-        .collect::<Result<_, _>>()?;
+    let snapshots: Vec<_> = presets.iter().map(Snapshot::simulate).collect::<Result<_, _>>()?;
     let bytes = postcard::to_extend(&snapshots, build_id.as_bytes().to_vec());
     crate::write_file(file, bytes.map_err(|cause| cause.to_string())?)?;
     Ok(snapshots)

@@ -34,9 +34,7 @@ pub(crate) fn write_all(folder: &Path) -> Result<(), String> {
             .map(|_| scope.spawn(run_worker))
             .collect();
         threads.into_iter().try_for_each(|worker| {
-            worker
-                .join()
-                .map_err(|_| "a run of a curve panicked".to_owned())?
+            worker.join().map_err(|_| "a run of a curve panicked".to_owned())?
         })
     })
 }
@@ -47,8 +45,5 @@ fn save_curves(
     curves: Result<DefaultCurves, Issues>,
 ) -> Result<(), String> {
     let curves = curves.map_err(|issues| format!("{name}: {issues}"))?;
-    crate::write_file(
-        &folder.join(format!("{name}.curves.json")),
-        crate::serialize_json(&curves)?,
-    )
+    crate::write_file(&folder.join(format!("{name}.curves.json")), crate::serialize_json(&curves)?)
 }

@@ -13,19 +13,14 @@ const PAGE_INFO: PageInfo<'_> = PageInfo {
 };
 
 /// The labs shown at the top of the gallery. Each uses a different type of figure.
-pub(crate) const FEATURED_LABS: [&str; 4] = [
-    "metastable-retry",
-    "raft-election",
-    "retry-jitter",
-    "idempotency-keys",
-];
+pub(crate) const FEATURED_LABS: [&str; 4] =
+    ["metastable-retry", "raft-election", "retry-jitter", "idempotency-keys"];
 
 /// The page: the featured labs, the learning paths, then the labs by family.
 pub(crate) fn render_page(labs: &[Lab]) -> String {
     let paths = LEARNING_PATHS.iter();
-    let paths: String = paths
-        .map(|learning_path| render_learning_path(learning_path, labs))
-        .collect();
+    let paths: String =
+        paths.map(|learning_path| render_learning_path(learning_path, labs)).collect();
     let families = labs.chunk_by(|lab, next| lab.gallery_entry.family == next.gallery_entry.family);
     let sections: String = families.map(family_section).collect();
     let search_form = search::form("../", PAGE_INFO.folder, "Search the labs", "cards");
@@ -77,18 +72,10 @@ fn render_learning_path(path: &LearningPath, labs: &[Lab]) -> String {
         let (id, title) = (&lab.gallery_entry.id, escape_html(&lab.gallery_entry.title));
         format!("<li><a href=\"{id}/\">{title}</a></li>")
     };
-    let steps: String = path
-        .labs
-        .iter()
-        .filter_map(find_lab)
-        .map(lab_item)
-        .collect();
+    let steps: String = path.labs.iter().filter_map(find_lab).map(lab_item).collect();
     let title = escape_html(path.title);
     let challenge_item = |(id, title): &(&str, &str)| {
-        format!(
-            "<li><a href=\"{id}/\">Challenge: {}</a></li>",
-            escape_html(title)
-        )
+        format!("<li><a href=\"{id}/\">Challenge: {}</a></li>", escape_html(title))
     };
     let challenges: String = path.challenges.iter().map(challenge_item).collect();
     format!(
@@ -120,26 +107,19 @@ mod tests {
     #[test]
     #[ignore = "slow: cargo xtask test"]
     fn every_lab_has_a_card_and_every_path_its_steps() {
-        let labs: Vec<Lab> = presets::all()
-            .iter()
-            .map(|preset| Lab::of(preset).unwrap())
-            .collect();
+        let labs: Vec<Lab> = presets::all().iter().map(|preset| Lab::of(preset).unwrap()).collect();
         let page = render_page(&labs);
         let (paths, cards) = page.split_once("class=\"cards labs\"").unwrap();
         for lab in &labs {
             let id = &lab.gallery_entry.id;
             assert!(cards.contains(&format!("<a href=\"{id}/\"><picture>")));
             assert!(cards.contains(&format!("<img src=\"{id}.svg\"")));
-            assert!(page.contains(&format!(
-                "<h2>{}</h2>",
-                family_title(&lab.gallery_entry.family)
-            )));
+            assert!(
+                page.contains(&format!("<h2>{}</h2>", family_title(&lab.gallery_entry.family)))
+            );
         }
         let featured = paths.split_once("Learning paths").unwrap().0;
-        for lab in labs
-            .iter()
-            .filter(|lab| FEATURED_LABS.contains(&&*lab.gallery_entry.id))
-        {
+        for lab in labs.iter().filter(|lab| FEATURED_LABS.contains(&&*lab.gallery_entry.id)) {
             assert!(lab.question.ends_with('?') && featured.contains(&escape_html(&lab.question)));
         }
         assert_eq!(featured.matches("../posters/").count(), FEATURED_LABS.len());

@@ -29,10 +29,7 @@ pub(crate) fn page() -> Result<String, String> {
     let terms: Vec<Term> =
         serde_json::from_str(GLOSSARY_JSON).map_err(|cause| cause.to_string())?;
     let entries: String = terms.iter().map(render_entry).collect();
-    Ok(titled_page(
-        &PAGE_INFO,
-        &format!("    <dl>\n{entries}    </dl>\n"),
-    ))
+    Ok(titled_page(&PAGE_INFO, &format!("    <dl>\n{entries}    </dl>\n")))
 }
 
 fn render_entry(term: &Term) -> String {
@@ -57,12 +54,7 @@ mod tests {
         assert!(names.is_sorted_by(|name, next| name < next), "{names:?}");
         for term in &terms {
             let mut labs = presets::all().iter();
-            assert!(
-                labs.any(|lab| lab.id == term.lab),
-                "{}: {}",
-                term.word,
-                term.lab
-            );
+            assert!(labs.any(|lab| lab.id == term.lab), "{}: {}", term.word, term.lab);
         }
         assert!(page().unwrap().contains("<dt id=\"two-phase-commit\">"));
     }

@@ -43,13 +43,7 @@ pub(crate) struct Lab {
 
 /// The parts of a [`Lab`] that require running a simulation.
 #[derive(Serialize, Deserialize)]
-pub(crate) struct Snapshot(
-    Listed,
-    Topology,
-    Frame,
-    Option<Figure>,
-    Option<(String, Figure)>,
-);
+pub(crate) struct Snapshot(Listed, Topology, Frame, Option<Figure>, Option<(String, Figure)>);
 
 impl Snapshot {
     /// Runs a preset.
@@ -61,9 +55,7 @@ impl Snapshot {
         let describe_error = |issues| format!("{}: {issues}", preset.id);
         let scenario = document.scenario().map_err(describe_error)?;
         let run = experiment::run(&document, DEFAULT_SEED).map_err(describe_error)?;
-        let clip = Finding::of(&document, &run, &Brief::default())
-            .map_err(describe_error)?
-            .clip;
+        let clip = Finding::of(&document, &run, &Brief::default()).map_err(describe_error)?.clip;
         let at = Instant::from_secs(clip.still);
         let frame = Replay::first_frame(&run.plan, &run.recording, at);
         let figure_id = opening_figure(&document);
@@ -71,10 +63,9 @@ impl Snapshot {
             .then(|| Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
             .inspect(|replay| netsplit_core::internal::measure_causes(replay, &run));
         let still_figure = |clip: &Clip| {
-            replay.as_ref()?.figure(
-                &clip.query(figure_id, clip.still, true),
-                Instant::from_secs(clip.still),
-            )
+            replay
+                .as_ref()?
+                .figure(&clip.query(figure_id, clip.still, true), Instant::from_secs(clip.still))
         };
         let figure = still_figure(&clip);
         let introduction = Clip::introduction(&document)
@@ -86,11 +77,7 @@ impl Snapshot {
                 preset.id
             );
         }
-        let measured_metrics = run
-            .summary
-            .metrics
-            .iter()
-            .filter(|metric| metric.value.is_some());
+        let measured_metrics = run.summary.metrics.iter().filter(|metric| metric.value.is_some());
         let gallery_entry = Listed {
             id: preset.id.to_owned(),
             family: preset.family.to_owned(),
@@ -102,13 +89,7 @@ impl Snapshot {
                 .collect(),
             metrics: measured_metrics.map(|metric| metric.name.clone()).collect(),
         };
-        Ok(Self(
-            gallery_entry,
-            run.summary.topology,
-            frame,
-            figure,
-            introduction,
-        ))
+        Ok(Self(gallery_entry, run.summary.topology, frame, figure, introduction))
     }
 }
 
@@ -157,9 +138,7 @@ impl Lab {
 
     /// The first text on the lab's page: its introduction, or else its question.
     pub(crate) fn first_text(&self) -> &str {
-        self.introduction
-            .as_ref()
-            .map_or(&self.question, |(text, _)| text)
+        self.introduction.as_ref().map_or(&self.question, |(text, _)| text)
     }
 
     /// The lab's figure or diagram as an SVG file that supports the light and dark themes.
@@ -176,10 +155,7 @@ impl Lab {
         let fitted_diagram = FittedDiagram::new(&self.topology, &self.positions, size);
         let (scene, _) = fitted_diagram.draw(&self.topology, &self.frame, &Marks::default());
         let scale = fitted_diagram.scale;
-        let (x, y) = (
-            (width - scene.width * scale) / 2.0,
-            (height - scene.height * scale) / 2.0,
-        );
+        let (x, y) = ((width - scene.width * scale) / 2.0, (height - scene.height * scale) / 2.0);
         format!(
             "<svg xmlns=\"http://www.w3.org/2000/svg\" width=\"{width}\" height=\"{height}\" viewBox=\"0 0 {width} {height}\">\
              <rect class=\"p-ground\" width=\"{width}\" height=\"{height}\"/>\
@@ -194,11 +170,8 @@ mod tests {
     use super::*;
 
     /// Widths of the diagram's card on screens of 1440, 1024 and 390 pixels.
-    const CARD_WIDTHS: [(Direction, f64); 3] = [
-        (Direction::Across, 856.0),
-        (Direction::Across, 706.0),
-        (Direction::Down, 364.0),
-    ];
+    const CARD_WIDTHS: [(Direction, f64); 3] =
+        [(Direction::Across, 856.0), (Direction::Across, 706.0), (Direction::Down, 364.0)];
 
     #[test]
     fn pictures_have_their_size_and_show_the_figure_of_the_story() {
@@ -212,10 +185,7 @@ mod tests {
             for (width, height) in [WIDE_SIZE, NARROW_SIZE] {
                 let picture = lab.themed_svg((width, height));
                 let root = picture.split_once('>').unwrap().0;
-                assert!(
-                    root.contains(&format!("viewBox=\"0 0 {width} {height}\"")),
-                    "{root}"
-                );
+                assert!(root.contains(&format!("viewBox=\"0 0 {width} {height}\"")), "{root}");
             }
         }
     }

@@ -70,10 +70,7 @@ fn write_site(folder: &Path, template: &Path) -> Result<(), String> {
     write_file(&folder.join("glossary/index.html"), glossary::page()?)?;
     write_file(&folder.join("glossary/terms.json"), glossary::GLOSSARY_JSON)?;
     write_file(&folder.join("reference/index.html"), reference::page())?;
-    write_file(
-        &folder.join("reference/scenario.schema.json"),
-        scenario::schema().to_string(),
-    )?;
+    write_file(&folder.join("reference/scenario.schema.json"), scenario::schema().to_string())?;
     write_labs(folder, template, &site)
 }
 
@@ -85,15 +82,9 @@ fn write_manual(folder: &Path) -> Result<(), String> {
     }
     for asset in manual.assets() {
         let bytes = fs::read(repository.join("docs").join(asset));
-        write_file(
-            &folder.join(asset),
-            bytes.map_err(|cause| format!("docs/{asset}: {cause}"))?,
-        )?;
+        write_file(&folder.join(asset), bytes.map_err(|cause| format!("docs/{asset}: {cause}"))?)?;
     }
-    write_file(
-        &folder.join("search.json"),
-        serialize_json(&manual.search_index())?,
-    )
+    write_file(&folder.join("search.json"), serialize_json(&manual.search_index())?)
 }
 
 fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), String> {
@@ -116,10 +107,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
     let entries: Vec<_> = labs.iter().map(entry).collect();
     write_file(&folder.join("index.json"), serialize_json(&entries)?)?;
     write_file(&folder.join("index.html"), gallery::render_page(labs))?;
-    write_file(
-        &folder.join("search.json"),
-        serialize_json(&gallery::search_index(labs))?,
-    )?;
+    write_file(&folder.join("search.json"), serialize_json(&gallery::search_index(labs))?)?;
     #[cfg(feature = "preview-images")]
     preview_image::write(&folder, &labs_and_challenges)?;
     for lab in &labs_and_challenges {
@@ -127,10 +115,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
         write_file(&file(".json"), lab.scenario_json)?;
         write_file(&file(".svg"), lab.themed_svg(lab::WIDE_SIZE))?;
         write_file(&file(".narrow.svg"), lab.themed_svg(lab::NARROW_SIZE))?;
-        write_file(
-            &file("/index.html"),
-            page::render_lab(&template, lab, site)?,
-        )?;
+        write_file(&file("/index.html"), page::render_lab(&template, lab, site)?)?;
     }
     curves::write_all(&folder)?;
     let mut revisions = Vec::new();
@@ -140,10 +125,7 @@ fn write_labs(folder: &Path, template: &Path, site: &SiteUrl) -> Result<(), Stri
         write_file(&folder.join(&file), text)?;
         revisions.push((file, text));
     }
-    let texts: Vec<_> = labs
-        .iter()
-        .map(|lab| (&lab.gallery_entry.id, lab.scenario_json))
-        .collect();
+    let texts: Vec<_> = labs.iter().map(|lab| (&lab.gallery_entry.id, lab.scenario_json)).collect();
     let catalog = serde_json::json!({ "labs": texts, "revisions": revisions });
     write_file(&bundle_path, catalog.to_string())
 }

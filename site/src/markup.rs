@@ -27,11 +27,7 @@ fn path_to_root(folder: &str) -> String {
 pub(crate) fn navigation_bar(folder: &str) -> String {
     let root = path_to_root(folder);
     let links = NAV_LINKS.map(|(path, name)| {
-        let aria_current = if folder.starts_with(path) {
-            " aria-current=\"true\""
-        } else {
-            ""
-        };
+        let aria_current = if folder.starts_with(path) { " aria-current=\"true\"" } else { "" };
         format!("<a href=\"{root}{path}\"{aria_current}>{name}</a>")
     });
     format!(
@@ -43,10 +39,7 @@ pub(crate) fn navigation_bar(folder: &str) -> String {
 
 /// A static page that opens with its title and summary.
 pub(crate) fn titled_page(page_info: &PageInfo<'_>, body: &str) -> String {
-    let (title, description) = (
-        escape_html(page_info.title),
-        escape_html(page_info.description),
-    );
+    let (title, description) = (escape_html(page_info.title), escape_html(page_info.description));
     let main = format!(
         "  <main>\n    <h1>{title}</h1>\n    <p class=\"lead\">{description}</p>\n{body}  </main>\n"
     );
@@ -55,14 +48,8 @@ pub(crate) fn titled_page(page_info: &PageInfo<'_>, body: &str) -> String {
 
 /// A static page: metadata, the navigation bar, then `body`.
 pub(crate) fn html_document(page_info: &PageInfo<'_>, body: &str) -> String {
-    let (title, description) = (
-        escape_html(page_info.title),
-        escape_html(page_info.description),
-    );
-    let (root, navigation) = (
-        path_to_root(page_info.folder),
-        navigation_bar(page_info.folder),
-    );
+    let (title, description) = (escape_html(page_info.title), escape_html(page_info.description));
+    let (root, navigation) = (path_to_root(page_info.folder), navigation_bar(page_info.folder));
     format!(
         r#"<!doctype html>
 <html lang="en">
@@ -89,18 +76,13 @@ pub(crate) fn html_document(page_info: &PageInfo<'_>, body: &str) -> String {
 
 /// The first sentence of a text.
 pub(crate) fn first_sentence(text: &str) -> &str {
-    let sentence_ends = [". ", "? ", "! "]
-        .into_iter()
-        .filter_map(|end| text.find(end));
+    let sentence_ends = [". ", "? ", "! "].into_iter().filter_map(|end| text.find(end));
     sentence_ends.min().map_or(text, |end| &text[..=end])
 }
 
 /// Escapes text for HTML content and attribute values.
 pub(crate) fn escape_html(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('<', "&lt;")
-        .replace('>', "&gt;")
-        .replace('"', "&quot;")
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
 
 /// An HTML list, or an empty string if there are no items.

@@ -27,34 +27,20 @@ pub(crate) fn render_home(template: &str, lab: &Lab, site: &SiteUrl) -> Result<S
 /// # Errors
 /// If the template lacks a placeholder.
 pub(crate) fn render_lab(template: &str, lab: &Lab, site: &SiteUrl) -> Result<String, String> {
-    fill_template(
-        template,
-        lab,
-        Some(head_metadata(lab)),
-        &site.preview_tags(lab),
-    )
+    fill_template(template, lab, Some(head_metadata(lab)), &site.preview_tags(lab))
 }
 
 /// Adds the navigation bar to a hand-written page in `folder`. Keeps the placeholder comments, so that a later build can fill them again.
 pub(crate) fn with_navigation(page: &str, folder: &str) -> Result<String, String> {
-    let bar = format!(
-        "<!-- lab:navigation -->{}<!-- /lab -->",
-        navigation_bar(folder)
-    );
+    let bar = format!("<!-- lab:navigation -->{}<!-- /lab -->", navigation_bar(folder));
     replace_placeholder(page, "navigation", Some(&bar))
         .map_err(|problem| format!("{folder}{problem}"))
 }
 
 /// Adds an attribute to the root element that lists the labs without a poster, so that `boot.js` does not request their posters.
 pub(crate) fn mark_without_poster(template: &str, labs: &[Lab]) -> String {
-    let ids: Vec<_> = labs
-        .iter()
-        .map(|lab| lab.gallery_entry.id.as_str())
-        .collect();
-    let attributes = format!(
-        "data-state=\"loading\" data-no-poster=\"{}\"",
-        ids.join(" ")
-    );
+    let ids: Vec<_> = labs.iter().map(|lab| lab.gallery_entry.id.as_str()).collect();
+    let attributes = format!("data-state=\"loading\" data-no-poster=\"{}\"", ids.join(" "));
     template.replacen("data-state=\"loading\"", &attributes, 1)
 }
 
@@ -64,10 +50,7 @@ fn fill_template(
     head: Option<String>,
     preview_tags: &str,
 ) -> Result<String, String> {
-    let attributes = format!(
-        "data-state=\"loading\" data-lab=\"{}\"",
-        lab.gallery_entry.id
-    );
+    let attributes = format!("data-state=\"loading\" data-lab=\"{}\"", lab.gallery_entry.id);
     let mut page = template.replacen("data-state=\"loading\"", &attributes, 1);
     // Put the preview tags before the head placeholder, so that replacing it keeps them. Crawlers read only the start of a page.
     page = page.replacen(
@@ -99,19 +82,15 @@ fn replace_placeholder(page: &str, name: &str, text: Option<&str>) -> Result<Str
         format!("index.html: expected the placeholder {start} ... {PLACEHOLDER_END}, found none")
     };
     let (before, rest) = page.split_once(&start).ok_or_else(missing_placeholder)?;
-    let (default_text, after) = rest
-        .split_once(PLACEHOLDER_END)
-        .ok_or_else(missing_placeholder)?;
+    let (default_text, after) = rest.split_once(PLACEHOLDER_END).ok_or_else(missing_placeholder)?;
     let text = text.unwrap_or(default_text);
     Ok(format!("{before}{text}{after}"))
 }
 
 /// Metadata for search engines and other programs.
 fn head_metadata(lab: &Lab) -> String {
-    let (title, claim) = (
-        escape_html(&lab.gallery_entry.title),
-        escape_html(&lab.gallery_entry.claim),
-    );
+    let (title, claim) =
+        (escape_html(&lab.gallery_entry.title), escape_html(&lab.gallery_entry.claim));
     format!(
         "<title>{title} - Netsplit</title>
   <meta name=\"description\" content=\"{claim}\">
@@ -125,24 +104,11 @@ fn head_metadata(lab: &Lab) -> String {
 /// Renders the title and the opening text as they appear in the app's simple view.
 fn intro(lab: &Lab, is_home: bool) -> String {
     let (title, text) = match lab.first_text() {
-        "" => (
-            lab.gallery_entry.title.as_str(),
-            introduction_pages(&lab.gallery_entry.claim)[0],
-        ),
-        question => (
-            lab.gallery_entry
-                .title
-                .split(':')
-                .next()
-                .unwrap_or_default(),
-            question,
-        ),
+        "" => (lab.gallery_entry.title.as_str(), introduction_pages(&lab.gallery_entry.claim)[0]),
+        question => (lab.gallery_entry.title.split(':').next().unwrap_or_default(), question),
     };
-    let (heading, hidden_suffix) = if is_home {
-        (WELCOME, "")
-    } else {
-        lab.gallery_entry.title.split_at(title.len())
-    };
+    let (heading, hidden_suffix) =
+        if is_home { (WELCOME, "") } else { lab.gallery_entry.title.split_at(title.len()) };
     let [heading, hidden_suffix, text] = [heading, hidden_suffix, text].map(escape_html);
     format!(
         "<div class=\"step-title\"><h1>{heading}<span class=\"unseen\">{hidden_suffix}</span></h1></div><p class=\"step-text\">{text}</p>"
@@ -156,40 +122,20 @@ fn render_story_notes(story: &Story) -> String {
     let about = [
         wrap_unless_empty("<p class=\"claim\">", &escape_html(&story.claim), "</p>"),
         wrap_unless_empty("<p>", &escape_html(&story.watch), "</p>"),
-        wrap_unless_empty(
-            "<p class=\"source\">Source: ",
-            &escape_html(&story.source),
-            "</p>",
-        ),
+        wrap_unless_empty("<p class=\"source\">Source: ", &escape_html(&story.source), "</p>"),
     ];
     let sections = [
-        (
-            "All steps",
-            html_list("ol", story.tries.0.iter().map(|step| step.says.as_str())),
-        ),
+        ("All steps", html_list("ol", story.tries.0.iter().map(|step| step.says.as_str()))),
         ("About this lab", about.concat()),
         (
             "Published and simulated results",
-            story
-                .table
-                .as_ref()
-                .map_or_else(String::new, comparison_table),
+            story.table.as_ref().map_or_else(String::new, comparison_table),
         ),
-        (
-            "Key moments",
-            html_list("ul", cues.iter().map(String::as_str)),
-        ),
-        (
-            "Not modelled",
-            html_list("ul", story.not_modelled.iter().map(String::as_str)),
-        ),
+        ("Key moments", html_list("ul", cues.iter().map(String::as_str))),
+        ("Not modelled", html_list("ul", story.not_modelled.iter().map(String::as_str))),
     ];
     let section = |(title, content): (&str, String)| {
-        wrap_unless_empty(
-            &format!("<details><summary>{title}</summary>"),
-            &content,
-            "</details>",
-        )
+        wrap_unless_empty(&format!("<details><summary>{title}</summary>"), &content, "</details>")
     };
     sections.map(section).concat()
 }
@@ -199,11 +145,7 @@ fn comparison_table(table: &SourceTable) -> String {
     let title =
         |column: &SourceColumn| format!("<th scope=\"col\">{}</th>", escape_html(&column.name));
     let cell = |(claim, result): (&String, &String)| {
-        format!(
-            "<td>{}<b>{}</b></td>",
-            escape_html(claim),
-            escape_html(result)
-        )
+        format!("<td>{}<b>{}</b></td>", escape_html(claim), escape_html(result))
     };
     let row = |row: &SourceRow| {
         let cells: String = row.says.iter().zip(&row.measured).map(cell).collect();
@@ -217,19 +159,13 @@ fn comparison_table(table: &SourceTable) -> String {
 
 /// Wraps text in tags. Empty text stays empty.
 fn wrap_unless_empty(before: &str, text: &str, after: &str) -> String {
-    if text.is_empty() {
-        String::new()
-    } else {
-        format!("{before}{text}{after}")
-    }
+    if text.is_empty() { String::new() } else { format!("{before}{text}{after}") }
 }
 
 /// The figure or diagram in a wide and a narrow layout. The style sheet shows the layout that fits.
 fn render_diagram(lab: &Lab) -> String {
     let render = |direction: Direction, size, class: &str| {
-        let scene = lab
-            .first_figure(size)
-            .unwrap_or_else(|| lab.draw_diagram(direction));
+        let scene = lab.first_figure(size).unwrap_or_else(|| lab.draw_diagram(direction));
         let (width, height) = (scene.width, scene.height);
         format!(
             "<div class=\"{class}\" style=\"--width:{width:.0};--height:{height:.0}\">{}</div>",

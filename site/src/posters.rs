@@ -22,18 +22,12 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
         let files = if is_release || index == 0 {
             animated_poster(preset, false)?
         } else {
-            [
-                (".svg", lab.themed_svg(WIDE_SIZE)),
-                (".narrow.svg", lab.themed_svg(NARROW_SIZE)),
-            ]
+            [(".svg", lab.themed_svg(WIDE_SIZE)), (".narrow.svg", lab.themed_svg(NARROW_SIZE))]
         };
         save_poster(preset.id, files)?;
     }
     let first_lab = presets::first();
-    save_poster(
-        &format!("{}.home", first_lab.id),
-        animated_poster(&first_lab, true)?,
-    )
+    save_poster(&format!("{}.home", first_lab.id), animated_poster(&first_lab, true)?)
 }
 
 /// Renders a lab's animated poster files. With `is_home`, omits the lab's first fault, as the home page does.
@@ -47,13 +41,8 @@ fn animated_poster(preset: &Preset, is_home: bool) -> Result<[(&'static str, Str
         let document = &mut block.link.document;
         let faults = document.get("faults").and_then(|faults| faults.as_array());
         let later_faults = faults.into_iter().flatten().skip(1).cloned().collect();
-        document
-            .set("faults", later_faults)
-            .map_err(|issue| describe_error(&issue))?;
+        document.set("faults", later_faults).map_err(|issue| describe_error(&issue))?;
     }
     let poster = Poster::of(&block).map_err(|issues| describe_error(&issues))?;
-    poster
-        .without_captions()
-        .files()
-        .map_err(|issue| describe_error(&issue))
+    poster.without_captions().files().map_err(|issue| describe_error(&issue))
 }

@@ -25,9 +25,7 @@ impl SiteUrl {
     }
 
     fn parse(text: &str) -> Result<Self, String> {
-        let after_scheme = text
-            .strip_prefix("https://")
-            .or_else(|| text.strip_prefix("http://"));
+        let after_scheme = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://"));
         let is_allowed =
             |letter: char| letter.is_ascii_alphanumeric() || "-._~:/%[]+".contains(letter);
         let is_valid = after_scheme.is_some_and(|rest| {
@@ -82,14 +80,9 @@ mod tests {
 
     #[test]
     fn a_malformed_site_url_is_refused() {
-        for text in [
-            "example.org",
-            "https://",
-            "https:///a",
-            "https://a/?b",
-            "https://a/\"",
-            "ftp://a",
-        ] {
+        for text in
+            ["example.org", "https://", "https:///a", "https://a/?b", "https://a/\"", "ftp://a"]
+        {
             let error = SiteUrl::parse(text).unwrap_err();
             assert!(error.starts_with("NETSPLIT_SITE_URL: expected"), "{error}");
         }

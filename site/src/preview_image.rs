@@ -19,15 +19,12 @@ pub(crate) fn write(folder: &Path, labs: &[Lab]) -> Result<(), String> {
     let render = |labs: &[Lab]| {
         let renderer = Renderer::new();
         let file = |lab: &Lab| folder.join(format!("{}.png", lab.gallery_entry.id));
-        labs.iter()
-            .try_for_each(|lab| write_file(&file(lab), renderer.render_png(lab)?))
+        labs.iter().try_for_each(|lab| write_file(&file(lab), renderer.render_png(lab)?))
     };
     let cores = thread::available_parallelism().map_or(1, NonZero::get);
     thread::scope(|scope| {
         let chunks = labs.chunks(labs.len().div_ceil(cores));
-        let threads: Vec<_> = chunks
-            .map(|chunk| scope.spawn(move || render(chunk)))
-            .collect();
+        let threads: Vec<_> = chunks.map(|chunk| scope.spawn(move || render(chunk))).collect();
         let mut results = threads.into_iter().map(thread::ScopedJoinHandle::join);
         results.try_for_each(|result| result.map_err(|_| "the preview renderer panicked")?)
     })
@@ -43,9 +40,7 @@ impl Renderer {
             let mut fonts = fontdb::Database::new();
             fonts.load_font_data(dejavu::sans_condensed::regular().to_vec());
             fonts.load_font_data(dejavu::sans_condensed::bold().to_vec());
-            let family = fonts
-                .faces()
-                .find_map(|face| face.families.first().cloned());
+            let family = fonts.faces().find_map(|face| face.families.first().cloned());
             if let Some((family, _)) = family {
                 // Every unknown family falls back to the serif family.
                 fonts.set_serif_family(family);
@@ -61,10 +56,7 @@ impl Renderer {
     }
 
     fn render(&self, lab: &Lab) -> Result<Pixmap, String> {
-        let resolvers = Resolvers {
-            font: &self.0,
-            ..Resolvers::default()
-        };
+        let resolvers = Resolvers { font: &self.0, ..Resolvers::default() };
         let tree = Tree::from_str(&preview_svg(lab), &Options::default(), &resolvers)
             .map_err(|cause| format!("preview of {}: {cause}", lab.gallery_entry.id))?;
         let mut pixels = Pixmap::new(WIDTH, HEIGHT).ok_or("cannot allocate the preview image")?;

@@ -22,9 +22,7 @@ const INTRODUCTION: &str = r#"    <p>For completion and validation in your edito
 pub(crate) fn page() -> String {
     let schema = scenario::annotated_schema();
     let parts = properties(&schema).filter(|(name, _)| !name.starts_with('$'));
-    let sections: String = parts
-        .map(|(name, part)| render_section(name, part))
-        .collect();
+    let sections: String = parts.map(|(name, part)| render_section(name, part)).collect();
     let step = render_section("step", &schema["$defs"]["step"]);
     let body = with_unique_anchors(&format!("{INTRODUCTION}{sections}{step}"));
     titled_page(&PAGE_INFO, &body)
@@ -41,11 +39,7 @@ fn with_unique_anchors(html: &str) -> String {
 }
 
 fn render_section(name: &str, schema: &Value) -> String {
-    let body = format!(
-        "<p>{}</p>{}",
-        help_html(schema),
-        nested_entries(schema, name)
-    );
+    let body = format!("<p>{}</p>{}", help_html(schema), nested_entries(schema, name));
     let (title, aliases) = spellings(name, schema);
     format!("    <h2 id=\"{name}\">{title}{aliases}</h2>\n    {body}\n")
 }
@@ -88,10 +82,7 @@ fn type_text(schema: &Value) -> String {
     let type_name = match schema["type"].as_str() {
         Some("array") => return format!("list: {}", type_text(&schema["items"])),
         Some("object") if schema["additionalProperties"].is_object() => {
-            return format!(
-                "map from name to {}",
-                type_text(&schema["additionalProperties"])
-            );
+            return format!("map from name to {}", type_text(&schema["additionalProperties"]));
         }
         Some("integer") => "integer",
         Some("boolean") => "<code>true</code> or <code>false</code>",
@@ -109,39 +100,27 @@ fn type_text(schema: &Value) -> String {
 /// The inner schema of an optional value.
 fn unwrap_optional(schema: &Value) -> Option<&Value> {
     let alternatives = schema["anyOf"].as_array()?;
-    let is_optional = alternatives
-        .iter()
-        .any(|alternative| alternative["type"] == "null");
+    let is_optional = alternatives.iter().any(|alternative| alternative["type"] == "null");
     alternatives.first().filter(|_| is_optional)
 }
 
 /// The fields and variants of a schema, looking through lists, maps and optional values.
 fn nested_entries(schema: &Value, path: &str) -> String {
     if let Some(alternatives) = schema["anyOf"].as_array() {
-        return alternatives
-            .iter()
-            .map(|alternative| nested_entries(alternative, path))
-            .collect();
+        return alternatives.iter().map(|alternative| nested_entries(alternative, path)).collect();
     }
     let element_schemas = [&schema["items"], &schema["additionalProperties"]];
     if let Some(element) = element_schemas.into_iter().find(|held| held.is_object()) {
         return nested_entries(element, path);
     }
     if let Some(choices) = schema["oneOf"].as_array() {
-        return choices
-            .iter()
-            .map(|choice| variant_entry(choice, path))
-            .collect();
+        return choices.iter().map(|choice| variant_entry(choice, path)).collect();
     }
     let fields: String = properties(schema)
         .filter(|(_, field)| field["const"].is_null())
         .map(|(name, field)| field_entry(name, field, &format!("{path}.{name}")))
         .collect();
-    if fields.is_empty() {
-        fields
-    } else {
-        format!("<dl>{fields}</dl>")
-    }
+    if fields.is_empty() { fields } else { format!("<dl>{fields}</dl>") }
 }
 
 fn field_entry(name: &str, field: &Value, path: &str) -> String {
@@ -160,19 +139,13 @@ fn field_entry(name: &str, field: &Value, path: &str) -> String {
 
 /// Returns the preferred spelling of a key or option, and HTML that lists its aliases.
 fn spellings<'a>(canonical: &'a str, schema: &'a Value) -> (&'a str, String) {
-    let mut aliases = schema["spellings"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .filter_map(Value::as_str);
+    let mut aliases =
+        schema["spellings"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let Some(preferred) = aliases.next() else {
         return (canonical, String::new());
     };
     let alias_list = aliases.collect::<Vec<_>>().join("</code>, <code>");
-    (
-        preferred,
-        format!(" <small>(or <code>{alias_list}</code>)</small>"),
-    )
+    (preferred, format!(" <small>(or <code>{alias_list}</code>)</small>"))
 }
 
 /// One variant of a `oneOf`: a keyword or a tagged object.
@@ -232,9 +205,6 @@ mod tests {
             assert_eq!(count, 1, "{id}");
         }
         assert!(page.contains("<code>partitions</code> <small>(or <code>parallel</code>)"));
-        assert!(
-            page.contains("Simulated duration of the run. Range: 1ms to 86400s."),
-            "{page}"
-        );
+        assert!(page.contains("Simulated duration of the run. Range: 1ms to 86400s."), "{page}");
     }
 }

@@ -32,11 +32,7 @@ fn kernel_mm8(criterion: &mut Criterion) {
 #[wasm_bindgen_bench]
 fn engine_busy(criterion: &mut Criterion) {
     let busy = include_str!("../../core/benches/busy.json");
-    engine(
-        criterion,
-        "busy",
-        &Document::parse(busy).expect("a scenario"),
-    );
+    engine(criterion, "busy", &Document::parse(busy).expect("a scenario"));
 }
 
 #[wasm_bindgen_bench]

@@ -26,11 +26,7 @@ impl<'a> Choices<'a> {
 
     /// Returns a number in `0..count`. `count` must not be 0.
     pub(crate) fn next_below(&mut self, count: usize) -> usize {
-        let high_bits = if count > 256 {
-            self.next_byte() << 8
-        } else {
-            0
-        };
+        let high_bits = if count > 256 { self.next_byte() << 8 } else { 0 };
         (high_bits | self.next_byte()) % count
     }
 

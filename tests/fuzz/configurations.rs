@@ -45,9 +45,7 @@ fn import_with_first_options(text: &str, format: Option<ImportFormat>) -> Result
 }
 
 fn check_input(text: &str) {
-    let formats = ImportFormat::all()
-        .into_iter()
-        .map(|(_, format)| Some(format));
+    let formats = ImportFormat::all().into_iter().map(|(_, format)| Some(format));
     for format in formats.chain([None]) {
         match import_with_first_options(text, format) {
             Ok(import) => check_import(&import),

@@ -98,10 +98,7 @@ fn random_value(format: Format, function: &str, choices: &mut Choices<'_>) -> St
 
 fn check_input(text: &str) {
     for keys in [Keys::Detect, Keys::Tuples] {
-        let options = ReadOptions {
-            keys,
-            ..ReadOptions::default()
-        };
+        let options = ReadOptions { keys, ..ReadOptions::default() };
         match history::read_with(text.as_bytes(), &options) {
             Ok(read) => check_history(&read.history),
             Err(issue) => sentence::check(&issue),
@@ -110,10 +107,9 @@ fn check_input(text: &str) {
 }
 
 fn check_history(history: &History) {
-    for (nil, failed_cas) in [
-        (Nil::Absent, FailedCas::Observed),
-        (Nil::Unknown, FailedCas::NoEffect),
-    ] {
+    for (nil, failed_cas) in
+        [(Nil::Absent, FailedCas::Observed), (Nil::Unknown, FailedCas::NoEffect)]
+    {
         let options = Options {
             model: Model::of(history),
             steps: MAX_STEPS,

@@ -32,10 +32,9 @@ fn read_with_first_options(text: &str) -> Result<Reading, Refusal> {
             (_, None) => false,
             ("column", Some(value)) => options.column.replace(value).is_none(),
             ("series", Some(value)) => options.series.replace(value).is_none(),
-            ("unit", Some(_)) => options
-                .unit
-                .replace("1ms".parse().expect("it is a span"))
-                .is_none(),
+            ("unit", Some(_)) => {
+                options.unit.replace("1ms".parse().expect("it is a span")).is_none()
+            }
             (other, _) => panic!("`netsplit latency` has no option {other}"),
         };
         if !is_newly_set {
@@ -51,13 +50,9 @@ fn check_input(text: &str) {
     };
     assert!(!reading.summary.is_empty());
     let points = &reading.measured.points;
-    assert!(
-        points.iter().all(|point| (0.0..=1.0).contains(&point.0)),
-        "{points:?}"
-    );
-    let is_monotonic = points
-        .windows(2)
-        .all(|pair| pair[0].0 <= pair[1].0 && pair[0].1 <= pair[1].1);
+    assert!(points.iter().all(|point| (0.0..=1.0).contains(&point.0)), "{points:?}");
+    let is_monotonic =
+        points.windows(2).all(|pair| pair[0].0 <= pair[1].0 && pair[0].1 <= pair[1].1);
     assert!(is_monotonic, "{points:?}");
     let distribution_text = reading.measured.distribution().to_string();
     if let Err(problem) = distribution_text.parse::<Distribution>() {

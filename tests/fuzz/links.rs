@@ -14,10 +14,8 @@ fn generate(choices: &mut Choices<'_>) -> String {
     let document = preset.document();
     let lab_controls = controls(&document, &document);
     while choices.has_bytes() && !choices.once_in(4) {
-        let control_names: Vec<_> = lab_controls
-            .iter()
-            .map(|control| control.name.as_str())
-            .collect();
+        let control_names: Vec<_> =
+            lab_controls.iter().map(|control| control.name.as_str()).collect();
         let name = match choices.next_below(3) {
             0 => (*choices.pick(&["seed", "t", "e", "x", "view", "embed", "lab"])).to_owned(),
             1 if !control_names.is_empty() => (*choices.pick(&control_names)).to_owned(),
@@ -53,11 +51,7 @@ fn check_input(address: &str) {
     let reopened_link = open(&link.address());
     assert_eq!(reopened_link.document.scenario(), scenario, "the way back");
     assert_eq!(reopened_link.seed, link.seed);
-    assert!(
-        reopened_link.problems.is_empty(),
-        "{:?}",
-        reopened_link.problems
-    );
+    assert!(reopened_link.problems.is_empty(), "{:?}", reopened_link.problems);
 }
 
 #[test]

@@ -47,20 +47,12 @@ fn replay_regressions(target: &str, check_input: fn(&str)) {
 
 /// Reads the files in a subfolder of `fuzz/`, sorted by name.
 fn read_corpus(folder: &str) -> Vec<String> {
-    let folder = Path::new(env!("CARGO_MANIFEST_DIR"))
-        .join("fuzz")
-        .join(folder);
+    let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz").join(folder);
     let entries = fs::read_dir(folder).expect("each target has its folder");
-    let mut paths: Vec<_> = entries
-        .map(|entry| entry.expect("it can be listed").path())
-        .collect();
+    let mut paths: Vec<_> = entries.map(|entry| entry.expect("it can be listed").path()).collect();
     paths.sort();
-    let contents = paths
-        .iter()
-        .map(|path| fs::read(path).expect("it can be read"));
-    contents
-        .map(|bytes| String::from_utf8_lossy(&bytes).into_owned())
-        .collect()
+    let contents = paths.iter().map(|path| fs::read(path).expect("it can be read"));
+    contents.map(|bytes| String::from_utf8_lossy(&bytes).into_owned()).collect()
 }
 
 /// Checks that a refusal gives a reason that is short enough to read.

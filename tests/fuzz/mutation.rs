@@ -85,12 +85,7 @@ fn boundary_values() -> Vec<Value> {
         json!(u64::MAX),
     ];
     let others = [Value::Null, json!(true), json!(false), json!([]), json!({})];
-    texts
-        .into_iter()
-        .map(Value::from)
-        .chain(numbers)
-        .chain(others)
-        .collect()
+    texts.into_iter().map(Value::from).chain(numbers).chain(others).collect()
 }
 
 impl Vocabulary {
@@ -135,10 +130,7 @@ pub(crate) fn mutated_scenario(choices: &mut Choices<'_>) -> Value {
 fn mutate(root: &mut Value, choices: &mut Choices<'_>) {
     let mut pointers = Vec::new();
     collect_pointers("", root, &mut pointers);
-    let donor = root
-        .pointer(choices.pick::<String>(&pointers))
-        .cloned()
-        .unwrap_or_default();
+    let donor = root.pointer(choices.pick::<String>(&pointers)).cloned().unwrap_or_default();
     let Some(target) = root.pointer_mut(choices.pick::<String>(&pointers)) else {
         return;
     };

@@ -26,11 +26,7 @@ fn generate(choices: &mut Choices<'_>) -> String {
     let document = mutation::mutated_scenario(choices);
     if is_yaml {
         let text = format_yaml(&document, 0);
-        return if choices.once_in(2) {
-            text_mutation::mutate_text(&text, choices)
-        } else {
-            text
-        };
+        return if choices.once_in(2) { text_mutation::mutate_text(&text, choices) } else { text };
     }
     let text = document.to_string();
     match (is_garbled, choices.once_in(8)) {
@@ -46,11 +42,7 @@ fn generate(choices: &mut Choices<'_>) -> String {
 /// A value in YAML's block style. Every map has the anchor `a`, so that a mutation can add an alias.
 fn format_yaml(value: &Value, depth: usize) -> String {
     let line = |start: &str, value: &Value| {
-        format!(
-            "\n{}{start} {}",
-            "  ".repeat(depth),
-            format_yaml(value, depth + 1)
-        )
+        format!("\n{}{start} {}", "  ".repeat(depth), format_yaml(value, depth + 1))
     };
     match value {
         Value::Object(map) if !map.is_empty() => {
@@ -81,15 +73,8 @@ fn check_decoding(text: &str) {
         assert_eq!(decode(&little_endian).as_ref(), Ok(&expected));
         assert_eq!(decode(&big_endian).as_ref(), Ok(&expected));
     }
-    let low_bytes: Vec<u8> = text
-        .encode_utf16()
-        .map(|unit| unit.to_le_bytes()[0])
-        .collect();
-    for bytes in [
-        &low_bytes[..],
-        &little_endian[1..],
-        &big_endian[..big_endian.len() - 1],
-    ] {
+    let low_bytes: Vec<u8> = text.encode_utf16().map(|unit| unit.to_le_bytes()[0]).collect();
+    for bytes in [&low_bytes[..], &little_endian[1..], &big_endian[..big_endian.len() - 1]] {
         if let Err(refusal) = decode(bytes) {
             assert!(refusal.problem.contains(" at line "), "{refusal}");
         }
@@ -126,16 +111,8 @@ fn run_and_check(scenario: &Scenario, plan: Plan) {
         // These verdicts are inconclusive only in a run that is truncated or has no requests.
         let is_uncheckable =
             summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-        let expected = if is_uncheckable {
-            Holds::Undecided
-        } else {
-            Holds::Yes
-        };
-        assert!(
-            !is_invariant || verdict.holds == expected,
-            "{}",
-            verdict.says
-        );
+        let expected = if is_uncheckable { Holds::Undecided } else { Holds::Yes };
+        assert!(!is_invariant || verdict.holds == expected, "{}", verdict.says);
     }
     for metric in &summary.metrics {
         assert!(metric.value.is_none_or(f64::is_finite), "{metric:?}");

@@ -50,10 +50,7 @@ pub(crate) fn mutate_text(text: &str, choices: &mut Choices<'_>) -> String {
         if lines.is_empty() {
             break;
         }
-        let (index, other) = (
-            choices.next_below(lines.len()),
-            choices.next_below(lines.len()),
-        );
+        let (index, other) = (choices.next_below(lines.len()), choices.next_below(lines.len()));
         match choices.next_below(8) {
             0 => drop(lines.remove(index)),
             1 => lines.insert(index, lines[other].clone()),
@@ -63,22 +60,14 @@ pub(crate) fn mutate_text(text: &str, choices: &mut Choices<'_>) -> String {
         }
     }
     let text = lines.join("\n");
-    if choices.once_in(4) {
-        mutation::garbled(&text, choices)
-    } else {
-        text
-    }
+    if choices.once_in(4) { mutation::garbled(&text, choices) } else { text }
 }
 
 fn with_word_replaced(line: &str, choices: &mut Choices<'_>) -> String {
     let is_separator = |c: char| !c.is_alphanumeric() && c != '.' && c != '_';
-    let mut parts: Vec<String> = line
-        .split_inclusive(is_separator)
-        .map(str::to_owned)
-        .collect();
-    let word_indices: Vec<usize> = (0..parts.len())
-        .filter(|index| !parts[*index].starts_with(is_separator))
-        .collect();
+    let mut parts: Vec<String> = line.split_inclusive(is_separator).map(str::to_owned).collect();
+    let word_indices: Vec<usize> =
+        (0..parts.len()).filter(|index| !parts[*index].starts_with(is_separator)).collect();
     if !word_indices.is_empty() {
         let part = &mut parts[*choices.pick(&word_indices)];
         let end = part.trim_end_matches(is_separator).len();

@@ -28,15 +28,8 @@ const CONSTANT: f64 = 1.1;
 const PER_PROCESS: f64 = 1.25;
 
 /// Modes of replication of a store.
-const MODES: [&str; 7] = [
-    "single",
-    "raft",
-    "paxos",
-    "multi-paxos",
-    "quorum",
-    "leader-follower",
-    "multi-leader",
-];
+const MODES: [&str; 7] =
+    ["single", "raft", "paxos", "multi-paxos", "quorum", "leader-follower", "multi-leader"];
 
 /// The environment variable that passes the scenario to the instrumented child process.
 const SCENARIO: &str = "NETSPLIT_SCENARIO";
@@ -159,13 +152,7 @@ fn scales_with_duration() {
 #[test]
 #[ignore = "needs a build that counts"]
 fn scales_with_service_replicas() {
-    for policy in [
-        "round-robin",
-        "random",
-        "two-choices",
-        "least-outstanding",
-        "nearest",
-    ] {
+    for policy in ["round-robin", "random", "two-choices", "least-outstanding", "nearest"] {
         let scaled =
             |replicas| with_call(service(2000, replicas, 10), &json!({ "balance": policy }));
         assert_growth_by_phase(CONSTANT, PER_PROCESS, &scaled(200), &scaled(400));
@@ -235,9 +222,7 @@ fn scales_with_store_replicas() {
 fn scales_with_broker_events() {
     let scaled = |rate: u32, subscribers: u32| {
         let mut scenario = service(rate, 1, 10);
-        let names: Vec<_> = (0..subscribers)
-            .map(|index| format!("sub{index}"))
-            .collect();
+        let names: Vec<_> = (0..subscribers).map(|index| format!("sub{index}")).collect();
         for name in &names {
             scenario["nodes"][name] = scenario["nodes"]["app"].clone();
         }
@@ -339,12 +324,8 @@ fn scales_with_lock_holders() {
 fn scales_with_causal_dependencies() {
     for mode in ["quorum", "multi-leader"] {
         let scaled = |users: u32, seconds| {
-            let mut scenario = store(
-                &json!({ "mode": mode, "dependencies": true }),
-                200,
-                20,
-                seconds,
-            );
+            let mut scenario =
+                store(&json!({ "mode": mode, "dependencies": true }), 200, 20, seconds);
             scenario["workload"]["users"]["users"] = json!(users);
             scenario
         };

@@ -121,15 +121,13 @@ impl ArchitectureBuilder {
 
     /// Adds up to two orchestrators, whose sagas share participants. Returns the orchestrators' names.
     fn add_sagas(&mut self) -> Vec<String> {
-        let names: Vec<_> = (0..self.rng.between(0, 2))
-            .map(|index| format!("saga-{index}"))
-            .collect();
+        let names: Vec<_> =
+            (0..self.rng.between(0, 2)).map(|index| format!("saga-{index}")).collect();
         if names.is_empty() {
             return names;
         }
-        let participants: Vec<_> = (0..self.rng.between(1, 3))
-            .map(|index| format!("bank-{index}"))
-            .collect();
+        let participants: Vec<_> =
+            (0..self.rng.between(1, 3)).map(|index| format!("bank-{index}")).collect();
         for name in &participants {
             let participant = self.random_participant();
             self.nodes.insert(name.clone(), participant);
@@ -151,11 +149,7 @@ impl ArchitectureBuilder {
             let concurrency = node["concurrency"].as_u64().unwrap_or_default();
             if protocol == "saga" {
                 node["at_once"] = json!(concurrency % 2 == 0);
-                node["limit"] = if concurrency % 3 == 0 {
-                    json!("30ms")
-                } else {
-                    Value::Null
-                };
+                node["limit"] = if concurrency % 3 == 0 { json!("30ms") } else { Value::Null };
             }
         }
     }
@@ -224,14 +218,10 @@ impl ArchitectureBuilder {
 
     fn random_handlers(&mut self, name: &str, callees: &[String]) -> Value {
         let mut handlers = Map::new();
-        let operations = self
-            .rng
-            .pick(&[&["any"][..], &["read", "write"], &["buy", "any"]]);
+        let operations = self.rng.pick(&[&["any"][..], &["read", "write"], &["buy", "any"]]);
         for operation in operations {
             let count = self.rng.between(0, 3);
-            let mut steps: Vec<_> = (0..count)
-                .map(|_| self.random_step(name, callees))
-                .collect();
+            let mut steps: Vec<_> = (0..count).map(|_| self.random_step(name, callees)).collect();
             if self.rng.chance(0.4) {
                 steps.extend(self.read_modify_write_steps(name));
             }
@@ -306,10 +296,7 @@ impl ArchitectureBuilder {
             json!({ "work": self.random_duration() }),
             json!({ "compare_and_set": store }),
         ];
-        steps
-            .into_iter()
-            .take(if supports_cas { 3 } else { 1 })
-            .collect()
+        steps.into_iter().take(if supports_cas { 3 } else { 1 }).collect()
     }
 
     /// Randomly adds policies and a custom network link to a call.
@@ -344,9 +331,7 @@ impl ArchitectureBuilder {
             );
             self.configure_call(&name, &backend);
             // A balancer's backends are inferred from `calls`, so make sure that the entry exists.
-            self.calls
-                .entry(format!("{name}->{backend}"))
-                .or_insert_with(|| json!({}));
+            self.calls.entry(format!("{name}->{backend}")).or_insert_with(|| json!({}));
             entry_points.push(name);
         }
         entry_points
@@ -359,8 +344,7 @@ impl ArchitectureBuilder {
             let candidates = &entry_points[entry_points.len().saturating_sub(3)..];
             let to = self.rng.pick(candidates);
             let zone = self.rng.pick(&ZONES);
-            self.nodes
-                .insert(name.clone(), json!({ "kind": "client", "zone": zone }));
+            self.nodes.insert(name.clone(), json!({ "kind": "client", "zone": zone }));
             self.configure_call(&name, &to);
             let load = if self.rng.chance(0.6) {
                 self.open_loop_workload(&to)
@@ -485,12 +469,8 @@ impl ArchitectureBuilder {
     }
 
     fn pick_store(&mut self) -> String {
-        let stores: Vec<_> = self
-            .nodes
-            .keys()
-            .filter(|name| name.starts_with("store"))
-            .cloned()
-            .collect();
+        let stores: Vec<_> =
+            self.nodes.keys().filter(|name| name.starts_with("store")).cloned().collect();
         self.rng.pick(&stores)
     }
 
@@ -499,12 +479,8 @@ impl ArchitectureBuilder {
         if self.rng.chance(0.2) {
             return self.pick_leader_target();
         }
-        let servers: Vec<_> = self
-            .nodes
-            .keys()
-            .filter(|name| !name.starts_with("client"))
-            .cloned()
-            .collect();
+        let servers: Vec<_> =
+            self.nodes.keys().filter(|name| !name.starts_with("client")).cloned().collect();
         let name = self.rng.pick(&servers);
         match self.rng.between(0, 3) {
             0 => format!("{name}/1"),
@@ -528,10 +504,6 @@ impl ArchitectureBuilder {
     }
 
     fn random_link_side(&mut self) -> Value {
-        if self.rng.chance(0.5) {
-            json!([self.pick_node_or_leader()])
-        } else {
-            Value::Null
-        }
+        if self.rng.chance(0.5) { json!([self.pick_node_or_leader()]) } else { Value::Null }
     }
 }

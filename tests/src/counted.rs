@@ -53,9 +53,7 @@ fn sum_counters(bytes: &[u8]) -> u64 {
         let bytes = bytes[offset..offset + 8].try_into();
         u64::from_le_bytes(bytes.expect("eight bytes"))
     };
-    let header: Vec<_> = (0..HEADER_FIELDS)
-        .map(|index| read_u64(index * 8))
-        .collect();
+    let header: Vec<_> = (0..HEADER_FIELDS).map(|index| read_u64(index * 8)).collect();
     assert_eq!(header[0], MAGIC, "a file of counters");
     // The upper 32 bits of the version field are instrumentation flags.
     let version = header[1] & u64::from(u32::MAX);
@@ -66,7 +64,5 @@ fn sum_counters(bytes: &[u8]) -> u64 {
     let [id_bytes, functions, padding, counters] = [header[2], header[3], header[4], header[5]];
     let counters_offset =
         HEADER_FIELDS as u64 * 8 + id_bytes + functions * FUNCTION_RECORD_BYTES + padding;
-    (0..counters)
-        .map(|counter| read_u64((counters_offset + counter * 8) as usize))
-        .sum()
+    (0..counters).map(|counter| read_u64((counters_offset + counter * 8) as usize)).sum()
 }

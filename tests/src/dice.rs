@@ -12,10 +12,7 @@ pub struct Dice {
 impl Dice {
     /// Creates a generator from a seed.
     pub fn new(seed: u64) -> Self {
-        Self {
-            randomness: Luck::new(Seed(seed)),
-            draw_count: 0,
-        }
+        Self { randomness: Luck::new(Seed(seed)), draw_count: 0 }
     }
 
     fn draw(&mut self) -> Draw {

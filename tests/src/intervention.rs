@@ -21,56 +21,22 @@ pub fn faults(node: &str, at: f64) -> Vec<Intervention> {
     let case = |is_visible: bool, fault: Value| {
         let mut fault = fault;
         fault["at"] = json!(at);
-        Intervention {
-            name: fault.to_string(),
-            fault,
-            shows: is_visible,
-        }
+        Intervention { name: fault.to_string(), fault, shows: is_visible }
     };
     vec![
-        case(
-            true,
-            json!({ "fault": "crash", "target": node, "scope": "process" }),
-        ),
-        case(
-            true,
-            json!({ "fault": "crash", "target": node, "scope": "host", "lasts": "1s" }),
-        ),
+        case(true, json!({ "fault": "crash", "target": node, "scope": "process" })),
+        case(true, json!({ "fault": "crash", "target": node, "scope": "host", "lasts": "1s" })),
         case(true, json!({ "fault": "cut", "from": [node] })),
-        case(
-            true,
-            json!({ "fault": "cut", "from": [node], "one_way": true, "lasts": "2s" }),
-        ),
-        case(
-            true,
-            json!({ "fault": "pause", "target": node, "lasts": "700ms" }),
-        ),
-        case(
-            true,
-            json!({ "fault": "restart", "target": node, "boot": "300ms" }),
-        ),
-        case(
-            true,
-            json!({ "fault": "outages", "target": node, "mttf": "10ms", "mttr": "200ms" }),
-        ),
+        case(true, json!({ "fault": "cut", "from": [node], "one_way": true, "lasts": "2s" })),
+        case(true, json!({ "fault": "pause", "target": node, "lasts": "700ms" })),
+        case(true, json!({ "fault": "restart", "target": node, "boot": "300ms" })),
+        case(true, json!({ "fault": "outages", "target": node, "mttf": "10ms", "mttr": "200ms" })),
         case(true, json!({ "fault": "latency", "add": "40ms" })),
-        case(
-            true,
-            json!({ "fault": "latency", "from": [node], "add": "1ms", "lasts": "500ms" }),
-        ),
+        case(true, json!({ "fault": "latency", "from": [node], "add": "1ms", "lasts": "500ms" })),
         case(true, json!({ "fault": "loss", "share": "80%" })),
-        case(
-            true,
-            json!({ "fault": "errors", "target": node, "share": "90%" }),
-        ),
-        case(
-            false,
-            json!({ "fault": "slow", "target": node, "factor": 7 }),
-        ),
-        case(
-            false,
-            json!({ "fault": "clock", "target": node, "offset": "3s", "rate": 2 }),
-        ),
+        case(true, json!({ "fault": "errors", "target": node, "share": "90%" })),
+        case(false, json!({ "fault": "slow", "target": node, "factor": 7 })),
+        case(false, json!({ "fault": "clock", "target": node, "offset": "3s", "rate": 2 })),
     ]
 }
 
@@ -79,9 +45,7 @@ pub fn faults(node: &str, at: f64) -> Vec<Intervention> {
 /// # Panics
 /// If the document is refused.
 pub fn live(document: &Document) -> Vec<ControlState> {
-    let scenario = document
-        .scenario()
-        .expect("the document was accepted before");
+    let scenario = document.scenario().expect("the document was accepted before");
     let group_paths = places(&scenario).into_iter();
     let states = group_paths.flat_map(|place| parameters(document, document, &place));
     states.filter(|parameter| parameter.live).collect()
@@ -91,15 +55,8 @@ pub fn live(document: &Document) -> Vec<ControlState> {
 pub fn places(scenario: &Scenario) -> Vec<String> {
     let nodes = scenario.nodes.keys().map(|name| format!("nodes.{name}"));
     let calls = scenario.calls.keys().map(|name| format!("calls.{name}"));
-    let clients = scenario
-        .workload
-        .keys()
-        .map(|name| format!("workload.{name}"));
-    nodes
-        .chain(calls)
-        .chain(clients)
-        .chain(["network".to_owned()])
-        .collect()
+    let clients = scenario.workload.keys().map(|name| format!("workload.{name}"));
+    nodes.chain(calls).chain(clients).chain(["network".to_owned()]).collect()
 }
 
 /// Creates an intervention that sets a parameter to another value offered by its editor. Returns `None` if there is no such value, or if it conflicts
@@ -130,9 +87,9 @@ pub fn set(document: &Document, parameter: &ControlState, at: f64) -> Option<Int
 /// A value that a parameter's editor offers and that differs from the current value.
 pub fn another(parameter: &ControlState) -> Option<String> {
     let candidates = match &parameter.editor {
-        Editor::Slider { kind, min, max, .. } => [0.3, 0.6]
-            .map(|position| slider(*kind, *min, *max, position))
-            .to_vec(),
+        Editor::Slider { kind, min, max, .. } => {
+            [0.3, 0.6].map(|position| slider(*kind, *min, *max, position)).to_vec()
+        }
         Editor::Choice { options } | Editor::Several { options } => options.clone(),
         Editor::Flag => vec!["true".to_owned(), "false".to_owned()],
         Editor::Text => vec!["exp(20ms)".to_owned(), "3ms".to_owned()],
@@ -149,12 +106,5 @@ pub fn slider(kind: Kind, min: f64, max: f64, position: f64) -> String {
     let square = position * position;
     let magnitude = min + (max - min) * square * square;
     let is_integer = kind == Kind::Count || kind == Kind::Bytes;
-    kind.print(
-        if is_integer {
-            magnitude.round()
-        } else {
-            magnitude
-        }
-        .clamp(min, max),
-    )
+    kind.print(if is_integer { magnitude.round() } else { magnitude }.clamp(min, max))
 }

@@ -56,18 +56,12 @@ pub fn document(value: Value) -> Document {
 
 /// Every metric, verdict and node summary of a run, as (name, debug text).
 pub fn figures(summary: &Summary) -> Vec<(String, String)> {
-    let metrics = summary
-        .metrics
-        .iter()
-        .map(|metric| (metric.id.clone(), format!("{:?}", metric.value)));
-    let verdicts = summary
-        .verdicts
-        .iter()
-        .map(|verdict| (verdict.id.clone(), format!("{:?}", verdict.holds)));
-    let nodes = summary
-        .nodes
-        .iter()
-        .map(|node| (format!("node {}", node.node), format!("{node:?}")));
+    let metrics =
+        summary.metrics.iter().map(|metric| (metric.id.clone(), format!("{:?}", metric.value)));
+    let verdicts =
+        summary.verdicts.iter().map(|verdict| (verdict.id.clone(), format!("{:?}", verdict.holds)));
+    let nodes =
+        summary.nodes.iter().map(|node| (format!("node {}", node.node), format!("{node:?}")));
     metrics.chain(verdicts).chain(nodes).collect()
 }
 
@@ -75,7 +69,5 @@ pub fn figures(summary: &Summary) -> Vec<(String, String)> {
 pub fn broken(run: &Run) -> Vec<(String, String)> {
     let objectives = run.summary.objectives.iter();
     let unmet_slos = objectives.filter(|objective| objective.holds != Holds::Yes);
-    unmet_slos
-        .map(|objective| (objective.want.clone(), objective.says.clone()))
-        .collect()
+    unmet_slos.map(|objective| (objective.want.clone(), objective.says.clone())).collect()
 }

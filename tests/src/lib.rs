@@ -23,7 +23,5 @@ pub fn is_full() -> bool {
 /// If the variable is not a number.
 pub fn seeds(default_count: u32) -> u32 {
     let env_value = std::env::var("NETSPLIT_SEEDS").ok();
-    env_value.map_or(default_count, |text| {
-        text.parse().expect("NETSPLIT_SEEDS is a number")
-    })
+    env_value.map_or(default_count, |text| text.parse().expect("NETSPLIT_SEEDS is a number"))
 }

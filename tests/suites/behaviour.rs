@@ -47,24 +47,15 @@ fn find_mismatch(case: &Value) -> Option<String> {
     let mut scenario = case["scenario"].clone();
     scenario["v"] = json!(1);
     scenario["title"] = case["name"].clone();
-    let own_objectives = case["scenario"]["objectives"]
-        .as_array()
-        .into_iter()
-        .flatten();
+    let own_objectives = case["scenario"]["objectives"].as_array().into_iter().flatten();
     scenario["objectives"] = own_objectives.chain(&objectives).cloned().collect();
-    match (
-        experiment::run(&labs::document(scenario), 1),
-        expected_error,
-    ) {
+    match (experiment::run(&labs::document(scenario), 1), expected_error) {
         (Ok(_), Some(_)) => Some("it was accepted".to_owned()),
         (Ok(run), None) => {
             let mut failures = labs::broken(&run);
             let optional_slos = case["scenario"]["objectives"].as_array();
             failures.retain(|(want, _)| {
-                optional_slos
-                    .into_iter()
-                    .flatten()
-                    .all(|slo| slo["want"] != *want)
+                optional_slos.into_iter().flatten().all(|slo| slo["want"] != *want)
             });
             for (key, holds) in [("fails", Holds::No), ("inconclusive", Holds::Undecided)] {
                 for id in case[key].as_array().into_iter().flatten() {
@@ -86,11 +77,7 @@ fn find_mismatch(case: &Value) -> Option<String> {
             }
             failures.extend(exceeded_bounds(case, &run.summary));
             if let Some(notice) = case["notice"].as_str()
-                && !run
-                    .summary
-                    .notices
-                    .iter()
-                    .any(|reported| reported.contains(notice))
+                && !run.summary.notices.iter().any(|reported| reported.contains(notice))
             {
                 failures.push((notice.to_owned(), "expected this notice".to_owned()));
             }

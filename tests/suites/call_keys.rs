@@ -19,14 +19,7 @@ fn all_policies_document(limit: &str) -> Document {
         "breaker": { "slow": "900ms", "growth": 2.0, "rate": {} }, "limit": { "by": limit }, "bulkhead": { "queue": 2, "instance_permits": [4] },
         "discovery": { "registry": "registry" },
     });
-    for policy in [
-        "hedge",
-        "eject",
-        "connections",
-        "reconnect",
-        "dns",
-        "health_check",
-    ] {
+    for policy in ["hedge", "eject", "connections", "reconnect", "dns", "health_check"] {
         call[policy] = json!({});
     }
     let caller_node = json!({ "kind": "service", "handlers": { "any": [{ "call": "shop" }] } });
@@ -86,15 +79,11 @@ fn key_change_cases() -> Vec<(String, Document, Document)> {
                 let mut before = before.clone();
                 // A failure rate replaces the count of consecutive failures.
                 if key == "breaker.failures" {
-                    before
-                        .set("calls.web->shop.breaker.rate", Value::Null)
-                        .unwrap();
+                    before.set("calls.web->shop.breaker.rate", Value::Null).unwrap();
                 }
                 let mut after = before.clone();
                 after.set(path, other_value(param, current)).unwrap();
-                after
-                    .scenario()
-                    .unwrap_or_else(|issues| panic!("{key}: {issues}"));
+                after.scenario().unwrap_or_else(|issues| panic!("{key}: {issues}"));
                 cases.push((key.to_owned(), before, after));
             }
         }
@@ -104,10 +93,7 @@ fn key_change_cases() -> Vec<(String, Document, Document)> {
 
 /// Appends the path of every leaf property of `schema` to `keys`.
 fn schema_keys(schema: &Value, prefix: &str, keys: &mut Vec<String>) {
-    let variants = ["anyOf", "oneOf"]
-        .iter()
-        .filter_map(|union| schema[union].as_array())
-        .flatten();
+    let variants = ["anyOf", "oneOf"].iter().filter_map(|union| schema[union].as_array()).flatten();
     variants.for_each(|variant| schema_keys(variant, prefix, keys));
     for (key, property) in schema["properties"].as_object().into_iter().flatten() {
         let count_before = keys.len();
@@ -131,11 +117,7 @@ fn mentions_key(text: &str, key: &str) -> bool {
 #[test]
 fn the_cases_cover_the_schema() {
     let (schema, mut keys, cases) = (scenario::annotated_schema(), Vec::new(), key_change_cases());
-    schema_keys(
-        &schema["properties"]["calls"]["additionalProperties"],
-        "",
-        &mut keys,
-    );
+    schema_keys(&schema["properties"]["calls"]["additionalProperties"], "", &mut keys);
     assert!(keys.len() > 80, "{keys:?}");
     keys.retain(|key| cases.iter().all(|(covered, ..)| covered != key));
     assert_eq!(keys, [""; 0]);
@@ -175,29 +157,19 @@ fn every_key_is_merged_or_listed() {
     ];
     let mut dropped_keys = Vec::new();
     for text in files {
-        let (format, import) = (
-            detect(text).unwrap(),
-            import_with(text, &ImportOptions::default()).unwrap(),
-        );
+        let (format, import) =
+            (detect(text).unwrap(), import_with(text, &ImportOptions::default()).unwrap());
         for (key, before, after) in key_change_cases() {
             let [before, after] = [before, after]
                 .map(|document| WholeCall::of(&document.scenario().unwrap(), "web->shop"));
             let merged = merge(&import, format, "web->shop", &after).unwrap();
-            let merged_keys: Vec<_> = merged
-                .settings
-                .iter()
-                .map(|(path, _)| &path[CALL_PREFIX.len()..])
-                .collect();
-            let is_default = after
-                .write()
-                .pointer(&format!("/{}", key.replace('.', "/")))
-                .is_none();
+            let merged_keys: Vec<_> =
+                merged.settings.iter().map(|(path, _)| &path[CALL_PREFIX.len()..]).collect();
+            let is_default =
+                after.write().pointer(&format!("/{}", key.replace('.', "/"))).is_none();
             assert_ne!(before, after, "{key}");
             if !is_default
-                && !mentions_key(
-                    &(merged_keys.join(" ") + " " + &merged.notes.join(" ")),
-                    &key,
-                )
+                && !mentions_key(&(merged_keys.join(" ") + " " + &merged.notes.join(" ")), &key)
             {
                 dropped_keys.push(format!("{key} from {}", format.name()));
             }

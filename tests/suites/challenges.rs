@@ -28,18 +28,9 @@ fn apply_step(document: &Document, step: &str) -> Result<Document, Issues> {
         return Ok(changed);
     }
     let edit = match step.split(' ').collect::<Vec<_>>()[..] {
-        ["add", kind, at] => Edit::Add {
-            kind: kind.into(),
-            at: Some(at.into()),
-        },
-        ["connect", from, to] => Edit::Connect {
-            from: from.into(),
-            to: to.into(),
-        },
-        ["zone", node, zone] => Edit::Zone {
-            node: node.into(),
-            zone: zone.into(),
-        },
+        ["add", kind, at] => Edit::Add { kind: kind.into(), at: Some(at.into()) },
+        ["connect", from, to] => Edit::Connect { from: from.into(), to: to.into() },
+        ["zone", node, zone] => Edit::Zone { node: node.into(), zone: zone.into() },
         ["remove", part] => Edit::Remove(part.into()),
         _ => panic!("unknown step {step}"),
     };
@@ -48,19 +39,15 @@ fn apply_step(document: &Document, step: &str) -> Result<Document, Issues> {
 
 /// Applies `steps` in order. Like the web page, it rejects any step that changes a locked setting.
 fn apply_steps(challenge: &Document, steps: &str) -> Result<Document, Issues> {
-    steps
-        .split("; ")
-        .try_fold(challenge.clone(), |document, step| {
-            let next = apply_step(&document, step)?;
-            challenge.check_solution(&next).map(|()| next)
-        })
+    steps.split("; ").try_fold(challenge.clone(), |document, step| {
+        let next = apply_step(&document, step)?;
+        challenge.check_solution(&next).map(|()| next)
+    })
 }
 
 fn with_value(document: &Document, path: &str, value: Value) -> Document {
     let mut changed = document.clone();
-    changed
-        .set(path, value)
-        .expect("the challenge and its solution are valid");
+    changed.set(path, value).expect("the challenge and its solution are valid");
     changed
 }
 
@@ -70,39 +57,20 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
     for path in LEARNING_PATHS {
         assert_eq!(path.challenges.len(), 3);
         for (index, (id, title)) in path.challenges.iter().enumerate() {
-            let challenge = challenges
-                .next()
-                .expect("the challenge and its solution are valid")
-                .document();
+            let challenge =
+                challenges.next().expect("the challenge and its solution are valid").document();
             let (scenario, locks) = (
-                challenge
-                    .scenario()
-                    .expect("the challenge and its solution are valid"),
+                challenge.scenario().expect("the challenge and its solution are valid"),
                 Locks::of(&challenge).expect("the challenge and its solution are valid"),
             );
-            assert_eq!(
-                (scenario.id.as_deref(), &*scenario.title),
-                (Some(*id), *title)
-            );
+            assert_eq!((scenario.id.as_deref(), &*scenario.title), (Some(*id), *title));
             assert_eq!(locks.in_workspace, index == 2, "{id}");
             assert!(
-                scenario
-                    .controls
-                    .iter()
-                    .all(|control| !locks.is_locked(&control.name)),
+                scenario.controls.iter().all(|control| !locks.is_locked(&control.name)),
                 "{id}"
             );
-            assert!(
-                locks.is_locked("global.load") && locks.is_locked("faults"),
-                "{id}"
-            );
-            assert!(
-                scenario
-                    .objectives
-                    .iter()
-                    .any(|slo| slo.want.starts_with("cost <=")),
-                "{id}"
-            );
+            assert!(locks.is_locked("global.load") && locks.is_locked("faults"), "{id}");
+            assert!(scenario.objectives.iter().any(|slo| slo.want.starts_with("cost <=")), "{id}");
         }
     }
     assert_eq!(challenges.next(), None);
@@ -113,11 +81,7 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
 fn only_solutions_pass_when_their_links_are_graded() {
     let cases: Value = serde_json::from_str(include_str!("challenges.json"))
         .expect("the challenge and its solution are valid");
-    let max_cases = if netsplit_tests::is_full() {
-        usize::MAX
-    } else {
-        1
-    };
+    let max_cases = if netsplit_tests::is_full() { usize::MAX } else { 1 };
     let mut mismatches = Vec::new();
     for preset in presets::challenges() {
         let (id, challenge) = (preset.id, preset.document());
@@ -136,15 +100,10 @@ fn only_solutions_pass_when_their_links_are_graded() {
             {
                 let result = apply_steps(
                     &challenge,
-                    steps
-                        .as_str()
-                        .expect("the challenge and its solution are valid"),
+                    steps.as_str().expect("the challenge and its solution are valid"),
                 )
                 .and_then(|document| {
-                    let link = Link {
-                        document,
-                        ..Link::follow(&format!("?lab={id}"))?
-                    };
+                    let link = Link { document, ..Link::follow(&format!("?lab={id}"))? };
                     let link = Link::follow(&link.address())?;
                     grade_solution(&link.original, &link.document)
                 });
@@ -168,9 +127,7 @@ fn easier_settings(challenge: &Document) -> Vec<(String, Value)> {
         "nodes.free": { "kind": "service", "price": "$0" }, "nodes.cache": { "kind": "cache" },
         "challenge.seeds": 2, "challenge.editable": [{ "path": "nodes.*.concurrency" }], "challenge": null,
     });
-    let scenario = challenge
-        .scenario()
-        .expect("the challenge and its solution are valid");
+    let scenario = challenge.scenario().expect("the challenge and its solution are valid");
     for name in scenario.nodes.keys() {
         if scenario.workload.contains_key(name) {
             settings[format!("workload.{name}.rate")] = json!("1/s");
@@ -210,24 +167,15 @@ fn shortcuts_are_refused_even_in_a_link_that_carries_the_whole_challenge() {
         for (path, value) in easier_settings(&challenge) {
             assert_refused(&path, &with_value(&challenge, &path, value));
         }
-        for name in challenge
-            .scenario()
-            .expect("the challenge and its solution are valid")
-            .nodes
-            .keys()
+        for name in
+            challenge.scenario().expect("the challenge and its solution are valid").nodes.keys()
         {
             let node = challenge.value()["nodes"][name].clone();
             let with_copy = with_value(&challenge, "nodes.renamed", node);
-            assert_refused(
-                name,
-                &with_value(&with_copy, &format!("nodes.{name}"), Value::Null),
-            );
+            assert_refused(name, &with_value(&with_copy, &format!("nodes.{name}"), Value::Null));
         }
         let link = Link::open(&format!("lab={}&global.load=0.1", preset.id), "");
-        assert_eq!(
-            link.problems[0].problem,
-            "this challenge does not allow changing global.load"
-        );
+        assert_eq!(link.problems[0].problem, "this challenge does not allow changing global.load");
         assert_eq!(link.document, challenge);
     }
 }
@@ -240,10 +188,7 @@ fn workspace_edits_stay_within_the_listed_values() {
         ("read-heavy", "add cache db; nodes.cache.price=$0"),
         ("read-heavy", "add cache db; nodes.cache.work=0ms"),
         ("read-heavy", "add cache db; nodes.cache.store=none"),
-        (
-            "read-heavy",
-            "add cache db; calls.cache->db.fallback=static",
-        ),
+        ("read-heavy", "add cache db; calls.cache->db.fallback=static"),
         ("read-heavy", "nodes.db.replication.lag=0s"),
         ("region-outage", "zone db moon/a"),
         ("region-outage", "zone west east/a"),
@@ -289,15 +234,10 @@ fn a_custom_challenge_is_graded_and_identified_by_its_locked_part() {
             .passed
     );
     assert_eq!(challenge.locked_part(), solution.locked_part());
-    assert_ne!(
-        challenge.locked_part(),
-        with_value(&challenge, "faults", json!([])).locked_part()
-    );
+    assert_ne!(challenge.locked_part(), with_value(&challenge, "faults", json!([])).locked_part());
     for timeout in [json!("3s"), Value::Null] {
         let out_of_range = with_value(&solution, "calls.users->app.timeout", timeout);
-        let error = grade_solution(&out_of_range, &out_of_range)
-            .unwrap_err()
-            .to_string();
+        let error = grade_solution(&out_of_range, &out_of_range).unwrap_err().to_string();
         assert!(error.contains("expected 100ms to 2s"), "{error}");
     }
     let without_calls = with_value(&solution, "calls", Value::Null);
@@ -310,17 +250,11 @@ fn an_inconclusive_slo_or_a_fault_without_a_target_does_not_pass() {
         .expect("the challenge and its solution are valid")
         .document();
     let custom_challenge = with_value(&checkout_challenge, "id", Value::Null);
-    let without_events = with_value(
-        &custom_challenge,
-        "objectives",
-        json!([{ "want": "no-event-lost" }]),
-    );
+    let without_events =
+        with_value(&custom_challenge, "objectives", json!([{ "want": "no-event-lost" }]));
     let grade = grade_solution(&without_events, &without_events)
         .expect("the challenge and its solution are valid");
-    assert_eq!(
-        (grade.passed, grade.requirements[0].runs[0].0),
-        (false, Holds::Undecided)
-    );
+    assert_eq!((grade.passed, grade.requirements[0].runs[0].0), (false, Holds::Undecided));
     let missing_target = with_value(&example_challenge(), "faults.0.target", json!("app/2"));
     assert!(grade_solution(&missing_target, &missing_target).is_err());
     let raft = presets::named("challenge-majority")
@@ -331,10 +265,8 @@ fn an_inconclusive_slo_or_a_fault_without_a_target_does_not_pass() {
         &apply_steps(&raft, "timeout=6s").expect("the challenge and its solution are valid"),
     )
     .expect("the challenge and its solution are valid");
-    let condition = late_election_grade
-        .requirements
-        .last()
-        .expect("the challenge and its solution are valid");
+    let condition =
+        late_election_grade.requirements.last().expect("the challenge and its solution are valid");
     assert_eq!(condition.name, "Every fault hits an instance");
 }
 
@@ -347,15 +279,9 @@ fn invalid_rules_are_reported() {
         (json!({ "path": "nodes.app.price" }), "`values`"),
         (json!({ "path": "nodes.app.*" }), "* only"),
         (json!({ "path": "nodes.app.replcas" }), "replicas"),
-        (
-            json!({ "path": "nodes.app.replcas", "values": [1, 2] }),
-            "replicas",
-        ),
+        (json!({ "path": "nodes.app.replcas", "values": [1, 2] }), "replicas"),
         (json!({ "path": "nodes.app.replicas", "max": "1s" }), "unit"),
-        (
-            json!({ "path": "nodes.app.replicas", "min": 3, "max": 2 }),
-            "in order",
-        ),
+        (json!({ "path": "nodes.app.replicas", "min": 3, "max": 2 }), "in order"),
     ] {
         let invalid = with_value(&example_challenge(), "challenge.editable", json!([rule]));
         let error = invalid.scenario().expect_err(expected_text).to_string();
@@ -364,11 +290,7 @@ fn invalid_rules_are_reported() {
             "{error}"
         );
     }
-    assert!(
-        with_value(&example_challenge(), "objectives", json!([]))
-            .scenario()
-            .is_err()
-    );
+    assert!(with_value(&example_challenge(), "objectives", json!([])).scenario().is_err());
     let aliased_challenge = with_value(
         &example_challenge(),
         "challenge.editable",
@@ -384,26 +306,14 @@ fn fields_offer_only_the_values_that_the_rules_allow() {
         scenario::Editor::Slider { min, max, .. } => (min, max),
         _ => panic!("{} is no slider", field.name),
     };
-    let outage = presets::challenge("challenge-region-outage")
-        .unwrap()
-        .document();
+    let outage = presets::challenge("challenge-region-outage").unwrap().document();
     let field = |path: &str| {
         let (group, _) = path.rsplit_once('.').unwrap();
         let mut fields = scenario::parameters(&outage, &outage, group).into_iter();
         fields.find(|field| field.name == path).unwrap()
     };
-    assert_eq!(
-        slider_range(&field("nodes.db.replication.replicas"))
-            .0
-            .to_string(),
-        "2"
-    );
-    assert_eq!(
-        slider_range(&field("calls.east->db.retry.attempts"))
-            .1
-            .to_string(),
-        "3"
-    );
+    assert_eq!(slider_range(&field("nodes.db.replication.replicas")).0.to_string(), "2");
+    assert_eq!(slider_range(&field("calls.east->db.retry.attempts")).1.to_string(), "3");
     for challenge in presets::challenges() {
         let original = challenge.document();
         for control in scenario::controls(&original, &original) {
@@ -412,12 +322,7 @@ fn fields_offer_only_the_values_that_the_rules_allow() {
                     let mut solution = original.clone();
                     scenario::apply(&mut solution, &control.name, &kind.print(bound)).unwrap();
                     let result = original.check_solution(&solution);
-                    assert!(
-                        result.is_ok(),
-                        "{} {}: {result:?}",
-                        challenge.id,
-                        control.name
-                    );
+                    assert!(result.is_ok(), "{} {}: {result:?}", challenge.id, control.name);
                 }
             }
         }

@@ -34,11 +34,7 @@ fn result_line(preset: &Preset, result: &ClaimResult) -> Result<String, String> 
         result.needed * 100.0,
         result.says
     );
-    if result.holds {
-        Ok(result_line)
-    } else {
-        Err(result_line)
-    }
+    if result.holds { Ok(result_line) } else { Err(result_line) }
 }
 
 /// Runs a group on the seeds up to `screening_seeds`. Runs the remaining seeds only if a result contradicts a claim.
@@ -60,16 +56,10 @@ fn run_claim_group(group: &ClaimGroup, claims: &[Claim], screening_seeds: u32) -
 fn every_lab_has_a_claim_about_its_fix() {
     let claims_no_improvement = |preset: &&Preset| {
         let scenario = preset.document().scenario().expect("a preset");
-        scenario
-            .claims
-            .iter()
-            .all(|claim| claim.improves.is_empty())
+        scenario.claims.iter().all(|claim| claim.improves.is_empty())
     };
-    let incomplete_labs: Vec<_> = presets::all()
-        .iter()
-        .filter(claims_no_improvement)
-        .map(|preset| preset.id)
-        .collect();
+    let incomplete_labs: Vec<_> =
+        presets::all().iter().filter(claims_no_improvement).map(|preset| preset.id).collect();
     assert!(incomplete_labs.is_empty(), "{incomplete_labs:?}");
 }
 
@@ -77,22 +67,14 @@ fn every_lab_has_a_claim_about_its_fix() {
 #[ignore = "slow: cargo xtask test"]
 fn every_claim_of_every_preset_holds_over_its_seeds() {
     let (labs, max_seeds) = (selected_labs(), netsplit_tests::seeds(DEFAULT_SEEDS));
-    let screening_seeds = if max_seeds > DEFAULT_SEEDS {
-        max_seeds
-    } else {
-        SCREENING_SEEDS
-    };
+    let screening_seeds = if max_seeds > DEFAULT_SEEDS { max_seeds } else { SCREENING_SEEDS };
     let mut groups = Vec::new();
     for (lab, preset) in labs.iter().enumerate() {
         let document = preset.document();
         let lab_groups = ClaimGroup::all(&document, |claim| claim.seeds.min(max_seeds))
             .unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
         let scenario = document.scenario().expect("a preset");
-        groups.extend(
-            lab_groups
-                .into_iter()
-                .map(|group| (lab, scenario.clone(), group)),
-        );
+        groups.extend(lab_groups.into_iter().map(|group| (lab, scenario.clone(), group)));
     }
     let runs: Vec<(usize, ClaimRun)> = groups
         .par_iter()
@@ -106,19 +88,12 @@ fn every_claim_of_every_preset_holds_over_its_seeds() {
         let lab_runs: Vec<_> = lab_runs.map(|(_, run)| *run).collect();
         let claims = &preset.document().scenario().expect("a preset").claims;
         let results = claim_results(claims, &lab_runs);
-        results
-            .into_iter()
-            .map(|result| result_line(preset, &result))
-            .collect::<Vec<_>>()
+        results.into_iter().map(|result| result_line(preset, &result)).collect::<Vec<_>>()
     });
     let results: Vec<_> = results.collect();
     for result_line in &results {
         println!("{}", result_line.as_ref().unwrap_or_else(|failed| failed));
     }
     let failures: Vec<_> = results.into_iter().filter_map(Result::err).collect();
-    assert!(
-        failures.is_empty(),
-        "claims that do not hold:\n{}",
-        failures.join("\n")
-    );
+    assert!(failures.is_empty(), "claims that do not hold:\n{}", failures.join("\n"));
 }

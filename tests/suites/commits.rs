@@ -16,10 +16,7 @@ const IN_DOUBT_SLO: &str = "in_doubt <= 4s";
 
 /// The protocols and their guarantees. Three-phase commit is omitted because it guarantees nothing under message loss.
 const PROTOCOLS: [(&str, &[&str]); 3] = [
-    (
-        "saga",
-        &["all-or-compensated", "money-conserved", "nothing-stuck"],
-    ),
+    ("saga", &["all-or-compensated", "money-conserved", "nothing-stuck"]),
     ("two-phase", &["atomic", "money-conserved", IN_DOUBT_SLO]),
     ("cooperative", &["atomic", "money-conserved", IN_DOUBT_SLO]),
 ];
@@ -43,10 +40,7 @@ fn transfer_scenario(protocol: &str, guarantees: &[&str], fault: &Value, seed: u
         fault
     });
     let service = json!({ "kind": "participant", "accounts": 50, "balance": 100_000, "refuse": "15%", "work": "exp(3ms)", "fsync": "exp(2ms)" });
-    let objectives: Vec<_> = guarantees
-        .iter()
-        .map(|want| json!({ "want": want }))
-        .collect();
+    let objectives: Vec<_> = guarantees.iter().map(|want| json!({ "want": want })).collect();
     labs::document(json!({
         "v": 1,
         "duration": "7s",
@@ -112,10 +106,7 @@ fn transfers_are_atomic_on_durable_stores() {
                 }
                 let run = labs::run(&document, seed);
                 let violations = labs::broken(&run);
-                assert!(
-                    violations.is_empty(),
-                    "{mode} under {fault}, seed {seed}: {violations:?}"
-                );
+                assert!(violations.is_empty(), "{mode} under {fault}, seed {seed}: {violations:?}");
             }
         }
     }

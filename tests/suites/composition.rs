@@ -165,10 +165,7 @@ impl CombinationMatrix {
         let baseline =
             run(&baseline).unwrap_or_else(|issues| panic!("{kind} without {path}: {issues}"));
         let display_path = netsplit_core::internal::standard_path(&path);
-        let notice = with_setting
-            .notices
-            .iter()
-            .find(|notice| notice.starts_with(&display_path));
+        let notice = with_setting.notices.iter().find(|notice| notice.starts_with(&display_path));
         let notice = notice.and_then(|notice| notice.split_once(": "));
         if common_results(&with_setting) == common_results(&baseline) {
             let (_, notice) =
@@ -176,30 +173,20 @@ impl CombinationMatrix {
             return Some(format!("reported | {notice}"));
         }
         let is_misreported = notice.is_some_and(|(_, notice)| notice.contains("no effect"));
-        assert!(
-            !is_misreported,
-            "{path} with {kind} has an effect, despite its notice"
-        );
+        assert!(!is_misreported, "{path} with {kind} has an effect, despite its notice");
         Some("effect |".to_owned())
     }
 
     /// Renders the table rows for a node kind. Settings with the same result share a row.
     fn render_rows(&self, role: SettingRole, kind: &str) -> String {
-        let section = if role == SettingRole::Option {
-            "options"
-        } else {
-            "policies"
-        };
+        let section = if role == SettingRole::Option { "options" } else { "policies" };
         let settings = &self.data[section];
         let mut rows: Vec<(String, Vec<String>)> = Vec::new();
         for key in keys(settings) {
             let Some(result) = self.test_combination(role, kind, key, &settings[key]) else {
                 continue;
             };
-            match rows
-                .iter_mut()
-                .find(|(row_result, _)| *row_result == result)
-            {
+            match rows.iter_mut().find(|(row_result, _)| *row_result == result) {
                 Some((_, keys)) => keys.push(format!("`{key}`")),
                 None => rows.push((result, vec![format!("`{key}`")])),
             }
@@ -221,10 +208,7 @@ fn the_scenarios_cover_every_kind_policy_and_option() {
     let policies = &matrix.schema["properties"]["calls"]["additionalProperties"]["properties"];
     assert_eq!(keys(&matrix.data["policies"]), keys(policies));
     // A service has every shared and lifecycle option except `zone`.
-    let (_, service) = matrix
-        .kinds()
-        .find(|(name, _)| *name == "service")
-        .expect("a kind");
+    let (_, service) = matrix.kinds().find(|(name, _)| *name == "service").expect("a kind");
     let mut options = keys(service);
     options.retain(|key| !["kind", "label", "place", "handlers"].contains(key));
     options.insert("zone");
@@ -242,17 +226,11 @@ fn every_combination_has_an_effect_or_a_reason_and_the_manual_lists_it() {
         (SettingRole::Caller, "Call policies by caller"),
         (SettingRole::Option, "Node options"),
     ] {
-        let rows: String = kinds
-            .par_iter()
-            .map(|kind| matrix.render_rows(role, kind))
-            .collect();
+        let rows: String = kinds.par_iter().map(|kind| matrix.render_rows(role, kind)).collect();
         let table_header = "| kind | settings | result | reason |\n|---|---|---|---|";
         write!(page, "\n## {title}\n\n{table_header}\n{rows}").expect("a string");
     }
-    let file = concat!(
-        env!("CARGO_MANIFEST_DIR"),
-        "/../docs/combinations-reference.md"
-    );
+    let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../docs/combinations-reference.md");
     if env::var_os("UPDATE_DOCS").is_some_and(|value| value == "1") {
         fs::write(file, &page).expect("the manual is writable");
     }

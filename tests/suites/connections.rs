@@ -36,23 +36,13 @@ fn a_crash_closes_connections_unless_the_host_is_lost() {
         (json!({ "target": "app/1", "lasts": "1s" }), 15),
         // A lost host sends no reset, so its connections stay half-open at the database even after it returns.
         (json!({ "target": "app/1", "scope": "host" }), 15),
-        (
-            json!({ "target": "app/1", "scope": "host", "lasts": "1s" }),
-            20,
-        ),
+        (json!({ "target": "app/1", "scope": "host", "lasts": "1s" }), 20),
         (json!({ "target": "db", "lasts": "1s" }), 15),
-        (
-            json!({ "target": "db", "scope": "host", "lasts": "1s" }),
-            15,
-        ),
+        (json!({ "target": "db", "scope": "host", "lasts": "1s" }), 15),
     ] {
         let name = fault.to_string();
         let mut fault = fault;
         (fault["fault"], fault["at"]) = (json!("crash"), json!("2s"));
-        assert_eq!(
-            final_connection_count(&fault),
-            Some(expected_open),
-            "{name}"
-        );
+        assert_eq!(final_connection_count(&fault), Some(expected_open), "{name}");
     }
 }

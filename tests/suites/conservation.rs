@@ -57,16 +57,8 @@ fn requests_are_conserved_in_random_architectures(sample: Sample) {
         {
             let is_undecidable =
                 recording.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-            let expected = if is_undecidable {
-                Holds::Undecided
-            } else {
-                Holds::Yes
-            };
-            assert_eq!(
-                verdict.holds, expected,
-                "architecture {seed}: {}",
-                verdict.says
-            );
+            let expected = if is_undecidable { Holds::Undecided } else { Holds::Yes };
+            assert_eq!(verdict.holds, expected, "architecture {seed}: {}", verdict.says);
         }
         check_calls_in_flight(seed, &document, &plan, &recording);
         check_event_conservation(seed, &document, &plan, recording);
@@ -222,9 +214,7 @@ const REQUIRED_FEATURES: &[&str] = &[
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn random_architectures_cover_every_feature() {
-    let texts: Vec<_> = (0..ARCHITECTURE_COUNT)
-        .map(|seed| architecture(seed).text())
-        .collect();
+    let texts: Vec<_> = (0..ARCHITECTURE_COUNT).map(|seed| architecture(seed).text()).collect();
     for feature in REQUIRED_FEATURES {
         let match_count = texts.iter().filter(|text| text.contains(feature)).count();
         assert!(
@@ -239,10 +229,7 @@ fn random_architectures_cover_every_feature() {
 fn attempts_in_flight(recording: &Recording, route: usize) -> u64 {
     let series = &recording.routes[route];
     let finished_attempts: u64 = series.outcomes.iter().sum();
-    series
-        .total()
-        .checked_sub(finished_attempts)
-        .expect("no more attempts end than begin")
+    series.total().checked_sub(finished_attempts).expect("no more attempts end than begin")
 }
 
 /// True if a service makes calls that it does not await, which may outlive their request.
@@ -283,21 +270,13 @@ fn check_calls_in_flight(seed: u64, document: &Document, plan: &Plan, recording:
             .filter(|(_, route)| route.from as usize == node)
             .map(|(index, _)| index)
             .collect();
-        let in_flight: u64 = outgoing_routes
-            .iter()
-            .map(|index| attempts_in_flight(recording, *index))
-            .sum();
+        let in_flight: u64 =
+            outgoing_routes.iter().map(|index| attempts_in_flight(recording, *index)).sum();
         let active_requests = recording.nodes[node].arrived - recording.nodes[node].left;
-        let route_names = || {
-            outgoing_routes
-                .iter()
-                .map(|index| &plan.shape.topology.routes[*index].name)
-        };
+        let route_names =
+            || outgoing_routes.iter().map(|index| &plan.shape.topology.routes[*index].name);
         let max_in_flight = active_requests
-            * route_names()
-                .map(|name| max_concurrent_attempts(document, name))
-                .max()
-                .unwrap_or(1);
+            * route_names().map(|name| max_concurrent_attempts(document, name)).max().unwrap_or(1);
         let is_consistent = match shape.kind.as_str() {
             _ if has_cancelling_caller(document, &shape.name) => true,
             "client" | "balancer"
@@ -319,14 +298,7 @@ fn check_calls_in_flight(seed: u64, document: &Document, plan: &Plan, recording:
             is_consistent,
             "architecture {seed}, {name}: {in_flight} attempts for {active_requests} requests inside"
         );
-        client_requests += if plan.shape.is_client(node as u16) {
-            active_requests
-        } else {
-            0
-        };
+        client_requests += if plan.shape.is_client(node as u16) { active_requests } else { 0 };
     }
-    assert_eq!(
-        client_requests, recording.in_flight,
-        "architecture {seed}: requests in flight"
-    );
+    assert_eq!(client_requests, recording.in_flight, "architecture {seed}: requests in flight");
 }

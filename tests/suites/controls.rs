@@ -13,9 +13,9 @@ use crate::sample::{Sample, property_test};
 /// Returns values to test for a control. For a slider, these are both ends and the midpoint.
 fn test_values(control: &ControlState) -> Vec<String> {
     match &control.editor {
-        Editor::Slider { kind, min, max, .. } => [0.0, 0.5, 1.0]
-            .map(|position| slider(*kind, *min, *max, position))
-            .to_vec(),
+        Editor::Slider { kind, min, max, .. } => {
+            [0.0, 0.5, 1.0].map(|position| slider(*kind, *min, *max, position)).to_vec()
+        }
         Editor::Choice { options } | Editor::Several { options } => options.clone(),
         Editor::Flag => vec!["true".to_owned(), "false".to_owned()],
         Editor::Text => vec!["1ms".to_owned(), "exp(30ms)".to_owned()],
@@ -49,13 +49,8 @@ fn every_control_changes_a_metric_or_a_verdict() {
                 labs::figures(&run.summary)
             };
             let first_results = results_for(&values[0]);
-            let has_effect = values[1..]
-                .iter()
-                .any(|text| results_for(text) != first_results);
-            let names: Vec<_> = first_results
-                .iter()
-                .map(|(name, _)| name.as_str())
-                .collect();
+            let has_effect = values[1..].iter().any(|text| results_for(text) != first_results);
+            let names: Vec<_> = first_results.iter().map(|(name, _)| name.as_str()).collect();
             assert!(
                 has_effect,
                 "{}: {} = {values:?} changes none of {names:?}",
@@ -74,19 +69,10 @@ fn the_present_value_of_a_control_changes_nothing() {
         for control in &document.scenario().expect("a preset").controls {
             let is_shown = states.iter().any(|state| state.name == control.name);
             let is_conditional = !control.when.is_empty();
-            assert!(
-                is_shown || is_conditional,
-                "{}: {}",
-                preset.id,
-                control.name
-            );
+            assert!(is_shown || is_conditional, "{}: {}", preset.id, control.name);
         }
         for control in states {
-            assert_eq!(
-                control.text, control.original,
-                "{}: {}",
-                preset.id, control.name
-            );
+            assert_eq!(control.text, control.original, "{}: {}", preset.id, control.name);
             check_unchanged(preset, &document, &control);
         }
     }
@@ -164,19 +150,12 @@ property_test!(links_carry_sampled_settings_of_the_controls);
 
 fn check_round_trip(preset: &Preset, link: &Link) {
     let address = link.address();
-    assert!(
-        address.starts_with(&format!("?lab={}", preset.id)),
-        "readable: {address}"
-    );
+    assert!(address.starts_with(&format!("?lab={}", preset.id)), "readable: {address}");
     let (query, fragment) = address.split_once('#').unwrap_or((&address, ""));
     let reopened = Link::open(query, fragment);
     assert_eq!(reopened.problems, [], "{address}");
     assert_eq!(reopened.seed, link.seed, "{address}");
-    assert_eq!(
-        reopened.document.scenario(),
-        link.document.scenario(),
-        "{address}"
-    );
+    assert_eq!(reopened.document.scenario(), link.document.scenario(), "{address}");
     assert_eq!(reopened.address(), address);
 }
 
@@ -197,19 +176,10 @@ fn every_optional_group_can_be_added_and_removed() {
                 let (group, _) = part.rsplit_once('.').expect("parts stand in something");
                 let issues = labs::plan(&with_group).err().unwrap_or_default();
                 for issue in issues.0 {
-                    assert!(
-                        issue.path.starts_with(group),
-                        "{}: {part}: {issue}",
-                        preset.id
-                    );
+                    assert!(issue.path.starts_with(group), "{}: {part}: {issue}", preset.id);
                 }
                 let without_group = with_setting(&with_group, &part, "none");
-                assert_eq!(
-                    without_group.scenario(),
-                    document.scenario(),
-                    "{}: {part}",
-                    preset.id
-                );
+                assert_eq!(without_group.scenario(), document.scenario(), "{}: {part}", preset.id);
             }
         }
     }
@@ -228,10 +198,8 @@ fn a_choice_shows_the_option_that_was_chosen() {
             for option in options {
                 let states = controls(&with_setting(&document, &control.name, option), &document);
                 if states[index].text != *option {
-                    mismatches.push(format!(
-                        "{}: {option} shows as {}",
-                        preset.id, states[index].text
-                    ));
+                    mismatches
+                        .push(format!("{}: {option} shows as {}", preset.id, states[index].text));
                 }
             }
         }
@@ -243,14 +211,7 @@ fn a_choice_shows_the_option_that_was_chosen() {
 fn none_does_not_fall_back_to_a_default() {
     let document = Link::open("lab=caching&ttl=none", "").document;
     let states = controls(&document, &document);
-    assert!(
-        states
-            .iter()
-            .any(|control| control.name == "ttl" && control.text == "none")
-    );
+    assert!(states.iter().any(|control| control.name == "ttl" && control.text == "none"));
     let scenario_json = netsplit_core::params::Field::write(&*document.scenario().unwrap());
-    assert_eq!(
-        scenario_json["nodes"]["cache"].get("ttl"),
-        Some(&serde_json::Value::Null)
-    );
+    assert_eq!(scenario_json["nodes"]["cache"].get("ttl"), Some(&serde_json::Value::Null));
 }

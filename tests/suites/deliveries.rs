@@ -137,11 +137,7 @@ impl FaultCategory {
         let fault_at = |start: u32| {
             let duration_ms = rng.between(100, 450);
             let process = format!("payment/{}", rng.between(1, 2));
-            let broker = if is_replicated {
-                "leader:events"
-            } else {
-                "events"
-            };
+            let broker = if is_replicated { "leader:events" } else { "events" };
             let mut fault = match self {
                 Self::None | Self::Poison => return None,
                 Self::Consumer => json!({ "fault": "crash", "target": process }),
@@ -249,14 +245,11 @@ fn column_problems(
             {
                 continue;
             }
-            let (_, guarantee) = guarantees
-                .iter()
-                .find(|(name, _)| *name == want)
-                .expect("it is one of them");
+            let (_, guarantee) =
+                guarantees.iter().find(|(name, _)| *name == want).expect("it is one of them");
             if *guarantee == Kept && !was_violated(&violations, &want) {
-                mismatches.push(format!(
-                    "{mode:?} under {faults:?}, seed {seed}, {want}: {message}"
-                ));
+                mismatches
+                    .push(format!("{mode:?} under {faults:?}, seed {seed}, {want}: {message}"));
             }
             violations.push(want);
         }
@@ -274,10 +267,8 @@ fn every_delivery_mode_keeps_its_guarantees() {
     let mut problems = Vec::new();
     for rows in GUARANTEE_TABLE.chunk_by(|row, next| row.0 == next.0) {
         for (column, mode) in MODES.into_iter().enumerate() {
-            let guarantees: Vec<_> = rows
-                .iter()
-                .map(|(_, want, cells)| (*want, cells[column]))
-                .collect();
+            let guarantees: Vec<_> =
+                rows.iter().map(|(_, want, cells)| (*want, cells[column])).collect();
             problems.extend(column_problems(mode, rows[0].0, &guarantees));
         }
     }

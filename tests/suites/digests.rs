@@ -53,9 +53,7 @@ fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
     if is_update() {
         return update(&all_digest_lines());
     }
-    let labs = presets::all()
-        .iter()
-        .map(|preset| lab_digest_line(preset, 1));
+    let labs = presets::all().iter().map(|preset| lab_digest_line(preset, 1));
     for digest in labs.chain((0..5).map(architecture_digest_line)) {
         assert!(
             EXPECTED_DIGESTS.lines().any(|expected| expected == digest),
@@ -67,8 +65,7 @@ fn every_lab_gives_its_frozen_recording_on_the_first_seed() {
 fn all_digest_lines() -> Vec<String> {
     let lines_for_lab = |preset| (1..=SEEDS).map(move |seed| lab_digest_line(preset, seed));
     let labs = presets::all().iter().flat_map(lines_for_lab);
-    labs.chain((0..ARCHITECTURE_COUNT).map(architecture_digest_line))
-        .collect()
+    labs.chain((0..ARCHITECTURE_COUNT).map(architecture_digest_line)).collect()
 }
 
 #[test]
@@ -79,9 +76,5 @@ fn each_run_gives_its_frozen_recording() {
     for (actual, expected) in digests.iter().zip(&expected_lines) {
         assert_eq!(actual, expected, "found, then frozen in digests.txt");
     }
-    assert_eq!(
-        digests.len(),
-        expected_lines.len(),
-        "digests.txt has a line for each run"
-    );
+    assert_eq!(digests.len(), expected_lines.len(), "digests.txt has a line for each run");
 }

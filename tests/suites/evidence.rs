@@ -53,26 +53,16 @@ fn confidence_bounds_match_the_binomial_distribution() {
     // The Poisson limit: 10 events exclude a mean of 16.962.
     assert!(is_close(confidence::upper_bound(1_000_000, 10), 16.962e-6));
     let needed_requests = confidence::needed(611, 0, 1e-4).expect("a run can be long enough");
-    assert!(is_close(
-        needed_requests,
-        libm::log(0.05) / libm::log(1.0 - 1e-4)
-    ));
+    assert!(is_close(needed_requests, libm::log(0.05) / libm::log(1.0 - 1e-4)));
     assert_eq!(confidence::needed(1000, 10, 0.01), None);
 }
 
 #[test]
 fn a_design_that_just_misses_its_slo_rarely_passes_without_a_warning() {
-    let scenario = service_scenario(
-        &json!([{ "fail": { "500": "1.1%" } }]),
-        "availability >= 99%",
-    );
-    let runs: Vec<_> = (1..=100_u32)
-        .into_par_iter()
-        .map(|seed| run_summary(&scenario, seed))
-        .collect();
-    let passing_runs = runs
-        .iter()
-        .filter(|run| run.objectives[0].holds == Holds::Yes);
+    let scenario = service_scenario(&json!([{ "fail": { "500": "1.1%" } }]), "availability >= 99%");
+    let runs: Vec<_> =
+        (1..=100_u32).into_par_iter().map(|seed| run_summary(&scenario, seed)).collect();
+    let passing_runs = runs.iter().filter(|run| run.objectives[0].holds == Holds::Yes);
     assert!(passing_runs.clone().count() >= 25);
     assert!(passing_runs.filter(|run| warnings(run).is_empty()).count() <= 5);
 }
@@ -117,10 +107,8 @@ fn healthy_design(seed: u32) -> Value {
             format!("lognormal(p50={}us, p99={}ms)", mean * 800, mean * 4),
         ]);
         millis += mean + 1;
-        let (name, threads) = (
-            format!("tier{tier}"),
-            rate * millis / 10 / dice.between(30, 80) + 1,
-        );
+        let (name, threads) =
+            (format!("tier{tier}"), rate * millis / 10 / dice.between(30, 80) + 1);
         nodes[&name] = json!({ "kind": "service", "concurrency": threads, "handlers": { "any": [{ "work": work }, call] } });
         call = json!({ "call": name });
     }
@@ -143,15 +131,9 @@ fn at_most_two_percent_of_healthy_designs_get_a_warning(sample: Sample) {
         (!passes || !warnings.is_empty())
             .then(|| format!("{seed}: {warnings:?} {:?}", run.objectives))
     };
-    let warned_designs: Vec<_> = sample
-        .select(1..=200_u32)
-        .into_par_iter()
-        .filter_map(warning_for_seed)
-        .collect();
-    println!(
-        "{} of 200 designs: {warned_designs:#?}",
-        warned_designs.len()
-    );
+    let warned_designs: Vec<_> =
+        sample.select(1..=200_u32).into_par_iter().filter_map(warning_for_seed).collect();
+    println!("{} of 200 designs: {warned_designs:#?}", warned_designs.len());
     assert!(warned_designs.len() <= 4);
 }
 property_test!(at_most_two_percent_of_healthy_designs_get_a_warning);
@@ -169,14 +151,9 @@ fn a_sampled_run_counts_every_request() {
         let run = experiment::run_sampled(&document, 1, sample);
         run.expect("a valid scenario").summary
     });
-    for id in [
-        "availability",
-        "availability of order",
-        "goodput",
-        "offered",
-        "worst_second",
-        "mean",
-    ] {
+    for id in
+        ["availability", "availability of order", "goodput", "offered", "worst_second", "mean"]
+    {
         assert_eq!(metric_value(&sampled, id), metric_value(&full, id), "{id}");
     }
     for id in ["p50", "p99", "p999", "p99_success", "p99 of order"] {
@@ -184,19 +161,14 @@ fn a_sampled_run_counts_every_request() {
         assert!((1.0..1.02).contains(&ratio), "{id}: {ratio}");
     }
     let (availability, verdict) = (&sampled.objectives[0], &sampled.objectives[1]);
-    assert_eq!(
-        (availability.holds, verdict.holds),
-        (Holds::No, Holds::Undecided)
-    );
+    assert_eq!((availability.holds, verdict.holds), (Holds::No, Holds::Undecided));
     assert!(verdict.says.contains("sampling"), "{}", verdict.says);
 }
 
 /// The only instance is down from 10 s on.
 fn run_incident(errors: &str, lasts: &str) -> Summary {
-    let mut scenario = service_scenario(
-        &json!([{ "fail": { "500": errors } }]),
-        "availability >= 90%",
-    );
+    let mut scenario =
+        service_scenario(&json!([{ "fail": { "500": errors } }]), "availability >= 90%");
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "app", "at": "10s", "lasts": lasts }]);
     run_summary(&scenario, 1)
@@ -215,9 +187,7 @@ fn incident_cost_equals_the_total_outage_time() {
     let long_outage_run = run_incident("0%", "1h");
     assert!((metric_value(&long_outage_run, "incident_cost") - 10.0).abs() < 0.03);
     for (run, is_lower_bound) in [(error_free_run, false), (long_outage_run, true)] {
-        let note = run
-            .metric("incident_cost")
-            .and_then(|metric| metric.note.as_ref());
+        let note = run.metric("incident_cost").and_then(|metric| metric.note.as_ref());
         let note = note.expect("it states its assumption");
         assert!(note.contains("lasts as long as simulated"), "{note}");
         assert_eq!(note.contains("at least"), is_lower_bound, "{note}");
@@ -226,10 +196,8 @@ fn incident_cost_equals_the_total_outage_time() {
 
 #[test]
 fn the_baseline_of_an_incident_is_the_fault_free_run() {
-    let mut scenario = service_scenario(
-        &json!([{ "fail": { "500": "0.5%" } }]),
-        "availability >= 99.9%",
-    );
+    let mut scenario =
+        service_scenario(&json!([{ "fail": { "500": "0.5%" } }]), "availability >= 99.9%");
     let baseline_availability = metric_value(&run_summary(&scenario, 1), "availability");
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "app", "at": "300ms", "lasts": "2s" }]);
@@ -309,21 +277,12 @@ fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sa
             .into_iter()
             .chain(Diagnosis::of(&run, seed).caveats);
         caveats.find(|caveat| {
-            matches!(
-                caveat.code,
-                CaveatCode::UnsetDefault | CaveatCode::NotExercised
-            )
+            matches!(caveat.code, CaveatCode::UnsetDefault | CaveatCode::NotExercised)
         })
     };
-    let warned_designs: Vec<_> = sample
-        .select(1..=200_u32)
-        .into_par_iter()
-        .filter_map(caveat_for_seed)
-        .collect();
-    println!(
-        "{} of 200 designs: {warned_designs:#?}",
-        warned_designs.len()
-    );
+    let warned_designs: Vec<_> =
+        sample.select(1..=200_u32).into_par_iter().filter_map(caveat_for_seed).collect();
+    println!("{} of 200 designs: {warned_designs:#?}", warned_designs.len());
     assert!(warned_designs.len() <= 4);
 }
 property_test!(at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults);

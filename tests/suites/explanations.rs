@@ -52,67 +52,34 @@ fn broker_design(mut topic: Value, handler: &Value) -> Value {
 
 /// For each kind of step that calls a node, a design in which `app` reaches `target` by that step.
 fn one_design_per_step() -> Vec<(&'static str, Value)> {
-    let (simple_service, store) = (
-        service(&json!([{ "work": "1ms" }])),
-        json!({ "kind": "store" }),
-    );
+    let (simple_service, store) =
+        (service(&json!([{ "work": "1ms" }])), json!({ "kind": "store" }));
     let work = json!([{ "work": "1ms" }]);
     let designs = [
         design(&json!([{ "call": "target" }]), &simple_service),
         design(&json!([{ "parallel": ["target"] }]), &simple_service),
         design(&json!([{ "async": ["target"] }]), &simple_service),
         design(&json!([{ "read": "target" }]), &store),
-        design(
-            &json!([{ "read": "target" }, { "compare_and_set": "target" }]),
-            &store,
-        ),
+        design(&json!([{ "read": "target" }, { "compare_and_set": "target" }]), &store),
         design(&json!([{ "try": [{ "call": "target" }] }]), &simple_service),
-        design(
-            &json!([{ "cached": "target", "load": work }]),
-            &json!({ "kind": "cache" }),
-        ),
-        design(
-            &json!([{ "fan_out": "target", "calls": 2 }]),
-            &simple_service,
-        ),
-        design(
-            &json!([{ "transaction": "pay", "at": "target" }]),
-            &database("1ms"),
-        ),
-        design(
-            &json!([{ "locked": "target", "do": work }]),
-            &json!({ "kind": "locks" }),
-        ),
-        design(
-            &json!([{ "call": "target", "endpoint": "any" }]),
-            &simple_service,
-        ),
+        design(&json!([{ "cached": "target", "load": work }]), &json!({ "kind": "cache" })),
+        design(&json!([{ "fan_out": "target", "calls": 2 }]), &simple_service),
+        design(&json!([{ "transaction": "pay", "at": "target" }]), &database("1ms")),
+        design(&json!([{ "locked": "target", "do": work }]), &json!({ "kind": "locks" })),
+        design(&json!([{ "call": "target", "endpoint": "any" }]), &simple_service),
         design(
             &json!([{ "branch": [{ "weight": 1, "do": [{ "call": "target" }] }] }]),
             &simple_service,
         ),
-        design(
-            &json!([{ "repeat": 2, "do": [{ "call": "target" }] }]),
-            &simple_service,
-        ),
-        design(
-            &json!([{ "parallel": [[{ "call": "target" }], work] }]),
-            &simple_service,
-        ),
-        design(
-            &json!([{ "async": [[{ "call": "target" }]] }]),
-            &simple_service,
-        ),
+        design(&json!([{ "repeat": 2, "do": [{ "call": "target" }] }]), &simple_service),
+        design(&json!([{ "parallel": [[{ "call": "target" }], work] }]), &simple_service),
+        design(&json!([{ "async": [[{ "call": "target" }]] }]), &simple_service),
         broker_design(json!({}), &work),
     ];
     let with_step_name = |design: Value| {
-        let steps = design["nodes"]["app"]["handlers"]["any"]
-            .as_array()
-            .expect("the test sets it up");
-        (
-            step_name(steps.last().expect("the test sets it up")),
-            design,
-        )
+        let steps =
+            design["nodes"]["app"]["handlers"]["any"].as_array().expect("the test sets it up");
+        (step_name(steps.last().expect("the test sets it up")), design)
     };
     designs.into_iter().map(with_step_name).collect()
 }

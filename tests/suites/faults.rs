@@ -39,30 +39,12 @@ fn with_fault(fault: Value) -> Document {
 fn a_fault_without_magnitude_or_target_is_inactive() {
     for (fault, changes_nothing) in [
         (json!({ "fault": "clock", "target": "app" }), true),
-        (
-            json!({ "fault": "clock", "target": "app", "offset": "1ms" }),
-            false,
-        ),
-        (
-            json!({ "fault": "clock", "target": "app", "rate": 2 }),
-            false,
-        ),
-        (
-            json!({ "fault": "slow", "target": "app", "factor": 1 }),
-            true,
-        ),
-        (
-            json!({ "fault": "slow", "target": "app", "factor": 2 }),
-            false,
-        ),
-        (
-            json!({ "fault": "errors", "target": "app", "share": "0%" }),
-            true,
-        ),
-        (
-            json!({ "fault": "errors", "target": "app", "share": "1%" }),
-            false,
-        ),
+        (json!({ "fault": "clock", "target": "app", "offset": "1ms" }), false),
+        (json!({ "fault": "clock", "target": "app", "rate": 2 }), false),
+        (json!({ "fault": "slow", "target": "app", "factor": 1 }), true),
+        (json!({ "fault": "slow", "target": "app", "factor": 2 }), false),
+        (json!({ "fault": "errors", "target": "app", "share": "0%" }), true),
+        (json!({ "fault": "errors", "target": "app", "share": "1%" }), false),
         (json!({ "fault": "loss", "share": "0%" }), true),
         (json!({ "fault": "latency", "add": "0s" }), true),
         (json!({ "fault": "latency", "add": "1ms" }), false),
@@ -72,11 +54,7 @@ fn a_fault_without_magnitude_or_target_is_inactive() {
         (json!({ "fault": "cut", "from": ["app"] }), false),
     ] {
         let name = fault.to_string();
-        assert_eq!(
-            fault_visibility(&with_fault(fault)),
-            [!changes_nothing; 3],
-            "{name}"
-        );
+        assert_eq!(fault_visibility(&with_fault(fault)), [!changes_nothing; 3], "{name}");
     }
 }
 
@@ -101,9 +79,7 @@ fn fault_spans(mut app: Value, faults: &Value) -> Vec<(String, f64, f64)> {
         "faults": faults,
     }));
     let fault_spans = labs::run(&document, 1).summary.faults.into_iter();
-    fault_spans
-        .map(|span| (span.label, span.from, span.to))
-        .collect()
+    fault_spans.map(|span| (span.label, span.from, span.to)).collect()
 }
 
 #[test]
@@ -146,20 +122,11 @@ fn a_clock_set_back_at_the_end_changes_no_request() {
             let scenario = document.scenario().expect("a lab is valid");
             let at = format!("{}us", scenario.duration.0 / 1000 - 1);
             let target = scenario.nodes.keys().next();
-            let mut faults = document.value()["faults"]
-                .as_array()
-                .cloned()
-                .unwrap_or_default();
+            let mut faults = document.value()["faults"].as_array().cloned().unwrap_or_default();
             faults.push(json!({ "fault": "clock", "at": at, "target": target, "offset": offset, "behind": true }));
-            document
-                .set("faults", faults.into())
-                .expect("faults is a key");
+            document.set("faults", faults.into()).expect("faults is a key");
             labs::run(&document, 1).recording.operations.clone()
         };
-        assert!(
-            requests_with_offset("1ms") == requests_with_offset("24h"),
-            "{}",
-            lab.id
-        );
+        assert!(requests_with_offset("1ms") == requests_with_offset("24h"), "{}", lab.id);
     }
 }

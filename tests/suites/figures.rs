@@ -30,12 +30,7 @@ fn text_boxes(elements: &[Element]) -> Vec<(&str, Rect)> {
     let mut boxes = Vec::new();
     for element in elements {
         boxes.extend(text_boxes(element.children()));
-        if let Shape::Text {
-            at,
-            anchor,
-            face,
-            content,
-        } = &element.shape
+        if let Shape::Text { at, anchor, face, content } = &element.shape
             && !content.is_empty()
         {
             let mut attributes = element.attributes().into_iter();
@@ -47,10 +42,7 @@ fn text_boxes(elements: &[Element]) -> Vec<(&str, Rect)> {
                 Anchor::Middle => at.x - width / 2.0,
                 Anchor::End => at.x - width,
             };
-            boxes.push((
-                content.as_str(),
-                Rect::new(left, at.y - 0.8 * height, width, height),
-            ));
+            boxes.push((content.as_str(), Rect::new(left, at.y - 0.8 * height, width, height)));
         }
     }
     boxes
@@ -60,9 +52,7 @@ fn text_boxes(elements: &[Element]) -> Vec<(&str, Rect)> {
 pub(crate) fn cut_callout_lines(shown: &Figure) -> Vec<String> {
     let at_size = |(width, height)| {
         let problems = callout_problems(&figure::draw(shown, width, height).elements);
-        problems
-            .into_iter()
-            .map(move |problem| format!("{width}x{height}: {problem}"))
+        problems.into_iter().map(move |problem| format!("{width}x{height}: {problem}"))
     };
     VIEWPORT_SIZES.into_iter().flat_map(at_size).collect()
 }

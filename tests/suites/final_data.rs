@@ -23,12 +23,8 @@ use crate::sample::{Sample, property_test};
 const DESIGNS_PER_SEED: u32 = 20;
 
 /// The verdicts that a safe design never fails.
-const GUARANTEED_VERDICTS: [&str; 4] = [
-    "all-or-compensated",
-    "atomic",
-    "money-conserved",
-    "rows-and-events",
-];
+const GUARANTEED_VERDICTS: [&str; 4] =
+    ["all-or-compensated", "atomic", "money-conserved", "rows-and-events"];
 
 /// The result of comparing a verdict with the data.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
@@ -55,16 +51,10 @@ fn applicable_verdict_ids(design: &Design) -> impl Iterator<Item = &'static str>
         ("all-or-compensated", design.is_saga),
         ("atomic", !design.is_saga),
         ("nobody-in-doubt", !design.is_saga),
-        (
-            "money-conserved",
-            design.is_saga && !design.participants.is_empty(),
-        ),
+        ("money-conserved", design.is_saga && !design.participants.is_empty()),
         ("adds-up", !design.counters_by_database.is_empty()),
         ("rules-hold", !design.counters_by_database.is_empty()),
-        (
-            "rows-and-events",
-            design.counters_by_database.keys().any(has_outbox),
-        ),
+        ("rows-and-events", design.counters_by_database.keys().any(has_outbox)),
     ]
     .into_iter()
     .filter_map(|(id, applies)| applies.then_some(id))
@@ -106,10 +96,7 @@ fn mid_run_false_alarms(design: &Design, seed: u32) -> Vec<String> {
         verdicts.filter(|verdict| verdict.holds == Holds::No && is_guaranteed(&verdict.id));
     alarms
         .map(|verdict| {
-            format!(
-                "false alarm of {} with a duration of 3s: {}",
-                verdict.id, verdict.says
-            )
+            format!("false alarm of {} with a duration of 3s: {}", verdict.id, verdict.says)
         })
         .collect()
 }
@@ -135,9 +122,7 @@ fn check_design(design: &Design, seed: u32) -> AgreementReport {
             if !findings.is_unsettled
                 && (GUARANTEED_VERDICTS.contains(id) || *id == "nobody-in-doubt")
             {
-                report
-                    .failures
-                    .push(format!("a safe design violates {id}: {evidence}"));
+                report.failures.push(format!("a safe design violates {id}: {evidence}"));
             }
         }
     }
@@ -148,10 +133,7 @@ fn check_design(design: &Design, seed: u32) -> AgreementReport {
 fn check_seed(seed: u32) -> AgreementReport {
     let design = design::generate(seed);
     let report = std::panic::catch_unwind(|| check_design(&design, seed)).unwrap_or_else(|_| {
-        AgreementReport {
-            failures: vec!["panicked".to_owned()],
-            ..AgreementReport::default()
-        }
+        AgreementReport { failures: vec!["panicked".to_owned()], ..AgreementReport::default() }
     });
     for failure in &report.failures {
         println!("seed {seed}: {failure}\n{}", design.scenario);
@@ -161,65 +143,32 @@ fn check_seed(seed: u32) -> AgreementReport {
 
 fn verdicts_agree_with_the_final_data(sample: Sample) {
     let design_count = netsplit_tests::seeds(7).max(7) * DESIGNS_PER_SEED;
-    let reports: Vec<_> = sample
-        .select(1..=design_count)
-        .into_par_iter()
-        .map(check_seed)
-        .collect();
+    let reports: Vec<_> = sample.select(1..=design_count).into_par_iter().map(check_seed).collect();
     let mut agreement_counts = BTreeMap::<_, BTreeMap<_, u32>>::new();
     for (id, agreement) in reports.iter().flat_map(|report| &report.agreements) {
-        *agreement_counts
-            .entry(*id)
-            .or_default()
-            .entry(*agreement)
-            .or_default() += 1;
+        *agreement_counts.entry(*id).or_default().entry(*agreement).or_default() += 1;
     }
     for (id, counts) in &agreement_counts {
         println!("{id}: {counts:?}");
     }
     let failed_reports = reports.iter().filter(|report| !report.failures.is_empty());
-    assert_eq!(
-        failed_reports.count(),
-        0,
-        "failures among {design_count} designs"
-    );
+    assert_eq!(failed_reports.count(), 0, "failures among {design_count} designs");
     if !sample.is_whole {
         return;
     }
 
     let total: u32 = agreement_counts.values().flat_map(BTreeMap::values).sum();
     let percent = |agreement| {
-        100 * agreement_counts
-            .values()
-            .filter_map(|counts| counts.get(&agreement))
-            .sum::<u32>()
+        100 * agreement_counts.values().filter_map(|counts| counts.get(&agreement)).sum::<u32>()
             / total
     };
-    assert!(
-        percent(Agreement::TruePass) >= 40,
-        "too few designs end right"
-    );
-    assert!(
-        percent(Agreement::TrueAlarm) >= 15,
-        "too few designs end wrong"
-    );
-    assert!(
-        percent(Agreement::Inconclusive) <= 10,
-        "too many verdicts are inconclusive"
-    );
-    assert!(
-        percent(Agreement::Unverified) <= 10,
-        "too many verdicts are unverified"
-    );
+    assert!(percent(Agreement::TruePass) >= 40, "too few designs end right");
+    assert!(percent(Agreement::TrueAlarm) >= 15, "too few designs end wrong");
+    assert!(percent(Agreement::Inconclusive) <= 10, "too many verdicts are inconclusive");
+    assert!(percent(Agreement::Unverified) <= 10, "too many verdicts are unverified");
     for (id, counts) in &agreement_counts {
-        assert!(
-            counts.contains_key(&Agreement::TruePass),
-            "{id} never passes"
-        );
-        assert!(
-            counts.contains_key(&Agreement::TrueAlarm),
-            "{id} never fails"
-        );
+        assert!(counts.contains_key(&Agreement::TruePass), "{id} never passes");
+        assert!(counts.contains_key(&Agreement::TrueAlarm), "{id} never fails");
     }
 }
 property_test!(verdicts_agree_with_the_final_data);

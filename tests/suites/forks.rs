@@ -54,10 +54,7 @@ impl Baseline {
         // Without `--full`, test every fourth cursor, starting at an offset that varies by lab.
         let step = if netsplit_tests::is_full() { 1 } else { 4 };
         let offset = self.document.text().len() % step;
-        let cursors = (0..CURSOR_COUNT)
-            .map(run_fraction)
-            .map(to_seconds)
-            .enumerate();
+        let cursors = (0..CURSOR_COUNT).map(run_fraction).map(to_seconds).enumerate();
         cursors.skip(offset).step_by(step)
     }
 
@@ -155,9 +152,7 @@ fn subset_for_cursor<T>(candidates: Vec<T>, cursor: usize) -> impl Iterator<Item
         .map(|step| (cursor * INTERVENTIONS_PER_CURSOR + step) % count)
         .collect();
     let mut candidates: Vec<_> = candidates.into_iter().map(Some).collect();
-    chosen_indices
-        .into_iter()
-        .filter_map(move |index| candidates[index].take())
+    chosen_indices.into_iter().filter_map(move |index| candidates[index].take())
 }
 
 fn faults_at_sampled_times_leave_the_past_alone_and_change_the_future(sample: Sample) {
@@ -202,11 +197,8 @@ fn interventions_leave_the_past_of_random_architectures_alone(sample: Sample) {
         let mut rng = Dice::new(seed);
         let baseline = record_with_budget(&document);
         let scenario = document.scenario().expect("it is fine");
-        let servers: Vec<_> = scenario
-            .nodes
-            .keys()
-            .filter(|name| !name.starts_with("client"))
-            .collect();
+        let servers: Vec<_> =
+            scenario.nodes.keys().filter(|name| !name.starts_with("client")).collect();
         let live_parameters = live(&document);
         for _ in 0..4 {
             let at = f64::from(rng.between(1, 1999)) / 1000.0;
@@ -242,14 +234,8 @@ fn a_prefix_digest_covers_exactly_the_events_before_the_cursor() {
     let mut document = baseline.document.clone();
     document.intervene(fault.fault.clone());
     let forked_run = labs::record(&document, SEED);
-    assert_eq!(
-        forked_run.digest_before(at),
-        baseline.replay.recording().digest_before(at)
-    );
-    assert_ne!(
-        forked_run.digest_before(later),
-        baseline.replay.recording().digest_before(later)
-    );
+    assert_eq!(forked_run.digest_before(at), baseline.replay.recording().digest_before(at));
+    assert_ne!(forked_run.digest_before(later), baseline.replay.recording().digest_before(later));
 }
 
 /// Reseeding keeps the random values that were already drawn.
@@ -270,11 +256,7 @@ fn reseeding_keeps_the_past_and_changes_the_future(sample: Sample) {
                 preset.id
             );
             let is_changed = reseeded_run.digest() != baseline.digest();
-            assert!(
-                is_changed || !must_change,
-                "{}: reseeding did not change the run",
-                preset.id
-            );
+            assert!(is_changed || !must_change, "{}: reseeding did not change the run", preset.id);
         }
     }
 }

@@ -22,9 +22,7 @@ fn chain_scenario(changes: &[(&str, Value)]) -> Document {
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant", "mix": { "reads": "100%" } } }
     }));
     for (path, value) in changes {
-        document
-            .set(path, value.clone())
-            .expect("the path is there");
+        document.set(path, value.clone()).expect("the path is there");
     }
     document
 }
@@ -40,14 +38,9 @@ fn run_summary(document: &Document) -> Summary {
 
 #[track_caller]
 fn assert_metric(document: &Document, id: &str, expected: f64, tolerance: f64) {
-    let value = run_summary(document)
-        .metric(id)
-        .and_then(|metric| metric.value);
+    let value = run_summary(document).metric(id).and_then(|metric| metric.value);
     let value = value.expect("it is measured");
-    assert!(
-        (value - expected).abs() <= tolerance,
-        "{id}: {value}, expected {expected}"
-    );
+    assert!((value - expected).abs() <= tolerance, "{id}: {value}, expected {expected}");
 }
 
 fn request_count(document: &Document) -> usize {
@@ -81,12 +74,7 @@ fn latency_reaches_links_between_replicas() {
         ("workload.users.rate", json!("2/s")),
     ]);
     // A synchronous write adds a round trip to the followers: six messages of 1 + 20 ms.
-    assert_metric(
-        &with_setting(document, "global.latency", "20ms"),
-        "p50",
-        0.126,
-        1e-6,
-    );
+    assert_metric(&with_setting(document, "global.latency", "20ms"), "p50", 0.126, 1e-6);
 }
 
 #[test]
@@ -120,11 +108,7 @@ fn errors_occur_at_each_service_and_store() {
     let error_fault = json!([{ "fault": "errors", "at": "0s", "target": "db", "share": "50%" }]);
     // Both nodes succeed with probability 0.8^2. The fault halves that probability.
     for (faults, expected) in [(json!([]), 0.64), (error_fault, 0.32)] {
-        let document = with_setting(
-            chain_scenario(&[("faults", faults)]),
-            "global.errors",
-            "20%",
-        );
+        let document = with_setting(chain_scenario(&[("faults", faults)]), "global.errors", "20%");
         assert_metric(&document, "availability", expected, 0.035);
     }
 }
@@ -141,50 +125,31 @@ fn load_multiplies_every_form_of_workload() {
         ("workload.users.ramp", ramp, 3100),
         ("workload.users", closed_loop, 140),
     ] {
-        let actual = request_count(&with_setting(
-            chain_scenario(&[(path, value)]),
-            "global.load",
-            "2",
-        ));
+        let actual =
+            request_count(&with_setting(chain_scenario(&[(path, value)]), "global.load", "2"));
         assert!(actual.abs_diff(expected) <= 1, "{path}: {actual}");
     }
 }
 
 #[test]
 fn load_that_cannot_apply_is_refused_or_reported() {
-    let closed_loop = |users: u32| {
-        (
-            "workload.users",
-            json!({ "loop": "closed", "to": "app", "users": users }),
-        )
-    };
-    let load_change = (
-        "faults",
-        json!([{ "fault": "set", "at": "1s", "path": "global.load", "value": 2 }]),
-    );
-    let error_message = |document| {
-        experiment::plan(&document)
-            .expect_err("it is refused")
-            .to_string()
-    };
+    let closed_loop =
+        |users: u32| ("workload.users", json!({ "loop": "closed", "to": "app", "users": users }));
+    let load_change =
+        ("faults", json!([{ "fault": "set", "at": "1s", "path": "global.load", "value": 2 }]));
+    let error_message =
+        |document| experiment::plan(&document).expect_err("it is refused").to_string();
     assert!(
         error_message(chain_scenario(&[closed_loop(10), load_change]))
             .contains("cannot change during a run")
     );
     assert!(
-        error_message(with_setting(
-            chain_scenario(&[closed_loop(1000)]),
-            "global.load",
-            "101"
-        ))
-        .contains("found 101000")
+        error_message(with_setting(chain_scenario(&[closed_loop(1000)]), "global.load", "101"))
+            .contains("found 101000")
     );
-    let plan = experiment::plan(&with_setting(
-        chain_scenario(&[closed_loop(1)]),
-        "global.load",
-        "1.2",
-    ))
-    .expect("it runs");
+    let plan =
+        experiment::plan(&with_setting(chain_scenario(&[closed_loop(1)]), "global.load", "1.2"))
+            .expect("it runs");
     assert_eq!(plan.notices[0].path, "global.load");
 }
 
@@ -192,11 +157,7 @@ fn load_that_cannot_apply_is_refused_or_reported() {
 fn links_name_only_settings_that_are_not_neutral() {
     let mut link =
         Link::follow("?lab=quorum&global.load=2&embed=1&controls=global.load").expect("it opens");
-    assert!(
-        link.address().starts_with("?lab=quorum&global.load=2&e"),
-        "{}",
-        link.address()
-    );
+    assert!(link.address().starts_with("?lab=quorum&global.load=2&e"), "{}", link.address());
     assert_eq!(link.document.get("global"), Some(&json!({ "load": 2.0 })));
     apply(&mut link.document, "global.load", "1").expect("it is allowed");
     assert_eq!(link.document, link.original);
@@ -246,9 +207,8 @@ fn every_lab_serves_requests_at_the_end_of_its_latency_slider() {
         };
         let max_latency_summary =
             run_summary(&with_setting(document, &slider.name, &kind.print(max)));
-        let availability = max_latency_summary
-            .metric("availability")
-            .and_then(|metric| metric.value);
+        let availability =
+            max_latency_summary.metric("availability").and_then(|metric| metric.value);
         assert!(availability >= Some(0.1), "{}: {availability:?}", preset.id);
     }
 }
@@ -259,11 +219,7 @@ fn every_lab_has_an_availability_slo() {
     for preset in presets::all() {
         let scenario = preset.document().scenario().expect("a lab");
         let mut slos = scenario.objectives.iter();
-        assert!(
-            slos.any(|slo| slo.want.starts_with("availability")),
-            "{}",
-            preset.id
-        );
+        assert!(slos.any(|slo| slo.want.starts_with("availability")), "{}", preset.id);
     }
 }
 
@@ -303,11 +259,7 @@ fn a_disabled_fault_has_no_effect() {
     ] {
         fault["at"] = json!("1s");
         let fault_summary = run_summary(&chain_scenario(&[("faults", json!([fault]))]));
-        assert_eq!(
-            labs::figures(&fault_summary),
-            labs::figures(&baseline),
-            "{fault}"
-        );
+        assert_eq!(labs::figures(&fault_summary), labs::figures(&baseline), "{fault}");
         assert!(fault_summary.notices.is_empty(), "{fault}");
         assert!(
             fault_summary.faults.len() == 1 && !fault_summary.faults[0].is_ever_active(),
@@ -315,12 +267,6 @@ fn a_disabled_fault_has_no_effect() {
         );
     }
     let link = Link::follow("?lab=start&faults.crash.enabled=false").expect("it opens");
-    assert!(
-        link.address()
-            .starts_with("?lab=start&faults.crash.enabled=false&e")
-    );
-    assert_eq!(
-        with_setting(link.document, "faults.0.enabled", "true"),
-        link.original
-    );
+    assert!(link.address().starts_with("?lab=start&faults.crash.enabled=false&e"));
+    assert_eq!(with_setting(link.document, "faults.0.enabled", "true"), link.original);
 }

@@ -30,10 +30,7 @@ fn example_histories_have_their_advertised_verdicts() {
     let (model, holds, message) =
         example_result(include_str!("../../static/check/examples/stale-read.edn"));
     assert_eq!((model, holds), ("register", Holds::No));
-    assert!(
-        message.contains("read by client 2 at 0.026 s returned value 1, but"),
-        "{message}"
-    );
+    assert!(message.contains("read by client 2 at 0.026 s returned value 1, but"), "{message}");
     let (model, holds, message) =
         example_result(include_str!("../../static/check/examples/write-skew.edn"));
     assert_eq!((model, holds), ("list-append", Holds::No));
@@ -48,34 +45,16 @@ fn example_histories_have_their_advertised_verdicts() {
     let (model, holds, message) =
         example_result(include_str!("../../static/check/examples/queue.edn"));
     assert_eq!((model, holds), ("queue", Holds::No));
-    assert_eq!(
-        message,
-        "Element 3 was successfully enqueued but never dequeued."
-    );
+    assert_eq!(message, "Element 3 was successfully enqueued but never dequeued.");
 }
 
 /// The example histories, each with the models that accept it.
 const HISTORIES: [(&str, &[&str]); 5] = [
-    (
-        include_str!("../../static/check/examples/cas-register.edn"),
-        &["cas-register"],
-    ),
-    (
-        include_str!("../../static/check/examples/stale-read.edn"),
-        &["register", "cas-register"],
-    ),
-    (
-        include_str!("../../static/check/examples/write-skew.edn"),
-        &["list-append"],
-    ),
-    (
-        include_str!("../../static/check/examples/bank.edn"),
-        &["bank"],
-    ),
-    (
-        include_str!("../../static/check/examples/queue.edn"),
-        &["queue"],
-    ),
+    (include_str!("../../static/check/examples/cas-register.edn"), &["cas-register"]),
+    (include_str!("../../static/check/examples/stale-read.edn"), &["register", "cas-register"]),
+    (include_str!("../../static/check/examples/write-skew.edn"), &["list-append"]),
+    (include_str!("../../static/check/examples/bank.edn"), &["bank"]),
+    (include_str!("../../static/check/examples/queue.edn"), &["queue"]),
 ];
 
 #[test]
@@ -83,10 +62,7 @@ fn a_history_of_another_model_is_refused_at_the_line_that_does_not_fit() {
     let models = ["register", "cas-register", "mutex"].into_iter();
     for model in models.chain(WORKLOADS.map(|(_, name)| name)) {
         for (history, compatible_models) in HISTORIES {
-            let question = Question {
-                judge: model.parse().ok(),
-                ..Question::default()
-            };
+            let question = Question { judge: model.parse().ok(), ..Question::default() };
             let result = judge(history.as_bytes(), &question, |_| {});
             let Err(issue) = result else {
                 assert!(compatible_models.contains(&model), "{model}: {history}");
@@ -108,10 +84,7 @@ fn the_page_offers_every_model_and_consistency() {
     let models = ["register", "cas-register", "kv", "mutex"].into_iter();
     for model in models.chain(WORKLOADS.map(|(_, name)| name)) {
         assert!(model.parse::<Judge>().is_ok());
-        assert!(
-            CHECKER_PAGE.contains(&format!("<option value=\"{model}\">")),
-            "{model}"
-        );
+        assert!(CHECKER_PAGE.contains(&format!("<option value=\"{model}\">")), "{model}");
     }
     let guarantees = GUARANTEES.map(|(_, name)| name);
     let levels = IsolationLevel::ALL.iter().map(|level| level.name());

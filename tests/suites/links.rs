@@ -13,10 +13,7 @@ fn open_link(address: &str) -> Link {
 fn faults_without_names(link: &Link) -> Value {
     let mut faults = link.document.get("faults").cloned().unwrap_or_default();
     for fault in faults.as_array_mut().into_iter().flatten() {
-        fault
-            .as_object_mut()
-            .expect("a fault is an object")
-            .remove("name");
+        fault.as_object_mut().expect("a fault is an object").remove("name");
     }
     faults
 }
@@ -44,10 +41,7 @@ fn a_fault_is_set_by_its_name_and_by_its_number() {
     let by_name = open_link("?lab=quorum&faults.clock.offset=50ms");
     let by_number = open_link("?lab=quorum&faults.1.offset=50ms");
     let by_control = open_link("?lab=quorum&clock=50ms");
-    assert_eq!(
-        by_name.document.get("faults.1.offset"),
-        Some(&json!("50ms"))
-    );
+    assert_eq!(by_name.document.get("faults.1.offset"), Some(&json!("50ms")));
     assert_eq!(by_name.document.scenario(), by_number.document.scenario());
     assert_eq!(by_name.document.scenario(), by_control.document.scenario());
     assert!(by_number.address().starts_with("?lab=quorum&clock=50ms"));

@@ -38,10 +38,7 @@ fn random_rollout_design(rng: &mut Dice) -> Value {
     for (key, value) in [
         ("rollout", rng.pick(&rollouts)),
         ("startup", rng.pick(&startups)),
-        (
-            "shutdown",
-            json!({ "delay": rng.pick(&["0s", "200ms", "2s"]) }),
-        ),
+        ("shutdown", json!({ "delay": rng.pick(&["0s", "200ms", "2s"]) })),
         ("readiness", json!({ "check": "tcp", "period": "400ms" })),
         ("remove_exited", json!(true)),
     ] {
@@ -66,10 +63,7 @@ fn measure_metrics<const N: usize>(design: &Value, changes: &Value, ids: [&str; 
     }
     let metrics = labs::run(&document, 1).summary.metrics.clone();
     ids.map(|id| {
-        let value = metrics
-            .iter()
-            .find(|metric| metric.id == id)
-            .and_then(|metric| metric.value);
+        let value = metrics.iter().find(|metric| metric.id == id).and_then(|metric| metric.value);
         value.unwrap_or_else(|| panic!("no {id} after {changes} in {design}"))
     })
 }
@@ -83,10 +77,7 @@ fn a_worse_release_never_scores_better() {
         ] {
             let [good, worse, worst] = values
                 .map(|value| measure_metrics(design, &json!({ path: value }), ["availability"])[0]);
-            assert!(
-                good >= worse && worse > worst,
-                "{path}: {good}, {worse}, {worst} in {design}"
-            );
+            assert!(good >= worse && worse > worst, "{path}: {good}, {worse}, {worst} in {design}");
         }
     });
 }
@@ -129,14 +120,9 @@ fn a_neutral_or_tiny_change_does_not_switch_the_mechanism() {
         let before = measure_metrics(design, &json!({}), METRIC_IDS);
         for changes in negligible_changes(design) {
             let after = measure_metrics(design, &changes, METRIC_IDS);
-            let is_close = before
-                .iter()
-                .zip(after)
-                .all(|(left, right)| (left - right).abs() <= 0.01 * left);
-            assert!(
-                is_close,
-                "{changes}: {before:?} became {after:?} in {design}"
-            );
+            let is_close =
+                before.iter().zip(after).all(|(left, right)| (left - right).abs() <= 0.01 * left);
+            assert!(is_close, "{changes}: {before:?} became {after:?} in {design}");
         }
     });
 }
@@ -147,9 +133,7 @@ fn cost_equals_replicas_times_price() {
         let [app_price, db_price, replicas] =
             [(1, 99), (100, 999), (3, 5)].map(|(low, high)| rng.between(low, high));
         let mode = rng.pick(&["leader-follower", "raft", "multi-leader"]);
-        let app_replicas = design["nodes"]["app"]["replicas"]
-            .as_f64()
-            .expect("a count");
+        let app_replicas = design["nodes"]["app"]["replicas"].as_f64().expect("a count");
         let expected = app_replicas * f64::from(app_price) + f64::from(replicas * db_price);
         // A rollout without a strategy has no surge, so it adds no cost.
         let changes = json!({
@@ -182,15 +166,10 @@ fn an_unlimited_instance_limit_keeps_a_shared_pool_shared() {
             "faults": [{ "fault": "crash", "scope": "host", "at": "5s", "target": "leader:db" }],
         }));
         let summary = labs::run(&document, 1).summary;
-        summary
-            .metric("availability")
-            .and_then(|metric| metric.value)
+        summary.metric("availability").and_then(|metric| metric.value)
     };
     let with_instance_limit = availability(json!({ "permits": 1000, "instance_permits": [0] }));
-    assert_eq!(
-        with_instance_limit,
-        availability(json!({ "permits": 1000 }))
-    );
+    assert_eq!(with_instance_limit, availability(json!({ "permits": 1000 })));
 }
 
 /// A service behind a random call policy, with faults on some of its replicas.
@@ -283,10 +262,7 @@ fn the_error_slider_sets_the_store_error_rate_in_every_mode() {
             ["availability"],
         )[0];
         // 2,000 requests have a standard error of 1 %.
-        assert!(
-            (availability - 0.7).abs() < 0.035,
-            "{availability} with {mode}"
-        );
+        assert!((availability - 0.7).abs() < 0.035, "{availability} with {mode}");
     });
 }
 

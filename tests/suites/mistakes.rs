@@ -56,12 +56,7 @@ fn error_cases() -> [MistakeCase; 7] {
             "nodes.bank.shards",
             "`shards` needs protocol two-phase",
         ),
-        (
-            "nodes.bank.shards",
-            json!(["here", "here"]),
-            "nodes.bank.shards.1",
-            "found here twice",
-        ),
+        ("nodes.bank.shards", json!(["here", "here"]), "nodes.bank.shards.1", "found here twice"),
         (
             "nodes.bank.shards",
             json!(["here", "shop"]),
@@ -147,18 +142,12 @@ fn notice_cases() -> [MistakeCase; 7] {
 
 #[test]
 fn each_mistake_is_reported_at_its_path() {
-    assert_eq!(
-        diagnostics(&valid_scenario()),
-        [""; 0],
-        "nothing is wrong with it"
-    );
+    assert_eq!(diagnostics(&valid_scenario()), [""; 0], "nothing is wrong with it");
     for (path, value, expected_path, expected) in error_cases().into_iter().chain(notice_cases()) {
         let mut document = valid_scenario();
         document.set(path, value).expect("there is such a place");
         let messages = diagnostics(&document);
-        let mut at_path = messages
-            .iter()
-            .filter_map(|message| message.strip_prefix(expected_path));
+        let mut at_path = messages.iter().filter_map(|message| message.strip_prefix(expected_path));
         assert!(
             at_path.any(|message| message.contains(expected)),
             "{path}: found {messages:#?}, expected at {expected_path}: {expected}"
@@ -183,15 +172,8 @@ fn an_event_storm_truncates_the_run_and_names_its_cause() {
     }
     let summary = labs::run(&document, 1).summary;
     let reason = summary.truncated.expect("it is cut short");
-    assert!(
-        reason.contains("64 MB of memory") || reason.contains("events"),
-        "{reason}"
-    );
+    assert!(reason.contains("64 MB of memory") || reason.contains("events"), "{reason}");
     let mut notices = summary.notices.iter();
     let cycle_notice = "each event triggers 2.0 more events in an endless cycle: order -> order";
-    assert!(
-        notices.any(|notice| notice.contains(cycle_notice)),
-        "{:?}",
-        summary.notices
-    );
+    assert!(notices.any(|notice| notice.contains(cycle_notice)), "{:?}", summary.notices);
 }

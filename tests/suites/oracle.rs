@@ -57,23 +57,13 @@ property_test!(list_append_agrees_at_every_level);
 
 fn rw_register_agrees_at_every_level(sample: Sample) {
     let model = Model::RwRegister { initial: None };
-    tally::assert_agreement(&compare_with_oracle(
-        sample,
-        model,
-        ValueUniqueness::Unique,
-        &LEVELS,
-    ));
+    tally::assert_agreement(&compare_with_oracle(sample, model, ValueUniqueness::Unique, &LEVELS));
 }
 property_test!(rw_register_agrees_at_every_level);
 
 fn rw_register_with_an_initial_value_agrees_at_every_level(sample: Sample) {
     let model = Model::RwRegister { initial: Some(0) };
-    tally::assert_agreement(&compare_with_oracle(
-        sample,
-        model,
-        ValueUniqueness::Unique,
-        &LEVELS,
-    ));
+    tally::assert_agreement(&compare_with_oracle(sample, model, ValueUniqueness::Unique, &LEVELS));
 }
 property_test!(rw_register_with_an_initial_value_agrees_at_every_level);
 
@@ -90,10 +80,7 @@ fn rw_register_with_repeated_values_gets_no_wrong_verdict(sample: Sample) {
 property_test!(rw_register_with_repeated_values_gets_no_wrong_verdict);
 
 fn multi_register_agrees_with_strict_serializability(sample: Sample) {
-    let levels = [(
-        "linearizable",
-        isolation::level_by_name("strict-serializable"),
-    )];
+    let levels = [("linearizable", isolation::level_by_name("strict-serializable"))];
     tally::assert_agreement(&compare_with_oracle(
         sample,
         Model::MultiRegister,

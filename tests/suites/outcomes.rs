@@ -44,34 +44,19 @@ fn empty_run_summary(document: &Document) -> Summary {
 fn audit_verdicts(name: &str, document: &Document) -> (Vec<String>, Vec<String>) {
     let document = with_all_verdicts(document.clone());
     let complete_run = run_summary(&document);
-    let passed_verdicts = complete_run
-        .verdicts
-        .iter()
-        .filter(|verdict| verdict.holds == Holds::Yes);
+    let passed_verdicts =
+        complete_run.verdicts.iter().filter(|verdict| verdict.holds == Holds::Yes);
     let passed_ids: Vec<_> = passed_verdicts.map(|verdict| verdict.id.clone()).collect();
     let mut without_cool_down = document.clone();
-    without_cool_down
-        .set("cool_down", json!("0s"))
-        .expect("a path");
+    without_cool_down.set("cool_down", json!("0s")).expect("a path");
     let truncated = run_summary(&with_event_limit(&document, complete_run.events / 2));
     let mut wrong_results = Vec::new();
     for (input, result, allowed) in [
-        (
-            "empty",
-            empty_run_summary(&document),
-            &[Holds::Undecided][..],
-        ),
+        ("empty", empty_run_summary(&document), &[Holds::Undecided][..]),
         ("truncated", truncated, &[Holds::Undecided]),
-        (
-            "unfinished",
-            run_summary(&without_cool_down),
-            &[Holds::Undecided, Holds::Yes],
-        ),
+        ("unfinished", run_summary(&without_cool_down), &[Holds::Undecided, Holds::Yes]),
     ] {
-        let verdicts = result
-            .verdicts
-            .iter()
-            .filter(|verdict| passed_ids.contains(&verdict.id));
+        let verdicts = result.verdicts.iter().filter(|verdict| passed_ids.contains(&verdict.id));
         let verdicts = verdicts.filter(|verdict| !allowed.contains(&verdict.holds));
         wrong_results.extend(verdicts.map(|verdict| format!("{name}, {input}: {verdict:?}")));
     }
@@ -82,18 +67,15 @@ fn audit_verdicts(name: &str, document: &Document) -> (Vec<String>, Vec<String>)
 #[ignore = "slow: cargo xtask test"]
 fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     let audits = presets::all().par_iter();
-    let audits: Vec<_> = audits
-        .map(|lab| audit_verdicts(lab.id, &lab.document()))
-        .collect();
+    let audits: Vec<_> = audits.map(|lab| audit_verdicts(lab.id, &lab.document())).collect();
     let (mut covered_ids, mut wrong_results) = (BTreeSet::new(), Vec::new());
     for (passed, problems) in audits {
         covered_ids.extend(passed);
         wrong_results.extend(problems);
     }
     // Some verdicts fail in every lab's initial design, so also try the settings of the claims that make them pass.
-    let registered_ids: BTreeSet<_> = observers::verdicts()
-        .map(|verdict| verdict.id.to_owned())
-        .collect();
+    let registered_ids: BTreeSet<_> =
+        observers::verdicts().map(|verdict| verdict.id.to_owned()).collect();
     for lab in presets::all() {
         for claim in &lab.document().scenario().expect("a lab").claims {
             let is_uncovered =
@@ -107,18 +89,13 @@ fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
         }
     }
     // No claim makes `one-leader` pass, so it needs its own setting.
-    let mut long_timeout = presets::named("failure-detection")
-        .expect("a lab")
-        .document();
+    let mut long_timeout = presets::named("failure-detection").expect("a lab").document();
     scenario::apply(&mut long_timeout, "grace", "5s").expect("a control");
     let (passed, problems) = audit_verdicts("failure-detection", &long_timeout);
     covered_ids.extend(passed);
     wrong_results.extend(problems);
     assert!(wrong_results.is_empty(), "{}", wrong_results.join("\n"));
-    assert_eq!(
-        covered_ids, registered_ids,
-        "every verdict needs a lab that passes it"
-    );
+    assert_eq!(covered_ids, registered_ids, "every verdict needs a lab that passes it");
 }
 
 /// Loads a lab and multiplies its request rate by ten.
@@ -126,9 +103,7 @@ fn overloaded_lab(lab: &str) -> Document {
     let mut document = presets::named(lab).expect("a lab").document();
     let rate = document.get("workload.users.rate").and_then(Value::as_str);
     let rate = rate.expect("an open loop").replace("/s", "0/s");
-    document
-        .set("workload.users.rate", rate.into())
-        .expect("a path");
+    document.set("workload.users.rate", rate.into()).expect("a path");
     document
 }
 
@@ -150,9 +125,7 @@ fn a_backlog_is_no_violation() {
     ] {
         let document = overloaded_lab(lab);
         let claims = &document.scenario().expect("a lab").claims;
-        let claim = claims
-            .iter()
-            .find(|claim| claim.holds.as_deref() == Some(id));
+        let claim = claims.iter().find(|claim| claim.holds.as_deref() == Some(id));
         let correct_design =
             changed(&document, &claim.expect("a correct design").set).expect("a claim");
         let (holds, message) = run_verdict(&correct_design, id);
@@ -229,14 +202,8 @@ fn consumer_scenario(work: &str, acknowledge: &str) -> Document {
 
 #[test]
 fn a_subscriber_that_publishes_nothing_must_handle_each_event_once() {
-    assert_eq!(
-        run_verdict(&consumer_scenario("10ms", "after"), "exactly-once").0,
-        Holds::Yes
-    );
-    assert_eq!(
-        run_verdict(&consumer_scenario("1500ms", "after"), "exactly-once").0,
-        Holds::No
-    );
+    assert_eq!(run_verdict(&consumer_scenario("10ms", "after"), "exactly-once").0, Holds::Yes);
+    assert_eq!(run_verdict(&consumer_scenario("1500ms", "after"), "exactly-once").0, Holds::No);
 }
 
 #[test]
@@ -251,12 +218,7 @@ fn session_guarantees_need_reads_that_return_values() {
     scenario_json["workload"]["users"] =
         json!({ "loop": "closed", "to": "api", "users": 3, "think": "50ms", "mix": { "keys": 2 } });
     let result = run_summary(&with_all_verdicts(labs::document(scenario_json)));
-    for id in [
-        "read-your-writes",
-        "monotonic-reads",
-        "causal-reads",
-        "sequential",
-    ] {
+    for id in ["read-your-writes", "monotonic-reads", "causal-reads", "sequential"] {
         let verdict = result.verdict(id).expect("it is wanted");
         assert_eq!(verdict.holds, Holds::Undecided, "{verdict:?}");
     }
@@ -268,11 +230,7 @@ fn a_zero_count_is_inconclusive_if_no_request_succeeded() {
         let mut scenario_json =
             service_scenario(&json!([{ "fault": "crash", "at": at, "target": "api" }]));
         scenario_json["objectives"] = json!([{ "want": "duplicates <= 0" }]);
-        assert_eq!(
-            run_summary(&labs::document(scenario_json)).outcome(),
-            expected,
-            "{at}"
-        );
+        assert_eq!(run_summary(&labs::document(scenario_json)).outcome(), expected, "{at}");
     }
 }
 
@@ -283,18 +241,9 @@ fn studies_take_no_number_from_a_truncated_run() {
     scenario_json["objectives"] = json!([{ "want": "availability >= 99%" }]);
     let document = labs::document(scenario_json);
     let run_once = |document: &Document| [Design::new(document).expect("a design").run(1)];
-    let (complete, truncated) = (
-        run_once(&document),
-        run_once(&with_event_limit(&document, 500)),
-    );
+    let (complete, truncated) = (run_once(&document), run_once(&with_event_limit(&document, 500)));
     let count = |answers: &[_], outcome| seeds::count(answers, "availability >= 99%", outcome);
-    assert_eq!(
-        (
-            count(&complete, Holds::No),
-            count(&truncated, Holds::Undecided)
-        ),
-        (1, 1)
-    );
+    assert_eq!((count(&complete, Holds::No), count(&truncated, Holds::Undecided)), (1, 1));
     assert_eq!(seeds::compare(&complete, &truncated), []);
     let means = [&complete, &truncated].map(|answers| Estimate::of_metric("availability", answers));
     let message =
@@ -313,10 +262,7 @@ fn run_and_export_verdicts(document: &Document) -> Option<[Holds; 2]> {
         return Some([simulated, Holds::Undecided]);
     };
     let checker_result = checker::judge(history.as_bytes(), &Question::default(), |_| {});
-    Some([
-        simulated,
-        checker_result.expect("a readable history").holds(),
-    ])
+    Some([simulated, checker_result.expect("a readable history").holds()])
 }
 
 #[test]
@@ -329,42 +275,29 @@ fn an_exported_history_gets_the_verdict_of_its_run() {
             "workload": { "users": { "loop": "closed", "to": "db", "users": 5, "think": "5ms", "mix": { "keys": 2 } } }
         }))
     };
-    let zero_latency = store_scenario(
-        json!({ "kind": "store" }),
-        json!({}),
-        json!({ "latency": "0s" }),
-    );
+    let zero_latency =
+        store_scenario(json!({ "kind": "store" }), json!({}), json!({ "latency": "0s" }));
     let mut scenarios = vec![("no latency".to_owned(), zero_latency)];
     for lab in presets::all() {
         scenarios.push((lab.id.to_owned(), lab.document()));
     }
     for lab in ["idempotency-keys", "sharding"].map(|id| presets::named(id).expect("a lab")) {
         for claim in &lab.document().scenario().expect("a lab").claims {
-            scenarios.push((
-                claim.says.clone(),
-                changed(&lab.document(), &claim.set).expect("a claim"),
-            ));
+            scenarios
+                .push((claim.says.clone(), changed(&lab.document(), &claim.set).expect("a claim")));
         }
     }
     scenarios.extend((0..100).map(|seed| {
-        (
-            format!("architecture {seed}"),
-            with_event_limit(&architecture(seed), 40_000),
-        )
+        (format!("architecture {seed}"), with_event_limit(&architecture(seed), 40_000))
     }));
     let verdicts = scenarios
         .par_iter()
         .filter_map(|(name, document)| Some((name, run_and_export_verdicts(document)?)));
     let verdicts: Vec<_> = verdicts.collect();
-    let mismatches: Vec<_> = verdicts
-        .iter()
-        .filter(|(_, [simulated, checked])| simulated != checked)
-        .collect();
+    let mismatches: Vec<_> =
+        verdicts.iter().filter(|(_, [simulated, checked])| simulated != checked).collect();
     assert!(mismatches.is_empty(), "{mismatches:?}");
     for outcome in [Holds::Yes, Holds::No] {
-        assert!(
-            verdicts.iter().any(|(_, pair)| *pair == [outcome; 2]),
-            "{outcome:?}"
-        );
+        assert!(verdicts.iter().any(|(_, pair)| *pair == [outcome; 2]), "{outcome:?}");
     }
 }

@@ -12,10 +12,7 @@ const SEED_COUNT: u32 = 4;
 fn resharding_scenario(mode: &Value) -> Value {
     let store =
         json!({ "kind": "store", "replication": mode, "read": "exp(2ms)", "write": "exp(4ms)" });
-    let (read, write) = (
-        json!({ "keys": 12 }),
-        json!({ "keys": 12, "does": "write" }),
-    );
+    let (read, write) = (json!({ "keys": 12 }), json!({ "keys": 12, "does": "write" }));
     let set_active_shards = |at, value| json!({ "fault": "set", "at": at, "path": "nodes.router.active", "value": value });
     let call_policy = json!({ "timeout": "150ms" });
     json!({
@@ -43,10 +40,7 @@ fn run_with_fault(mut scenario: Value, fault: &Value, seed: u32) -> Run {
         let mut fault = fault.clone();
         fault["at"] = json!(format!("{}ms", start + rng.between(0, 300)));
         fault["lasts"] = json!(format!("{}ms", rng.between(1, 400)));
-        scenario["faults"]
-            .as_array_mut()
-            .expect("a list")
-            .push(fault);
+        scenario["faults"].as_array_mut().expect("a list").push(fault);
     }
     labs::run(&labs::document(scenario), seed)
 }
@@ -89,10 +83,7 @@ fn transactions_stay_atomic_under_every_fault() {
 
 #[test]
 fn shards_may_be_replicated() {
-    assert_consistent(
-        &resharding_scenario(&json!({ "mode": "raft" })),
-        &crash_fault("leader:a"),
-    );
+    assert_consistent(&resharding_scenario(&json!({ "mode": "raft" })), &crash_fault("leader:a"));
 }
 
 #[test]
@@ -143,9 +134,7 @@ fn unsupported_cross_shard_transactions_are_refused() {
     ] {
         let mut document = labs::document(resharding_scenario(&json!({ "mode": "single" })));
         document.set(path, value).expect("the path is there");
-        let error = experiment::plan(&document)
-            .expect_err(expected_text)
-            .to_string();
+        let error = experiment::plan(&document).expect_err(expected_text).to_string();
         assert!(error.contains(expected_text), "{error}");
     }
 }

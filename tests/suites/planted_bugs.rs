@@ -15,36 +15,16 @@ use netsplit_tests::labs;
 use serde_json::json;
 
 /// A verdict ID, a lab, an optional value for the lab's `model` control, and a function that corrupts the recording.
-type PlantedBug = (
-    &'static str,
-    &'static str,
-    Option<&'static str>,
-    fn(&mut Recording),
-);
+type PlantedBug = (&'static str, &'static str, Option<&'static str>, fn(&mut Recording));
 
 const BUGS: [PlantedBug; 9] = [
     ("election-safety", "raft-election", None, reuse_terms),
     ("log-matching", "raft-election", None, corrupt_entries),
     ("one-value", "paxos", None, reuse_slots),
     ("one-shard-a-key", "partitioning", None, collapse_keys),
-    (
-        "bounded-staleness",
-        "consistency-spectrum",
-        Some("bounded staleness"),
-        reset_late_reads,
-    ),
-    (
-        "causal-reads",
-        "consistency-spectrum",
-        Some("causal"),
-        reset_late_reads,
-    ),
-    (
-        "breaker-legal",
-        "circuit-breaker",
-        None,
-        drop_breaker_opening,
-    ),
+    ("bounded-staleness", "consistency-spectrum", Some("bounded staleness"), reset_late_reads),
+    ("causal-reads", "consistency-spectrum", Some("causal"), reset_late_reads),
+    ("breaker-legal", "circuit-breaker", None, drop_breaker_opening),
     ("conservation", "start", None, |run| {
         run.operations[0].endings = 2;
     }),
@@ -52,18 +32,12 @@ const BUGS: [PlantedBug; 9] = [
 ];
 
 /// Pairs of a verdict and a lab whose design fails that verdict, although no claim says so.
-const UNCLAIMED_FAILURES: [(&str, &str); 2] = [
-    ("no-event-twice", "out-of-order-events"),
-    ("events-in-order", "out-of-order-events"),
-];
+const UNCLAIMED_FAILURES: [(&str, &str); 2] =
+    [("no-event-twice", "out-of-order-events"), ("events-in-order", "out-of-order-events")];
 
 /// Verdicts that need no planted bug. The `pairs` suite breaks `both-or-neither`, and the others are liveness properties.
-const EXEMPT_VERDICTS: [&str; 4] = [
-    "both-or-neither",
-    "complete",
-    "converges",
-    "projections-whole",
-];
+const EXEMPT_VERDICTS: [&str; 4] =
+    ["both-or-neither", "complete", "converges", "projections-whole"];
 
 fn reuse_terms(run: &mut Recording) {
     for observation in &mut run.observations {
@@ -115,8 +89,7 @@ fn drop_breaker_opening(run: &mut Recording) {
     let mut observations = run.observations.iter();
     let first_transition =
         observations.position(|observation| matches!(observation.what, Observed::Breaker { .. }));
-    run.observations
-        .remove(first_transition.expect("the breaker opens"));
+    run.observations.remove(first_transition.expect("the breaker opens"));
 }
 
 fn lab_with_slo(lab: &str, verdict: &str) -> Document {
@@ -151,11 +124,7 @@ fn a_planted_bug_fails_its_verdict() {
     for (verdict, lab) in UNCLAIMED_FAILURES {
         let document = lab_with_slo(lab, verdict);
         let recording = labs::record(&document, 1);
-        assert_eq!(
-            check_verdict(&document, &recording, verdict),
-            Holds::No,
-            "{verdict}"
-        );
+        assert_eq!(check_verdict(&document, &recording, verdict), Holds::No, "{verdict}");
     }
 }
 

@@ -8,11 +8,7 @@ fn resource(kind: &str, name: &str, spec: &Value) -> Value {
 }
 
 fn stateful_set(name: &str, pod: &Value) -> Value {
-    resource(
-        "StatefulSet",
-        name,
-        &json!({ "replicas": 2, "template": { "spec": pod } }),
-    )
+    resource("StatefulSet", name, &json!({ "replicas": 2, "template": { "spec": pod } }))
 }
 
 fn container(name: &str, request: Option<&str>) -> Value {
@@ -31,14 +27,9 @@ fn autoscaler(metric: &Value) -> Value {
 /// Imports `resources` and returns the scenario's nodes and the import notes.
 fn import_resources(resources: &[&Value]) -> (Value, String) {
     let mut importer = Importer::default();
-    importer
-        .add("file", json!(resources).to_string().as_bytes())
-        .expect("a manifest");
+    importer.add("file", json!(resources).to_string().as_bytes()).expect("a manifest");
     let model = importer.finish().expect("a model");
-    (
-        model.document.value()["nodes"].clone(),
-        model.report.notes.join("\n"),
-    )
+    (model.document.value()["nodes"].clone(), model.report.notes.join("\n"))
 }
 
 /// The autoscaler targets 50 % CPU utilisation, and the main container requests 100 millicores.
@@ -65,11 +56,7 @@ fn utilisation_counts_the_requests_of_all_running_containers() {
         ]);
         assert_eq!(nodes["app"]["autoscale"]["target"].as_str(), expected);
         assert_eq!(nodes["app"]["cpu"]["limit"].is_number(), default.is_some());
-        assert_eq!(
-            notes.contains("cannot scale"),
-            expected.is_none(),
-            "{notes}"
-        );
+        assert_eq!(notes.contains("cannot scale"), expected.is_none(), "{notes}");
     }
 }
 
@@ -85,11 +72,8 @@ fn a_service_may_select_an_existing_pod_by_name() {
 
 #[test]
 fn a_helm_test_is_not_a_node() {
-    let mut test_pod = resource(
-        "Pod",
-        "check",
-        &json!({ "containers": [container("wget", None)] }),
-    );
+    let mut test_pod =
+        resource("Pod", "check", &json!({ "containers": [container("wget", None)] }));
     test_pod["metadata"]["annotations"] = json!({ "helm.sh/hook": "test-success" });
     let (nodes, notes) = import_resources(&[&simple_workload("app"), &test_pod]);
     assert!(nodes["check"].is_null() && notes.contains("Helm tests"));
@@ -101,17 +85,12 @@ fn an_exec_probe_takes_a_thread_only_if_it_sends_a_request() {
         let mut main_container = container("app", None);
         main_container["livenessProbe"] = json!({ "exec": { "command": ["sh", "-c", command] } });
         main_container["lifecycle"] = json!({ "preStop": { "sleep": { "seconds": 45 } } });
-        let app = &import_resources(&[&stateful_set(
-            "app",
-            &json!({ "containers": [main_container] }),
-        )])
-        .0["app"];
+        let app =
+            &import_resources(&[&stateful_set("app", &json!({ "containers": [main_container] }))])
+                .0["app"];
         assert_eq!(app["liveness"]["check"].as_str(), check);
         assert_eq!(app["shutdown"], json!({ "grace": "30s", "delay": "45s" }));
-        assert_eq!(
-            [&app["remove_exited"], &app["startup"]["probe"]],
-            [true, false]
-        );
+        assert_eq!([&app["remove_exited"], &app["startup"]["probe"]], [true, false]);
     }
 }
 
@@ -137,18 +116,12 @@ fn a_lag_metric_subscribes_the_workload_to_the_broker() {
 
 #[test]
 fn only_a_deployment_replaces_a_pod_that_is_still_terminating() {
-    for (kind, waits_for_exit) in [
-        ("StatefulSet", true),
-        ("DaemonSet", true),
-        ("Deployment", false),
-    ] {
+    for (kind, waits_for_exit) in
+        [("StatefulSet", true), ("DaemonSet", true), ("Deployment", false)]
+    {
         let mut app = simple_workload("app");
         app["kind"] = json!(kind);
         let (nodes, _) = import_resources(&[&app]);
-        assert_eq!(
-            nodes["app"]["rollout"]["wait_for_exit"] == true,
-            waits_for_exit,
-            "{kind}"
-        );
+        assert_eq!(nodes["app"]["rollout"]["wait_for_exit"] == true, waits_for_exit, "{kind}");
     }
 }

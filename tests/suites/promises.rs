@@ -67,36 +67,16 @@ const CRDT: Guarantee = Keeps(&["updates-kept"]);
 /// The store modes, in column order. Each has a name, replication settings, and the caller's maximum number of attempts.
 const MODES: [(&str, &str, u32); 30] = [
     ("fsync", r#"{ "mode": "single", "durability": "fsync" }"#, 1),
-    (
-        "fsync, retried",
-        r#"{ "mode": "single", "durability": "fsync" }"#,
-        3,
-    ),
-    (
-        "memory",
-        r#"{ "mode": "single", "durability": "memory" }"#,
-        1,
-    ),
-    (
-        "read-index",
-        r#"{ "mode": "raft", "replicas": 3, "reads": "read-index" }"#,
-        3,
-    ),
+    ("fsync, retried", r#"{ "mode": "single", "durability": "fsync" }"#, 3),
+    ("memory", r#"{ "mode": "single", "durability": "memory" }"#, 1),
+    ("read-index", r#"{ "mode": "raft", "replicas": 3, "reads": "read-index" }"#, 3),
     (
         "read-index, checks",
         r#"{ "mode": "raft", "replicas": 5, "reads": "read-index", "pre_vote": true, "check_quorum": true }"#,
         3,
     ),
-    (
-        "leader-local",
-        r#"{ "mode": "raft", "replicas": 3, "reads": "leader-local" }"#,
-        3,
-    ),
-    (
-        "quorum",
-        r#"{ "mode": "quorum", "replicas": 3, "write": 2, "read": 2 }"#,
-        1,
-    ),
+    ("leader-local", r#"{ "mode": "raft", "replicas": 3, "reads": "leader-local" }"#, 3),
+    ("quorum", r#"{ "mode": "quorum", "replicas": 3, "write": 2, "read": 2 }"#, 1),
     (
         "quorum, atomic",
         r#"{ "mode": "quorum", "replicas": 3, "write": 2, "read": 2, "write_back": true, "read_before_write": true }"#,
@@ -112,22 +92,14 @@ const MODES: [(&str, &str, u32); 30] = [
         r#"{ "mode": "leader-follower", "replicas": 3, "acknowledge": "sync", "fencing": true, "heartbeat": "20ms", "timeout": "100ms" }"#,
         1,
     ),
-    (
-        "leaders, last write wins",
-        r#"{ "mode": "multi-leader", "replicas": 3 }"#,
-        1,
-    ),
+    ("leaders, last write wins", r#"{ "mode": "multi-leader", "replicas": 3 }"#, 1),
     (
         "leaders, siblings",
         r#"{ "mode": "multi-leader", "replicas": 3, "conflicts": "siblings", "causal": true }"#,
         1,
     ),
     ("paxos", r#"{ "mode": "paxos", "replicas": 3 }"#, 3),
-    (
-        "multi-paxos",
-        r#"{ "mode": "multi-paxos", "replicas": 5, "commit_quorum": 2 }"#,
-        3,
-    ),
+    ("multi-paxos", r#"{ "mode": "multi-paxos", "replicas": 5, "commit_quorum": 2 }"#, 3),
     (
         "quorum, sloppy",
         r#"{ "mode": "quorum", "replicas": 3, "write": 2, "read": 2, "write_back": true, "read_before_write": true, "spares": 2, "handoff": "200ms" }"#,
@@ -148,11 +120,7 @@ const MODES: [(&str, &str, u32); 30] = [
         r#"{ "mode": "leader-follower", "replicas": 3, "acknowledge": "sync", "fencing": true, "reads": "bounded", "bound": "100ms", "heartbeat": "20ms", "timeout": "100ms" }"#,
         1,
     ),
-    (
-        "raft, causal",
-        r#"{ "mode": "raft", "replicas": 3, "reads": "causal" }"#,
-        3,
-    ),
+    ("raft, causal", r#"{ "mode": "raft", "replicas": 3, "reads": "causal" }"#, 3),
     (
         "quorum, sessions",
         r#"{ "mode": "quorum", "replicas": 3, "write": 1, "read": 1, "sessions": true, "timeout": "250ms" }"#,
@@ -163,11 +131,7 @@ const MODES: [(&str, &str, u32); 30] = [
         r#"{ "mode": "multi-leader", "replicas": 3, "sessions": true, "wait": "250ms", "exchange": "100ms" }"#,
         1,
     ),
-    (
-        "multi-paxos, causal",
-        r#"{ "mode": "multi-paxos", "replicas": 3, "reads": "causal" }"#,
-        3,
-    ),
+    ("multi-paxos, causal", r#"{ "mode": "multi-paxos", "replicas": 3, "reads": "causal" }"#, 3),
     (
         "followers, versions",
         r#"{ "mode": "leader-follower", "replicas": 3, "acknowledge": "semi-sync", "fencing": true, "reads": "bounded", "bound": "400ms", "versions": 1, "heartbeat": "20ms", "timeout": "2s" }"#,
@@ -183,11 +147,7 @@ const MODES: [(&str, &str, u32); 30] = [
         r#"{ "mode": "multi-leader", "replicas": 3, "data": "set", "conflicts": "crdt", "exchange": "100ms" }"#,
         1,
     ),
-    (
-        "fsync, keys",
-        r#"{ "mode": "single", "idempotency": {} }"#,
-        3,
-    ),
+    ("fsync, keys", r#"{ "mode": "single", "idempotency": {} }"#, 3),
     (
         "quorum, dependencies",
         r#"{ "mode": "quorum", "replicas": 3, "write": 1, "read": 1, "dependencies": true, "timeout": "250ms" }"#,
@@ -291,9 +251,7 @@ fn store_scenario(mode: &Value, attempts: u32, faults: FaultKind, seed: u32) -> 
     let replicas = mode["replicas"].as_u64().unwrap_or(1);
     let mut processes: Vec<_> = match replicas {
         1 => vec!["db".to_owned()],
-        _ => (1..=replicas)
-            .map(|replica| format!("db/{replica}"))
-            .collect(),
+        _ => (1..=replicas).map(|replica| format!("db/{replica}")).collect(),
     };
     if mode["mode"] == "leader-follower" {
         processes.push("db/m1".to_owned());
@@ -386,14 +344,12 @@ fn is_selected(mode: StoreMode) -> bool {
 
 fn every_store_mode_keeps_its_guarantees(sample: Sample) {
     assert!(MODES.into_iter().any(is_selected), "there is no such mode");
-    let cells = GUARANTEE_TABLE
-        .into_iter()
-        .flat_map(|(faults, guarantees)| {
-            let cells = MODES.into_iter().zip(guarantees);
-            cells
-                .filter(|(mode, _)| is_selected(*mode))
-                .map(move |(mode, guarantee)| (mode, faults, guarantee))
-        });
+    let cells = GUARANTEE_TABLE.into_iter().flat_map(|(faults, guarantees)| {
+        let cells = MODES.into_iter().zip(guarantees);
+        cells
+            .filter(|(mode, _)| is_selected(*mode))
+            .map(move |(mode, guarantee)| (mode, faults, guarantee))
+    });
     let check = |(mode, faults, guarantee)| cell_problem(mode, faults, guarantee);
     let mismatches: Vec<_> = sample.select(cells).into_iter().filter_map(check).collect();
     assert!(mismatches.is_empty(), "{}", mismatches.join("\n"));
@@ -404,10 +360,7 @@ property_test!(every_store_mode_keeps_its_guarantees);
 #[ignore = "slow: cargo xtask test"]
 fn session_modes_violate_stronger_guarantees() {
     let cross_key_verdicts = ["monotonic-writes", "writes-follow-reads", "sequential"];
-    for (kind, ids) in [
-        ("sessions", &cross_key_verdicts[..]),
-        ("dependencies", &["sequential"]),
-    ] {
+    for (kind, ids) in [("sessions", &cross_key_verdicts[..]), ("dependencies", &["sequential"])] {
         for mode in MODES.into_iter().filter(|mode| mode.0.ends_with(kind)) {
             for id in ids {
                 let is_violated = |seed| {

@@ -63,30 +63,21 @@ fn work_time_setting(time: &str) -> (&'static str, Value) {
 
 fn measure_metric(document: &Document, id: &str) -> f64 {
     let metrics = labs::run(document, 1).summary.metrics;
-    metrics
-        .iter()
-        .find(|metric| metric.id == id)
-        .and_then(|metric| metric.value)
-        .expect("a value")
+    metrics.iter().find(|metric| metric.id == id).and_then(|metric| metric.value).expect("a value")
 }
 
 #[track_caller]
 fn assert_availability(text: &str, changes: &[(&str, Value)], expected: f64) {
     let availability = measure_metric(&proxy_scenario(text, changes), "availability");
-    assert!(
-        (availability - expected).abs() < 0.007,
-        "{availability}: {text}"
-    );
+    assert!((availability - expected).abs() < 0.007, "{availability}: {text}");
 }
 
 /// Each of the frozen server's four connections times out twice, which fails 8 of 500 requests.
 #[test]
 fn a_frozen_server_holds_only_its_own_slots() {
     let location = "proxy_read_timeout 5s; proxy_next_upstream off;";
-    for text in [
-        haproxy_config("", "maxconn 4"),
-        nginx_config(location, "max_conns=4 max_fails=0"),
-    ] {
+    for text in [haproxy_config("", "maxconn 4"), nginx_config(location, "max_conns=4 max_fails=0")]
+    {
         assert_availability(&text, &[first_server_fault("pause")], 0.984);
         let pool = ("calls.lb->app.connections", json!({ "least": 4 }));
         assert_availability(&text, &[first_server_fault("pause"), pool], 0.984);
@@ -101,11 +92,7 @@ fn a_retry_on_the_same_server_keeps_its_slot() {
         &[first_server_fault("crash")],
         0.992,
     );
-    assert_availability(
-        &haproxy_config("", "maxconn 4"),
-        &[first_server_fault("crash")],
-        0.968,
-    );
+    assert_availability(&haproxy_config("", "maxconn 4"), &[first_server_fault("crash")], 0.968);
 }
 
 /// Three connections serve 37 of the 50 requests per second, so the last request waits 3.5 s.
@@ -122,11 +109,7 @@ fn the_queue_of_a_backend_ignores_maxqueue() {
 #[test]
 fn only_nginx_uses_a_backup_while_the_primary_is_saturated() {
     let changes = [work_time_setting("90ms"), ("nodes.app.replicas", json!(2))];
-    assert_availability(
-        "upstream app { server a max_conns=1; server b backup; }",
-        &changes,
-        1.0,
-    );
+    assert_availability("upstream app { server a max_conns=1; server b backup; }", &changes, 1.0);
     assert_availability(
         "backend app\ntimeout queue 1\nserver a a:1 maxconn 1\nserver b b:1 backup",
         &changes,
@@ -137,20 +120,12 @@ fn only_nginx_uses_a_backup_while_the_primary_is_saturated() {
 #[test]
 fn consistent_hashing_redispatches_the_last_retry() {
     let settings = "balance uri\noption redispatch\nhash-type consistent";
-    let mut document = proxy_scenario(
-        &haproxy_config(settings, ""),
-        &[first_server_fault("crash")],
-    );
+    let mut document =
+        proxy_scenario(&haproxy_config(settings, ""), &[first_server_fault("crash")]);
     assert!(measure_metric(&document, "availability") > 0.999);
+    assert!((measure_metric(&document, "p99") - 2.0).abs() < 0.05, "two backoffs");
     assert!(
-        (measure_metric(&document, "p99") - 2.0).abs() < 0.05,
-        "two backoffs"
-    );
-    assert!(
-        export(&document, Format::Envoy)
-            .unwrap()
-            .text
-            .contains("retry.redispatch: not exported")
+        export(&document, Format::Envoy).unwrap().text.contains("retry.redispatch: not exported")
     );
     merge_proxy_config(&mut document, &haproxy_config("balance uri", ""));
     assert!(measure_metric(&document, "availability") < 0.75);
@@ -159,27 +134,15 @@ fn consistent_hashing_redispatches_the_last_retry() {
 #[test]
 fn haproxy_retries_a_status_at_once_and_only_in_http_mode() {
     let text = haproxy_config("retry-on all-retryable-errors", "");
-    assert!(
-        measure_metric(
-            &proxy_scenario(&text, &[first_server_fault("errors")]),
-            "p99"
-        ) < 0.05
-    );
+    assert!(measure_metric(&proxy_scenario(&text, &[first_server_fault("errors")]), "p99") < 0.05);
     let text = haproxy_config("option redispatch\nretry-on 500", "");
     assert_availability(&text, &[first_server_fault("errors")], 1.0);
-    assert_availability(
-        &text.replace("mode http", ""),
-        &[first_server_fault("errors")],
-        0.667,
-    );
+    assert_availability(&text.replace("mode http", ""), &[first_server_fault("errors")], 0.667);
 }
 
 #[test]
 fn nginx_counts_a_status_only_if_it_retries() {
-    let text = nginx_config(
-        "proxy_next_upstream http_500; proxy_next_upstream_tries 2;",
-        "",
-    );
+    let text = nginx_config("proxy_next_upstream http_500; proxy_next_upstream_tries 2;", "");
     let writes_only = ("workload.users.mix.reads", json!("0%"));
     assert_availability(&text, &[first_server_fault("errors")], 1.0);
     assert_availability(&text, &[first_server_fault("errors"), writes_only], 0.667);
@@ -205,10 +168,7 @@ fn a_limit_by_address_applies_to_each_user() {
 /// serve two of every five requests.
 #[test]
 fn report_hashing_does_not_skip_a_saturated_server() {
-    let changes = [
-        work_time_setting("90ms"),
-        ("workload.users.mix.keys", json!(1)),
-    ];
+    let changes = [work_time_setting("90ms"), ("workload.users.mix.keys", json!(1))];
     let text = haproxy_config(
         "balance hdr(x-key)\nhash-type consistent\noption redispatch\ntimeout queue 1",
         "maxconn 2",
@@ -230,10 +190,7 @@ fn report_a_down_entry_lets_nginx_eject_its_only_server() {
 /// <https://github.com/kubernetes/ingress-nginx/issues/4567>: a timeout is not retried if it uses up `proxy_next_upstream_timeout`.
 #[test]
 fn report_the_read_timeout_leaves_no_time_for_a_retry() {
-    let text = nginx_config(
-        "proxy_read_timeout 5s; proxy_next_upstream_timeout 5;",
-        "max_fails=0",
-    );
+    let text = nginx_config("proxy_read_timeout 5s; proxy_next_upstream_timeout 5;", "max_fails=0");
     assert_availability(&text, &[first_server_fault("pause")], 0.667);
     assert_availability(
         &text.replace("timeout 5;", "timeout 16;"),
@@ -263,20 +220,10 @@ fn each_file_of_a_dump_takes_the_place_of_its_include() {
         ["4s", "9s", "9s"]
     );
     let notes = import.notes.concat();
-    assert!(
-        notes.contains("(line 11, column 24)") && !notes.contains("not read"),
-        "{notes}"
-    );
-    let cyclic_import = import_with(
-        &format!("{NGINX_DUMP}include sites/shop;"),
-        &ImportOptions::default(),
-    );
-    assert!(
-        cyclic_import
-            .unwrap_err()
-            .problem
-            .contains("includes itself")
-    );
+    assert!(notes.contains("(line 11, column 24)") && !notes.contains("not read"), "{notes}");
+    let cyclic_import =
+        import_with(&format!("{NGINX_DUMP}include sites/shop;"), &ImportOptions::default());
+    assert!(cyclic_import.unwrap_err().problem.contains("includes itself"));
 }
 
 #[test]
@@ -307,16 +254,8 @@ fn indirect_settings_are_imported() {
         ),
         (named_location, "/a/limit/rate", "7/s"),
         ("server { listen 1; proxy_pass a:1; }", "/a/timeout", "600s"),
-        (
-            "upstream a { server a resolve; }",
-            "/a/retry/host",
-            "untried",
-        ),
-        (
-            "backend a\ntimeout server 1m30s\nserver a a:1",
-            "/a/timeout",
-            "60s",
-        ),
+        ("upstream a { server a resolve; }", "/a/retry/host", "untried"),
+        ("backend a\ntimeout server 1m30s\nserver a a:1", "/a/timeout", "60s"),
     ] {
         assert_eq!(
             json!(import_config(text).policies).pointer(pointer),
@@ -347,17 +286,9 @@ fn haproxy_retries_a_reset_connection_only_on_empty_response() {
 fn nginx_retries_a_write_only_if_it_reached_no_server() {
     let writes_only = ("workload.users.mix.reads", json!("0%"));
     let text = nginx_config("", "max_fails=0");
-    assert_availability(
-        &text,
-        &[writes_only.clone(), first_server_fault("crash")],
-        1.0,
-    );
+    assert_availability(&text, &[writes_only.clone(), first_server_fault("crash")], 1.0);
     let crash = json!([{ "fault": "crash", "at": "5s", "target": "app/1" }]);
-    assert_availability(
-        &text,
-        &[writes_only, work_time_setting("3s"), ("faults", crash)],
-        0.9,
-    );
+    assert_availability(&text, &[writes_only, work_time_setting("3s"), ("faults", crash)], 0.9);
 }
 
 /// The frozen server holds 5 connections in each of 10 workers, or 5 in total with a shared zone.
@@ -384,10 +315,7 @@ fn a_limit_follows_a_chain_of_named_locations() {
             format!("limit_req_zone $server_name zone=all:1m rate=10r/s; server {{ {server} }}");
         // At most 10 of 50 requests/s pass.
         let availability = measure_metric(&proxy_scenario(&text, &[]), "availability");
-        assert!(
-            (0.15..=0.21).contains(&availability),
-            "{text}: {availability}"
-        );
+        assert!((0.15..=0.21).contains(&availability), "{text}: {availability}");
         locations.rotate_left(1);
     }
 }
@@ -405,9 +333,7 @@ fn envoy_retries_a_reset_connection_only_on_reset() {
     let changes = [work_time_setting("3s"), ("faults", crash)];
     let text = istio_config("connect-failure,refused-stream");
     assert_availability(&text, &changes, 0.9);
-    let exported = export(&proxy_scenario(&text, &changes), Format::Envoy)
-        .unwrap()
-        .text;
+    let exported = export(&proxy_scenario(&text, &changes), Format::Envoy).unwrap().text;
     assert!(!exported.contains("not exported"), "{exported}");
     assert_availability(&istio_config("reset"), &changes, 1.0);
 }
@@ -437,14 +363,10 @@ fn the_connect_timeout_ends_the_wait_for_a_lost_host() {
     ] {
         assert_availability(&text, &changes, 1.0);
         let document = proxy_scenario(&text, &changes);
-        assert!(
-            (measure_metric(&document, "p99") - 1.0).abs() < 0.1,
-            "{text}"
-        );
-        for (format, line) in [
-            (Format::Envoy, "connect_timeout: 1s"),
-            (Format::Istio, "connectTimeout: 1s"),
-        ] {
+        assert!((measure_metric(&document, "p99") - 1.0).abs() < 0.1, "{text}");
+        for (format, line) in
+            [(Format::Envoy, "connect_timeout: 1s"), (Format::Istio, "connectTimeout: 1s")]
+        {
             assert!(export(&document, format).unwrap().text.contains(line));
         }
     }
@@ -456,15 +378,10 @@ fn a_default_connect_timeout_lets_a_retry_reach_another_host() {
     let text = "routes: [{ route: { cluster: app, retry_policy: { retry_on: connect-failure, num_retries: 2 } } }]\n---\n\
         clusters: [{ name: app, circuit_breakers: { thresholds: [{ max_retries: 1000 }] } }]";
     // A third of the first attempts wait for 5 s, and about a third of their retries meet the lost host again.
-    let availability = measure_metric(
-        &proxy_scenario(text, &[("faults", host_loss)]),
-        "availability",
-    );
+    let availability =
+        measure_metric(&proxy_scenario(text, &[("faults", host_loss)]), "availability");
     assert!((0.8..=1.0).contains(&availability), "{availability}");
     let route =
         "kind: VirtualService\nspec: { http: [{ route: [{ destination: { host: app } }] }] }";
-    assert_eq!(
-        import_config(route).policies["app"]["connections"]["connect_timeout"],
-        "10s"
-    );
+    assert_eq!(import_config(route).policies["app"]["connections"]["connect_timeout"], "10s");
 }

@@ -10,15 +10,8 @@ use netsplit_core::verdicts::workloads::check;
 fn transaction_steps(transactions: &[(u32, u32, &str)]) -> Vec<Step> {
     let step = |(line, &(start_time, end_time, operations))| {
         let text = format!("{{:process 0, :type :invoke, :f :txn, :value [{operations}]}}");
-        let step = workload::read(text.as_bytes())
-            .expect("written for a test")
-            .remove(0);
-        Step {
-            line,
-            turns: (start_time, end_time),
-            end: End::Done,
-            ..step
-        }
+        let step = workload::read(text.as_bytes()).expect("written for a test").remove(0);
+        Step { line, turns: (start_time, end_time), end: End::Done, ..step }
     };
     (1..).zip(transactions).map(step).collect()
 }
@@ -29,11 +22,7 @@ fn real_time_anomaly(workload: Workload, steps: &[Step]) -> String {
         [Level::Serializable, Level::StrictSerializable].map(|level| {
             let finding =
                 check(workload, steps, level, &Options::default()).expect("they are transactions");
-            finding
-                .evidence
-                .into_iter()
-                .map(|fault| fault.says)
-                .collect::<String>()
+            finding.evidence.into_iter().map(|fault| fault.says).collect::<String>()
         });
     assert_eq!(serial_evidence, "");
     strict_evidence
@@ -65,10 +54,7 @@ fn anomalies_have_the_names_that_elle_gives_them() {
         "(G0-realtime)",
         &[(0, 1, append_1), (2, 3, append_2), (4, 5, "[:r x [2 1]]")]
     ));
-    assert!(has_anomaly(
-        "(G1c-realtime)",
-        &[(0, 1, "[:r x [1]]"), (2, 3, append_1)]
-    ));
+    assert!(has_anomaly("(G1c-realtime)", &[(0, 1, "[:r x [1]]"), (2, 3, append_1)]));
     let long_transaction = (0, 9, "[:r x []] [:append y 1]");
     assert!(has_anomaly(
         "(G2-item-realtime)",
@@ -79,12 +65,8 @@ fn anomalies_have_the_names_that_elle_gives_them() {
 #[test]
 fn real_time_orders_the_versions_of_a_register() {
     let anomaly_of = |end_time, read| {
-        let transactions = [
-            (0, end_time, "[:w x 1]"),
-            (2, 20, "[:w x 3]"),
-            (3, 5, "[:w x 2]"),
-            (6, 7, read),
-        ];
+        let transactions =
+            [(0, end_time, "[:w x 1]"), (2, 20, "[:w x 3]"), (3, 5, "[:w x 2]"), (6, 7, read)];
         real_time_anomaly(RwRegister, &transaction_steps(&transactions))
     };
     assert!(

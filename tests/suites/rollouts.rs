@@ -27,11 +27,7 @@ fn run_rollout(min_available: u32, seed: u32) -> (usize, usize) {
             replaced_count += usize::from(change == StartupChange::Begun);
         }
         if observation.at.0 > 0 {
-            min_serving = serving
-                .iter()
-                .filter(|serves| **serves)
-                .count()
-                .min(min_serving);
+            min_serving = serving.iter().filter(|serves| **serves).count().min(min_serving);
         }
     }
     (replaced_count, min_serving)
@@ -70,10 +66,7 @@ fn a_replacement_can_wait_for_the_exit_of_its_predecessor() {
         }));
         let recording = labs::record(&document, 1);
         let completion = recording.observations.iter().find(|observation| {
-            matches!(
-                observation.what,
-                Observed::Deployment(DeploymentChange::Completed { .. })
-            )
+            matches!(observation.what, Observed::Deployment(DeploymentChange::Completed { .. }))
         });
         assert_eq!(
             completion.map(|observation| observation.at.0 / 1_000_000_000),

@@ -50,11 +50,7 @@ fn the_schema_accepts_every_preset() {
         let document = preset.document();
         assert_valid(&validator, document.value(), preset.id);
         let with_defaults = document.scenario().expect("a preset").write();
-        assert_valid(
-            &validator,
-            &with_defaults,
-            &format!("{} with defaults", preset.id),
-        );
+        assert_valid(&validator, &with_defaults, &format!("{} with defaults", preset.id));
     }
 }
 
@@ -62,11 +58,7 @@ fn the_schema_accepts_every_preset() {
 fn the_schema_accepts_random_architectures() {
     let validator = validator();
     for seed in 0..30 {
-        assert_valid(
-            &validator,
-            architecture(seed).value(),
-            &format!("seed {seed}"),
-        );
+        assert_valid(&validator, architecture(seed).value(), &format!("seed {seed}"));
     }
 }
 
@@ -86,19 +78,10 @@ fn the_schema_and_the_engine_agree_on_aliases() {
             json!({ "faults": [{ "fault": "partition", "at": "1m", "duration": "1s", "from": ["a"] }] }),
             true,
         ),
-        (
-            node(json!({ "kind": "load-balancer", "to": {}, "zone": "eu/a" })),
-            true,
-        ),
-        (
-            node(json!({ "kind": "store", "zone": "eu/a", "zones": ["eu/a"] })),
-            false,
-        ),
+        (node(json!({ "kind": "load-balancer", "to": {}, "zone": "eu/a" })), true),
+        (node(json!({ "kind": "store", "zone": "eu/a", "zones": ["eu/a"] })), false),
         (node(json!({ "kind": "client", "zones": ["eu/a"] })), true),
-        (
-            node(json!({ "kind": "client", "zones": ["eu/a", "eu/b"] })),
-            false,
-        ),
+        (node(json!({ "kind": "client", "zones": ["eu/a", "eu/b"] })), false),
         (node(json!({ "kind": "client", "threads": 2 })), false),
         (
             node(json!({ "kind": "service", "handlers": {}, "rollout": { "max_surge": "25%" } })),
@@ -108,21 +91,14 @@ fn the_schema_and_the_engine_agree_on_aliases() {
             node(json!({ "kind": "service", "handlers": {}, "rollout": { "max_surge": "25" } })),
             false,
         ),
-        (
-            spike(json!({ "at": "1s", "rate": "9/s", "duration": "1s" })),
-            true,
-        ),
+        (spike(json!({ "at": "1s", "rate": "9/s", "duration": "1s" })), true),
         (spike(json!({ "duration": "1s", "lasts": "1s" })), false),
     ] {
         value["v"] = 1.into();
         for key in ["nodes", "workload"] {
             value[key] = value.get(key).cloned().unwrap_or_else(|| json!({}));
         }
-        assert_eq!(
-            scenario::Scenario::read_value(&value).is_ok(),
-            is_valid,
-            "engine: {value}"
-        );
+        assert_eq!(scenario::Scenario::read_value(&value).is_ok(), is_valid, "engine: {value}");
         assert_eq!(validator.is_valid(&value), is_valid, "schema: {value}");
     }
 }
@@ -170,9 +146,6 @@ fn the_schema_refuses_what_the_engine_refuses() {
         let mut document = presets::first().document();
         document.set(path, value).expect("the path is there");
         assert!(document.scenario().is_err(), "the engine accepts {path}");
-        assert!(
-            !validator.is_valid(document.value()),
-            "the schema accepts {path}"
-        );
+        assert!(!validator.is_valid(document.value()), "the schema accepts {path}");
     }
 }

@@ -42,27 +42,18 @@ const SINGLE_KEY_NOTATION: Notation = (1, |accesses| {
 });
 
 const TRANSACTION_NOTATION: Notation = (3, |accesses| {
-    let parts = accesses
-        .iter()
-        .map(|(function, key, value)| format!("[:{function} {key} {value}]"));
+    let parts =
+        accesses.iter().map(|(function, key, value)| format!("[:{function} {key} {value}]"));
     format!(":f :txn, :value [{}]", parts.collect::<Vec<_>>().join(" "))
 });
 
 fn format_operation((_, print): Notation, accesses: &[Access], results: &[u32]) -> String {
     let format_access = |(index, (key, written)): (usize, &Access)| {
-        let value = written
-            .or(results.get(index).copied())
-            .filter(|value| *value > 0);
+        let value = written.or(results.get(index).copied()).filter(|value| *value > 0);
         let value = value.map_or("nil".to_owned(), |value| value.to_string());
         (written.map_or("read", |_| "write"), *key, value)
     };
-    print(
-        &accesses
-            .iter()
-            .enumerate()
-            .map(format_access)
-            .collect::<Vec<_>>(),
-    )
+    print(&accesses.iter().enumerate().map(format_access).collect::<Vec<_>>())
 }
 
 /// Generates a history as text, and feeds it to a Stateright tester. Some operations return stale values, and some never complete.
@@ -81,11 +72,7 @@ fn generate_history(
             let mut latest_state = states[states.len() - 1].clone();
             let fresh_results = latest_state.invoke(&accesses);
             states.push(latest_state);
-            let results = if rng.chance(0.5) {
-                stale_results
-            } else {
-                fresh_results
-            };
+            let results = if rng.chance(0.5) { stale_results } else { fresh_results };
             let event = format_operation(notation, &accesses, &results);
             tester.on_return(client, results).expect("it was invoked");
             ("ok", event)
@@ -93,9 +80,7 @@ fn generate_history(
             let count = rng.between(1, notation.0);
             let random_access = |_| (rng.pick(&[0, 1]), rng.pick(&[None, None, Some(1), Some(2)]));
             let accesses = in_flight[client].insert((0..count).map(random_access).collect());
-            tester
-                .on_invoke(client, accesses.clone())
-                .expect("the client is free");
+            tester.on_invoke(client, accesses.clone()).expect("the client is free");
             ("invoke", format_operation(notation, accesses, &[]))
         };
         let _ = writeln!(text, "{{:process {client}, :type :{kind}, {event}}}");
@@ -109,10 +94,7 @@ fn assert_agreement<T: ConsistencyTester<usize, Registers>>(
     notation: Notation,
     tester: fn(Registers) -> T,
 ) {
-    let question = Question {
-        consistency: consistency.parse().ok(),
-        ..Question::default()
-    };
+    let question = Question { consistency: consistency.parse().ok(), ..Question::default() };
     let mut verdict_counts = [0, 0];
     for seed in sample.select(0..HISTORY_COUNT) {
         let mut tester = tester(Registers::default());
@@ -131,38 +113,20 @@ fn assert_agreement<T: ConsistencyTester<usize, Registers>>(
     if !sample.is_whole {
         return;
     }
-    assert!(
-        verdict_counts.iter().all(|count| *count > 100),
-        "{verdict_counts:?}"
-    );
+    assert!(verdict_counts.iter().all(|count| *count > 100), "{verdict_counts:?}");
 }
 
 fn linearizability_agrees_with_stateright(sample: Sample) {
-    assert_agreement(
-        sample,
-        "linearizable",
-        SINGLE_KEY_NOTATION,
-        LinearizabilityTester::new,
-    );
+    assert_agreement(sample, "linearizable", SINGLE_KEY_NOTATION, LinearizabilityTester::new);
 }
 property_test!(linearizability_agrees_with_stateright);
 
 fn sequential_consistency_agrees_with_stateright(sample: Sample) {
-    assert_agreement(
-        sample,
-        "sequential",
-        SINGLE_KEY_NOTATION,
-        SequentialConsistencyTester::new,
-    );
+    assert_agreement(sample, "sequential", SINGLE_KEY_NOTATION, SequentialConsistencyTester::new);
 }
 property_test!(sequential_consistency_agrees_with_stateright);
 
 fn transaction_linearizability_agrees_with_stateright(sample: Sample) {
-    assert_agreement(
-        sample,
-        "linearizable",
-        TRANSACTION_NOTATION,
-        LinearizabilityTester::new,
-    );
+    assert_agreement(sample, "linearizable", TRANSACTION_NOTATION, LinearizabilityTester::new);
 }
 property_test!(transaction_linearizability_agrees_with_stateright);

@@ -14,11 +14,7 @@ use serde_json::{Value, json};
 use crate::sample::{Sample, property_test};
 
 fn verdict_id(guarantee: &str) -> &str {
-    if guarantee == "causal" {
-        "causal-reads"
-    } else {
-        guarantee
-    }
+    if guarantee == "causal" { "causal-reads" } else { guarantee }
 }
 
 /// Combines 8 store modes, 3 paths to the store and 5 workloads.
@@ -74,12 +70,7 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
         let history = format.write(&run).expect("a history");
         GUARANTEES.map(|(_, name)| {
             let run_verdict = run.summary.verdict(verdict_id(name)).expect("it is wanted");
-            let report = check(
-                history.as_bytes(),
-                &Question::default(),
-                name.parse().ok(),
-                |_| {},
-            );
+            let report = check(history.as_bytes(), &Question::default(), name.parse().ok(), |_| {});
             let history_verdict = report.expect("a valid history").judged.holds();
             assert_eq!(
                 run_verdict.holds, history_verdict,
@@ -89,11 +80,8 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
             (name, history_verdict == Holds::Yes)
         })
     };
-    let results: BTreeSet<_> = sample
-        .select(0..240)
-        .into_par_iter()
-        .flat_map_iter(compare_verdicts)
-        .collect();
+    let results: BTreeSet<_> =
+        sample.select(0..240).into_par_iter().flat_map_iter(compare_verdicts).collect();
     if !sample.is_whole {
         return;
     }
@@ -112,15 +100,9 @@ fn retry_scenario(db: &Value) -> Value {
 
 #[test]
 fn every_successful_call_after_the_first_is_a_duplicate_in_every_mode() {
-    for mode in [
-        "single",
-        "leader-follower",
-        "multi-leader",
-        "quorum",
-        "raft",
-        "paxos",
-        "multi-paxos",
-    ] {
+    for mode in
+        ["single", "leader-follower", "multi-leader", "quorum", "raft", "paxos", "multi-paxos"]
+    {
         let db = json!({ "kind": "store", "replication": { "mode": mode } });
         let run = labs::run(&labs::document(retry_scenario(&db)), 1);
         let calls = run.recording.store_calls.iter();
@@ -128,10 +110,7 @@ fn every_successful_call_after_the_first_is_a_duplicate_in_every_mode() {
             calls.filter(|call| call.kind.mutates() && call.outcome == Some(Outcome::Success));
         let requests: BTreeSet<_> = writes.clone().map(|call| call.request).collect();
         let expected = writes.count() - requests.len();
-        let duplicates = run
-            .summary
-            .metric("duplicates")
-            .and_then(|metric| metric.value);
+        let duplicates = run.summary.metric("duplicates").and_then(|metric| metric.value);
         assert!(expected > 10, "{mode}");
         assert_eq!(duplicates, Some(expected as f64), "{mode}");
     }
@@ -150,12 +129,8 @@ fn a_replay_is_not_a_write_in_any_mode_or_behind_a_router() {
             sharded["nodes"][shard] = db.clone();
         }
         for mut design in [retry_scenario(db), sharded] {
-            let slos = [
-                "linearizable",
-                "stale_reads <= 0%",
-                "duplicates <= 0",
-                "amplification >= 1.03",
-            ];
+            let slos =
+                ["linearizable", "stale_reads <= 0%", "duplicates <= 0", "amplification >= 1.03"];
             design["objectives"] = json!(slos.map(|want| json!({ "want": want })));
             let violations = labs::broken(&labs::run(&labs::document(design.clone()), 1));
             assert!(violations.is_empty(), "{design}: {violations:?}");

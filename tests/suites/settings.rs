@@ -31,9 +31,7 @@ slos: [p99 < 200ms]
 fn with_changes(changes: &Value) -> Document {
     let mut document = input::scenario(BASE_SCENARIO).expect("it is valid");
     for (path, value) in changes.as_object().expect("values by path") {
-        document
-            .set(path, value.clone())
-            .expect("the path is there");
+        document.set(path, value.clone()).expect("the path is there");
     }
     document
 }
@@ -44,19 +42,13 @@ fn run_with_changes(changes: &Value) -> Summary {
 }
 
 fn metric(summary: &Summary, id: &str) -> f64 {
-    summary
-        .metric(id)
-        .and_then(|metric| metric.value)
-        .expect("it is measured")
+    summary.metric(id).and_then(|metric| metric.value).expect("it is measured")
 }
 
 fn assert_notices(cases: &[(Value, &str)]) {
     for (changes, prefix) in cases {
         let notices = run_with_changes(changes).notices;
-        assert!(
-            notices.iter().any(|notice| notice.starts_with(prefix)),
-            "{prefix}: {notices:?}"
-        );
+        assert!(notices.iter().any(|notice| notice.starts_with(prefix)), "{prefix}: {notices:?}");
     }
 }
 
@@ -76,26 +68,14 @@ fn a_setting_without_effect_has_a_notice() {
             json!({ "calls.lb->app.retry.budget": {} }),
             "calls.lb->app.retry.budget: has no effect unless `attempts`",
         ),
-        (
-            json!({ "nodes.db.connections.max": 5 }),
-            "nodes.db.connections: has no",
-        ),
-        (
-            json!({ "nodes.db.replication.bound": "1s" }),
-            "nodes.db.replication.bound: has no",
-        ),
-        (
-            json!({ "nodes.redis.write": "behind" }),
-            "nodes.redis.write: has no",
-        ),
+        (json!({ "nodes.db.connections.max": 5 }), "nodes.db.connections: has no"),
+        (json!({ "nodes.db.replication.bound": "1s" }), "nodes.db.replication.bound: has no"),
+        (json!({ "nodes.redis.write": "behind" }), "nodes.redis.write: has no"),
         (
             json!({ "nodes.redis.hit_ratio": "90%", "nodes.redis.ttl": "1s" }),
             "nodes.redis.ttl: has no",
         ),
-        (
-            json!({ "network.inter_region": "80ms" }),
-            "network.inter_region: has no",
-        ),
+        (json!({ "network.inter_region": "80ms" }), "network.inter_region: has no"),
         (
             json!({ "faults": [{ "fault": "slow", "at": "1s", "target": "lb" }] }),
             "faults.0: a load balancer has no service time",
@@ -115,10 +95,7 @@ fn traffic_without_effect_has_a_notice() {
         "nodes.app.handlers.post": [{ "publish": "posted", "to": "bus" }],
     });
     assert_notices(&[
-        (
-            json!({ "requests": request_types }),
-            "requests.view: no client sends",
-        ),
+        (json!({ "requests": request_types }), "requests.view: no client sends"),
         (
             json!({ "requests": request_types, "workload.users.mix": both_types, "workload.users.mix.reads": "9%" }),
             "workload.users.mix.reads: has no",
@@ -139,14 +116,8 @@ fn traffic_without_effect_has_a_notice() {
             json!({ "nodes.app.handlers": { "read": [{ "call": "db" }] } }),
             "nodes.app.handlers: no handler matches write requests",
         ),
-        (
-            event_settings.clone(),
-            "nodes.fanout.handlers: no handler matches posted events",
-        ),
-        (
-            event_settings,
-            "nodes.fanout.handlers.post: no request of this type",
-        ),
+        (event_settings.clone(), "nodes.fanout.handlers: no handler matches posted events"),
+        (event_settings, "nodes.fanout.handlers.post: no request of this type"),
     ]);
 }
 
@@ -165,10 +136,7 @@ fn a_satisfiable_prerequisite_has_no_notice() {
         with_changes(&json!({ "calls.lb->app.retry.budget": {}, "faults": fault })),
         with_changes(&json!({ "nodes.db.connections.max": 5, "calls.app->db.connections": {} })),
     ] {
-        assert_eq!(
-            experiment::plan(&document).expect("it is valid").notices,
-            []
-        );
+        assert_eq!(experiment::plan(&document).expect("it is valid").notices, []);
     }
 }
 
@@ -177,11 +145,7 @@ fn a_prerequisite_appears_in_the_reference_and_the_inspector() {
     let schema = scenario::schema();
     let help = &schema["properties"]["calls"]["additionalProperties"]["properties"]["retry"]["properties"]
         ["base"]["description"];
-    assert!(
-        help.to_string()
-            .contains("no effect without `backoff: exponential`"),
-        "{help}"
-    );
+    assert!(help.to_string().contains("no effect without `backoff: exponential`"), "{help}");
     let inactive_settings = inactive_parameters(&with_changes(&json!({})), "calls.app->db");
     let reason = |path: &str| {
         inactive_settings
@@ -189,10 +153,7 @@ fn a_prerequisite_appears_in_the_reference_and_the_inspector() {
             .find(|(setting, _)| setting == path)
             .map(|(_, reason)| reason.as_str())
     };
-    assert_eq!(
-        reason("calls.app->db.retry.base"),
-        Some("No effect unless `attempts` is above 1.")
-    );
+    assert_eq!(reason("calls.app->db.retry.base"), Some("No effect unless `attempts` is above 1."));
     assert_eq!(reason("calls.app->db.retry.attempts"), None);
 }
 
@@ -204,10 +165,7 @@ fn request_types_take_the_keys_of_the_mix() {
         let summary = run_with_changes(
             &json!({ "requests.view": request_type, "workload.users.mix": mix, "nodes.redis.capacity": 1000 }),
         );
-        assert!(
-            (metric(&summary, "hit_ratio") - expected).abs() < 0.025,
-            "{request_type}"
-        );
+        assert!((metric(&summary, "hit_ratio") - expected).abs() < 0.025, "{request_type}");
     }
 }
 
@@ -220,15 +178,9 @@ fn a_cache_has_its_stated_hit_ratio_whatever_the_keys() {
         );
         // 4,500 lookups have a standard error of at most 0.75 points.
         let hit_ratio = metric(&summary, "hit_ratio");
-        assert!(
-            (hit_ratio - f64::from(percent) / 100.0).abs() < 0.025,
-            "{percent}: {hit_ratio}"
-        );
+        assert!((hit_ratio - f64::from(percent) / 100.0).abs() < 0.025, "{percent}: {hit_ratio}");
         // A hit returns the last written value. Only a read that overlaps a write can be stale.
-        assert!(
-            keys < 1000 || metric(&summary, "stale_answers") < 0.005,
-            "{keys}"
-        );
+        assert!(keys < 1000 || metric(&summary, "stale_answers") < 0.005, "{keys}");
     }
     let flush = json!([{ "fault": "flush", "at": "4s", "target": "redis" }]);
     let after_flush = run_with_changes(
@@ -261,26 +213,14 @@ fn shorthands_mean_their_long_forms() {
         |target: &str| json!({ "faults": [{ "fault": "crash", "at": "9s", "target": target }] });
     let validator = jsonschema::validator_for(&scenario::schema()).expect("the schema compiles");
     for (shorthand, long_form) in [
-        (
-            json!({ "workload.users.rate": 2.5 }),
-            json!({ "workload.users.rate": "2.5/s" }),
-        ),
+        (json!({ "workload.users.rate": 2.5 }), json!({ "workload.users.rate": "2.5/s" })),
         (
             json!({ "warm_up": 0, "network": { "latency": 0, "loss": 0 } }),
             json!({ "warm_up": "0s", "network.latency": "0s" }),
         ),
-        (
-            json!({ "calls.lb->app": { "timeout": 0, "deadline": "0s" } }),
-            json!({}),
-        ),
-        (
-            json!({ "calls": { "lb->app": null } }),
-            json!({ "calls.lb->app": {} }),
-        ),
-        (
-            json!({ "slos": ["cost < $9"] }),
-            json!({ "objectives": [{ "want": "cost < $9" }] }),
-        ),
+        (json!({ "calls.lb->app": { "timeout": 0, "deadline": "0s" } }), json!({})),
+        (json!({ "calls": { "lb->app": null } }), json!({ "calls.lb->app": {} })),
+        (json!({ "slos": ["cost < $9"] }), json!({ "objectives": [{ "want": "cost < $9" }] })),
         (
             json!({ "claims": [{ "text": "A.", "holds": "converges" }] }),
             json!({ "claims": [{ "says": "A.", "holds": "converges" }] }),
@@ -293,20 +233,15 @@ fn shorthands_mean_their_long_forms() {
             "{shorthand}"
         );
         let mut file = with_changes(&json!({})).value().clone();
-        for (key, value) in shorthand
-            .as_object()
-            .expect("a map")
-            .iter()
-            .filter(|(key, _)| !key.contains('.'))
+        for (key, value) in
+            shorthand.as_object().expect("a map").iter().filter(|(key, _)| !key.contains('.'))
         {
             file[scenario::canonical_key(&Value::Null, &[], key)] = value.clone();
         }
         assert!(validator.is_valid(&file), "{shorthand}");
     }
     assert!(
-        with_changes(&json!({ "calls.lb->app.timeout": 5 }))
-            .scenario()
-            .is_err(),
+        with_changes(&json!({ "calls.lb->app.timeout": 5 })).scenario().is_err(),
         "5 has no unit"
     );
 }
@@ -326,11 +261,8 @@ fn a_strict_bound_excludes_its_value() {
         ("Durability of acknowledged writes", Holds::Yes),
     ];
     let summary = run_with_changes(&json!({ "slos": slos.map(|(want, _)| want) }));
-    let outcomes: Vec<_> = summary
-        .objectives
-        .iter()
-        .map(|slo| (slo.want.as_str(), slo.holds))
-        .collect();
+    let outcomes: Vec<_> =
+        summary.objectives.iter().map(|slo| (slo.want.as_str(), slo.holds)).collect();
     assert_eq!(outcomes, slos);
 }
 
@@ -350,10 +282,7 @@ fn every_title_names_its_metric_or_verdict() {
         );
     }
     for verdict in evaluation::verdicts() {
-        assert_eq!(
-            Goal::parse(verdict.name, &catalogue),
-            Ok(Goal::Verdict(verdict.id.to_owned()))
-        );
+        assert_eq!(Goal::parse(verdict.name, &catalogue), Ok(Goal::Verdict(verdict.id.to_owned())));
     }
 }
 
@@ -361,46 +290,18 @@ fn every_title_names_its_metric_or_verdict() {
 fn a_hint_is_right_or_absent() {
     let crash = |target: &str| json!([{ "fault": "crash", "at": "1s", "target": target }]);
     for (changes, expected_hint) in [
-        (
-            json!({ "nodes.app.timeout": "1s" }),
-            "it is a key of an entry of `calls`",
-        ),
-        (
-            json!({ "nodes.db.replicas": 3 }),
-            "it is a key of the `replication`",
-        ),
-        (
-            json!({ "calls.lb->app.retry.min_backoff": "1s" }),
-            "\"min_backoff\"; expected attempts",
-        ),
-        (
-            json!({ "calls.lb->app.retry.max_bakoff": "1s" }),
-            "did you mean `max_backoff`?",
-        ),
-        (
-            json!({ "calls.lb->app.ejct": {} }),
-            "did you mean `outlier_detection`?",
-        ),
-        (
-            json!({ "nodes.app.colour": 1 }),
-            "handlers, registers, concurrency",
-        ),
-        (
-            json!({ "faults": crash("home/a") }),
-            "did you mean `zone:home/a`?",
-        ),
-        (
-            json!({ "faults": crash("app/first") }),
-            "\"app/first\" (a target is",
-        ),
-        (
-            json!({ "slos": ["max_stalenes < 1s"] }),
-            "did you mean `max_staleness`?",
-        ),
+        (json!({ "nodes.app.timeout": "1s" }), "it is a key of an entry of `calls`"),
+        (json!({ "nodes.db.replicas": 3 }), "it is a key of the `replication`"),
+        (json!({ "calls.lb->app.retry.min_backoff": "1s" }), "\"min_backoff\"; expected attempts"),
+        (json!({ "calls.lb->app.retry.max_bakoff": "1s" }), "did you mean `max_backoff`?"),
+        (json!({ "calls.lb->app.ejct": {} }), "did you mean `outlier_detection`?"),
+        (json!({ "nodes.app.colour": 1 }), "handlers, registers, concurrency"),
+        (json!({ "faults": crash("home/a") }), "did you mean `zone:home/a`?"),
+        (json!({ "faults": crash("app/first") }), "\"app/first\" (a target is"),
+        (json!({ "slos": ["max_stalenes < 1s"] }), "did you mean `max_staleness`?"),
     ] {
-        let error = experiment::plan(&with_changes(&changes))
-            .expect_err("it is invalid")
-            .to_string();
+        let error =
+            experiment::plan(&with_changes(&changes)).expect_err("it is invalid").to_string();
         assert!(error.contains(expected_hint), "{changes}: {error}");
     }
 }
@@ -437,10 +338,6 @@ fn text_and_labels_use_standard_terms_unless_the_file_does_not() {
     );
     for lab in presets::all() {
         let text = print_source(&lab.document());
-        assert!(
-            text.contains("\nslos:") && text.contains("text: "),
-            "{}",
-            lab.id
-        );
+        assert!(text.contains("\nslos:") && text.contains("text: "), "{}", lab.id);
     }
 }

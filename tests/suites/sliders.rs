@@ -28,17 +28,12 @@ fn changes_consistently(metric: &Metric, from: &[Summary], to: &[Summary]) -> bo
 
 /// Describes each slider whose effect contradicts the lab's `immune_to` list. Compares the slider's two ends, and then each end with the midpoint.
 fn slider_problems(document: &Document) -> Vec<String> {
-    let file = Source::File {
-        name: "lab.json".to_owned(),
-        text: document.pretty(),
-    };
+    let file = Source::File { name: "lab.json".to_owned(), text: document.pretty() };
     let design = file.open().expect("a lab opens").first.0;
     let summary = labs::run(document, 1).summary;
     let metrics = default_metrics(&summary, &design.outline.tiles);
     let any_metric_changes = |from: &[Summary], to: &[Summary]| {
-        metrics
-            .iter()
-            .any(|metric| changes_consistently(metric, from, to))
+        metrics.iter().any(|metric| changes_consistently(metric, from, to))
     };
     let mut problems = Vec::new();
     for control in default_controls(&design, opening_controls(&design, 1)) {
@@ -48,9 +43,7 @@ fn slider_problems(document: &Document) -> Vec<String> {
         let runs_at = |position| -> Vec<Summary> {
             let (mut changed, text) = (document.clone(), kind.print(scale.value(position)));
             apply(&mut changed, &control.name, &text).expect("the slider offers this value");
-            (1..=SEED_COUNT)
-                .map(|seed| labs::run(&changed, seed).summary)
-                .collect()
+            (1..=SEED_COUNT).map(|seed| labs::run(&changed, seed).summary).collect()
         };
         let (min_runs, max_runs) = (runs_at(0), runs_at(scale.last()));
         let has_effect = any_metric_changes(&min_runs, &max_runs) || {
@@ -70,15 +63,10 @@ fn slider_problems(document: &Document) -> Vec<String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn opening_sliders_change_a_displayed_metric() {
-    let step = if netsplit_tests::is_full() {
-        1
-    } else {
-        SAMPLE_STEP
-    };
+    let step = if netsplit_tests::is_full() { 1 } else { SAMPLE_STEP };
     let sample = crate::claims::selected_labs().into_par_iter().step_by(step);
-    let mut failures: Vec<_> = sample
-        .map(|lab| (lab.id, slider_problems(&lab.document())))
-        .collect();
+    let mut failures: Vec<_> =
+        sample.map(|lab| (lab.id, slider_problems(&lab.document()))).collect();
     failures.retain(|(_, problems)| !problems.is_empty());
     assert!(failures.is_empty(), "{failures:?}");
 }
@@ -95,8 +83,5 @@ fn an_ineffective_slider_and_a_wrong_immune_to_entry_are_reported() {
     ] {
         document.set(path, value).expect("the path is there");
     }
-    assert_eq!(
-        slider_problems(&document),
-        ["global.latency has no effect", "pace has an effect"]
-    );
+    assert_eq!(slider_problems(&document), ["global.latency has no effect", "pace has an effect"]);
 }

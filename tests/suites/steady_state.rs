@@ -48,10 +48,8 @@ impl WindowResults {
         let metrics = evaluation::measure_only(&Facts::new(&plan, &recording), Some(&ids));
         let mut results = BTreeMap::new();
         for (id, absolute, relative) in METRIC_TOLERANCES {
-            let value = metrics
-                .iter()
-                .find(|metric| metric.id == id)
-                .and_then(|metric| metric.value);
+            let value =
+                metrics.iter().find(|metric| metric.id == id).and_then(|metric| metric.value);
             results
                 .extend(value.map(|value| (id.to_owned(), (value, absolute + relative * value))));
         }
@@ -65,15 +63,12 @@ impl WindowResults {
 
     /// The results that are out of tolerance, by name and direction.
     fn differences(&self, expected: &Self) -> BTreeMap<(String, bool), String> {
-        let differences = expected
-            .0
-            .iter()
-            .filter_map(|(name, &(expected, tolerance))| {
-                let actual = self.0.get(name).map_or(0.0, |(value, _)| *value);
-                let text = format!("{name}: expected {expected:.3}, found {actual:.3}");
-                ((actual - expected).abs() > tolerance)
-                    .then(|| ((name.clone(), actual > expected), text))
-            });
+        let differences = expected.0.iter().filter_map(|(name, &(expected, tolerance))| {
+            let actual = self.0.get(name).map_or(0.0, |(value, _)| *value);
+            let text = format!("{name}: expected {expected:.3}, found {actual:.3}");
+            ((actual - expected).abs() > tolerance)
+                .then(|| ((name.clone(), actual > expected), text))
+        });
         differences.collect()
     }
 }
@@ -117,13 +112,8 @@ impl ScenarioPair {
 
     /// Whether `exception` excuses a difference. The case name must contain every entry of `case`, and `results`, if present, must list the result.
     fn is_excepted(&self, difference: &str, exception: &Value) -> bool {
-        let texts = |key: &str| {
-            exception[key]
-                .as_array()
-                .into_iter()
-                .flatten()
-                .filter_map(Value::as_str)
-        };
+        let texts =
+            |key: &str| exception[key].as_array().into_iter().flatten().filter_map(Value::as_str);
         assert!(exception["why"].is_string(), "an exception needs a reason");
         texts("case").all(|part| part.split('|').any(|option| self.name.contains(option)))
             && (exception["results"].is_null()
@@ -133,9 +123,7 @@ impl ScenarioPair {
 
 /// The seeds of one case. They depend only on its name, so a new design or parameter changes no other case.
 fn case_seeds(name: &str) -> impl Iterator<Item = u32> + use<> {
-    let hash = name
-        .bytes()
-        .fold(0, |hash, byte| (hash * 131 + u32::from(byte)) % 1_000_003);
+    let hash = name.bytes().fold(0, |hash, byte| (hash * 131 + u32::from(byte)) % 1_000_003);
     (0..netsplit_tests::seeds(1).div_ceil(25)).map(move |round| hash + 1_000_003 * round)
 }
 
@@ -154,9 +142,7 @@ fn assert_same_steady_state(cases: impl ParallelIterator<Item = ScenarioPair>) {
         let mut differences =
             std::panic::catch_unwind(run).unwrap_or_else(|_| vec!["panicked".to_owned()]);
         differences.retain(|difference| {
-            !exceptions
-                .iter()
-                .any(|exception| case.is_excepted(difference, exception))
+            !exceptions.iter().any(|exception| case.is_excepted(difference, exception))
         });
         if !differences.is_empty() {
             println!(
@@ -169,11 +155,8 @@ fn assert_same_steady_state(cases: impl ParallelIterator<Item = ScenarioPair>) {
         }
         !differences.is_empty()
     };
-    let selected_cases = cases.filter(|case| {
-        name_filter
-            .as_ref()
-            .is_none_or(|part| case.name.contains(part))
-    });
+    let selected_cases =
+        cases.filter(|case| name_filter.as_ref().is_none_or(|part| case.name.contains(part)));
     let results: Vec<_> = selected_cases.map(case_fails).collect();
     println!("{} cases", results.len());
     assert!(!results.is_empty());

@@ -15,16 +15,13 @@ fn collect_keys<'a>(schema: &'a Value, path: &str, output: &mut Vec<(String, &'a
         output.push((format!("{path}{key}"), property));
         collect_keys(property, &format!("{path}{key}."), output);
     }
-    for subschema in ["anyOf", "oneOf"]
-        .iter()
-        .filter_map(|keyword| schema[keyword].as_array())
-        .flatten()
+    for subschema in
+        ["anyOf", "oneOf"].iter().filter_map(|keyword| schema[keyword].as_array()).flatten()
     {
         collect_keys(subschema, path, output);
     }
-    for subschema in ["items", "additionalProperties"]
-        .iter()
-        .filter_map(|keyword| schema.get(keyword))
+    for subschema in
+        ["items", "additionalProperties"].iter().filter_map(|keyword| schema.get(keyword))
     {
         collect_keys(subschema, &format!("{path}*."), output);
     }
@@ -33,11 +30,7 @@ fn collect_keys<'a>(schema: &'a Value, path: &str, output: &mut Vec<(String, &'a
 fn all_keys(schema: &Value) -> Vec<(String, &Value)> {
     let mut collected = Vec::new();
     collect_keys(schema, "", &mut collected);
-    collect_keys(
-        &schema["$defs"]["step"],
-        "nodes.*.handlers.*.*.",
-        &mut collected,
-    );
+    collect_keys(&schema["$defs"]["step"], "nodes.*.handlers.*.*.", &mut collected);
     collected
 }
 
@@ -57,9 +50,7 @@ fn every_term_stands_for_a_key_or_a_value_of_the_schema() {
     let schema = scenario::annotated_schema();
     let schema_keys = all_keys(&schema);
     let keys_named = |key: &'static str| {
-        schema_keys
-            .iter()
-            .filter(move |(path, _)| path.rsplit('.').next() == Some(key))
+        schema_keys.iter().filter(move |(path, _)| path.rsplit('.').next() == Some(key))
     };
     for (key, term) in STANDARD_TERMS {
         assert!(keys_named(key).next().is_some(), "{term}: {key}");
@@ -103,10 +94,7 @@ fn an_error_in_a_file_has_its_line_and_column() {
     let text = "{ \"v\": 1, \"workload\": {},\n  \"nodes\": { \"r\": { \"kind\": \"router\", \"shards\": [], \"virtual_node\": 8 } } }";
     let issues = Document::parse(text).and_then(|document| document.scenario());
     let message = located(text, issues.expect_err("it is no key")).to_string();
-    assert!(
-        message.ends_with("did you mean `virtual_nodes`? (line 2, column 53)"),
-        "{message}"
-    );
+    assert!(message.ends_with("did you mean `virtual_nodes`? (line 2, column 53)"), "{message}");
 }
 
 #[test]
@@ -116,20 +104,12 @@ fn a_label_is_accepted_as_its_value() {
     apply(&mut document, "nodes.app.queue", "Unbounded").expect("it is the label");
     let states = parameters(&document, &document, "nodes.app");
     let queue = states.iter().find(|state| state.name == "nodes.app.queue");
-    assert_eq!(
-        queue.map(|state| state.label_of(&state.text)),
-        Some("unbounded")
-    );
+    assert_eq!(queue.map(|state| state.label_of(&state.text)), Some("unbounded"));
     let queue_control = json!({ "name": "q", "label": "Queue", "path": "nodes.app.queue", "labels": { "none": "endless" } });
-    document
-        .set("controls", json!([queue_control]))
-        .expect("the path is there");
+    document.set("controls", json!([queue_control])).expect("the path is there");
     apply(&mut document, "q", "5").expect("it is allowed");
     apply(&mut document, "q", "endless").expect("it is the label");
-    assert_eq!(
-        controls(&document, &document)[0].label_of("none"),
-        "endless"
-    );
+    assert_eq!(controls(&document, &document)[0].label_of("none"), "endless");
     assert_eq!(document.get("nodes.app.queue"), None);
 }
 
@@ -138,18 +118,13 @@ fn a_typed_value_widens_its_slider() {
     for (name, text, expected_max) in [("rate", "2000/s", 2000.0), ("latency", "3s", 3.0)] {
         let link = Link::follow(&format!("?lab=start&{name}={text}")).expect("it opens");
         let mut states = controls(&link.document, &link.original).into_iter();
-        let editor = states
-            .find(|state| state.name == name)
-            .map(|state| state.editor);
+        let editor = states.find(|state| state.name == name).map(|state| state.editor);
         assert!(
             matches!(editor, Some(Editor::Slider { max, .. }) if max == expected_max),
             "{editor:?}"
         );
     }
-    assert!(
-        Link::follow("?lab=quorum&w=9").is_err(),
-        "the replicas bound it"
-    );
+    assert!(Link::follow("?lab=quorum&w=9").is_err(), "the replicas bound it");
 }
 
 #[test]
@@ -158,19 +133,13 @@ fn an_slo_is_set_by_its_path_and_checked() {
     apply(&mut document, "objectives.0.want", "p99 <= 80ms").expect("it is an SLO");
     for (want, words) in [
         ("p99 = 80ms", "a comparison with <, <=, > or >="),
-        (
-            "p99 <= soon",
-            "a threshold for p99 such as 250ms, found \"soon\"",
-        ),
+        ("p99 <= soon", "a threshold for p99 such as 250ms, found \"soon\""),
         ("speed >= 3", "found the unknown metric \"speed\""),
     ] {
         let error = apply(&mut document, "objectives.0.want", want).expect_err("it is no SLO");
         assert!(error.problem.contains(words), "{error}");
     }
-    assert_eq!(
-        document.get("objectives.0.want"),
-        Some(&json!("p99 <= 80ms"))
-    );
+    assert_eq!(document.get("objectives.0.want"), Some(&json!("p99 <= 80ms")));
 }
 
 #[test]
@@ -178,34 +147,14 @@ fn a_story_with_an_unknown_reference_is_refused() {
     let loss_control = |name: &str| json!({ "name": name, "label": name, "path": "network.loss", "replaces": "loss" });
     for (path, value, expected_path) in [
         ("story.figure", json!("consensus"), "story.figure"),
-        (
-            "story.tries",
-            json!([{ "says": "Try.", "figure": "ring" }]),
-            "story.tries.0.figure",
-        ),
+        ("story.tries", json!([{ "says": "Try.", "figure": "ring" }]), "story.tries.0.figure"),
         ("default_sliders", json!(["rate", "joy"]), "default_sliders"),
-        (
-            "default_sliders",
-            json!(["rate", "work", "latency"]),
-            "default_sliders",
-        ),
+        ("default_sliders", json!(["rate", "work", "latency"]), "default_sliders"),
         ("immune_to", json!(["joy"]), "immune_to"),
         ("story.tiles", json!(["p99", "joy"]), "story.tiles"),
-        (
-            "story.embed_controls",
-            json!(["global.load", "joy"]),
-            "story.embed_controls",
-        ),
-        (
-            "controls.0.labels",
-            json!({ "none": "off" }),
-            "controls.0.labels.none",
-        ),
-        (
-            "controls",
-            json!([loss_control("a"), loss_control("b")]),
-            "controls.1.replaces",
-        ),
+        ("story.embed_controls", json!(["global.load", "joy"]), "story.embed_controls"),
+        ("controls.0.labels", json!({ "none": "off" }), "controls.0.labels.none"),
+        ("controls", json!([loss_control("a"), loss_control("b")]), "controls.1.replaces"),
     ] {
         let mut document = lab_document("start");
         document.set("story", json!({})).expect("the path is there");
@@ -253,10 +202,8 @@ fn search_finds_labs_by_standard_terms() {
         (listing, scenario.story.keywords.clone())
     };
     let (listings, keywords): (Vec<_>, Vec<_>) = presets::all().iter().map(to_listing).unzip();
-    let searches: Vec<_> = SEARCHES
-        .split("; ")
-        .filter_map(|search| search.split_once('='))
-        .collect();
+    let searches: Vec<_> =
+        SEARCHES.split("; ").filter_map(|search| search.split_once('=')).collect();
     assert!(searches.len() >= 50);
     let mut failed_searches = Vec::new();
     for (term, labs) in searches {

@@ -25,10 +25,7 @@ type MeasureFn<'a> = &'a dyn Fn(&Run) -> f64;
 fn run_all_seeds(document: &Document) -> Vec<Run> {
     let run = |seed| {
         let run = labs::run(document, seed);
-        assert_eq!(
-            run.summary.truncated, None,
-            "a run cut short measures something else"
-        );
+        assert_eq!(run.summary.truncated, None, "a run cut short measures something else");
         run
     };
     (1..=SEED_COUNT).map(run).collect()
@@ -55,10 +52,8 @@ fn assert_matches_theory(system: &str, runs: &[Run], figures: &[(&str, f64, Meas
 fn mean_and_error(readings: &[f64]) -> (f64, f64) {
     let count = readings.len() as f64;
     let mean = readings.iter().sum::<f64>() / count;
-    let sum_of_squares: f64 = readings
-        .iter()
-        .map(|reading| (reading - mean) * (reading - mean))
-        .sum();
+    let sum_of_squares: f64 =
+        readings.iter().map(|reading| (reading - mean) * (reading - mean)).sum();
     (mean, (sum_of_squares / (count - 1.0) / count).sqrt())
 }
 

@@ -63,19 +63,13 @@ fn assert_step_effects(name: &str, result: &StepResult<'_>, step: &Try) {
             }
             Shown::Verdict(id) => {
                 let is_other = result.verdict_changes(id);
-                assert!(
-                    is_other || result.has_evidence(id),
-                    "{name}: {id} shows nothing"
-                );
+                assert!(is_other || result.has_evidence(id), "{name}: {id} shows nothing");
                 has_changes |= is_other;
             }
             Shown::Tab(_) | Shown::Select(_) => {}
         }
     }
-    assert!(
-        has_changes || step.set.is_empty(),
-        "{name}: nothing changes"
-    );
+    assert!(has_changes || step.set.is_empty(), "{name}: nothing changes");
 }
 
 /// True if every SLO passes. A design that fails no SLO must not have an inconclusive one, such as a check of a part that it removes.
@@ -133,11 +127,7 @@ fn story_steps_have_their_effects_and_one_meets_every_slo() {
         let before = labs::run(&document, 1).summary;
         let scenario = document.scenario().expect("a preset");
         let tries = &scenario.story.tries.0;
-        assert!(
-            tries.iter().any(|step| !step.set.is_empty()),
-            "{}",
-            preset.id
-        );
+        assert!(tries.iter().any(|step| !step.set.is_empty()), "{}", preset.id);
         check_warnings(preset.id, &before, tries);
         let mut has_cure = false;
         for step in tries {
@@ -201,13 +191,7 @@ fn source_tables_match_the_measured_values() {
             });
             let measured: Vec<_> = measured.collect();
             assert_eq!(row.measured, measured, "{}: {}", preset.id, row.name);
-            assert_eq!(
-                row.says.len(),
-                measured.len(),
-                "{}: {}",
-                preset.id,
-                row.name
-            );
+            assert_eq!(row.says.len(), measured.len(), "{}: {}", preset.id, row.name);
         }
     }
 }
@@ -222,13 +206,7 @@ fn lab_with_steps(tries: serde_json::Value) -> Document {
 fn a_plain_string_is_a_step_without_settings() {
     let document = lab_with_steps(json!(["Drag it.", { "says": "Look.", "at": "3s" }]));
     let scenario = document.scenario().expect("both forms are read");
-    let step_texts: Vec<_> = scenario
-        .story
-        .tries
-        .0
-        .iter()
-        .map(|step| step.says.as_str())
-        .collect();
+    let step_texts: Vec<_> = scenario.story.tries.0.iter().map(|step| step.says.as_str()).collect();
     assert_eq!(step_texts, ["Drag it.", "Look."]);
     validate_tries(&document).expect("there is nothing to do wrong");
 }
@@ -236,44 +214,20 @@ fn a_plain_string_is_a_step_without_settings() {
 #[test]
 fn an_invalid_step_is_refused_with_its_path() {
     for (bad, path, words) in [
-        (
-            json!({ "set": { "colour": "red" } }),
-            "set",
-            "found the unknown control",
-        ),
+        (json!({ "set": { "colour": "red" } }), "set", "found the unknown control"),
         (json!({ "set": { "rate": "1ms" } }), "set", "a rate such as"),
         (
             json!({ "set": { "rate": "9/s" }, "control": "attempts" }),
             "control",
             "a key of `set` (rate)",
         ),
-        (
-            json!({ "set": { "rate": "9/s" }, "from": "1ms" }),
-            "from",
-            "a rate such as",
-        ),
+        (json!({ "set": { "rate": "9/s" }, "from": "1ms" }), "from", "a rate such as"),
         (json!({ "from": 2 }), "from", "expected a `control`"),
-        (
-            json!({ "cause": "gremlins" }),
-            "cause",
-            "found \"gremlins\"",
-        ),
+        (json!({ "cause": "gremlins" }), "cause", "found \"gremlins\""),
         (json!({ "at": "31s" }), "at", "within the run (at most 30s)"),
-        (
-            json!({ "shows": [{ "metric": "luck" }] }),
-            "shows.0",
-            "found \"luck\"",
-        ),
-        (
-            json!({ "shows": [{ "verdict": "p99" }] }),
-            "shows.0",
-            "linearizable",
-        ),
-        (
-            json!({ "shows": [{ "select": "moon" }] }),
-            "shows.0",
-            "a node (app",
-        ),
+        (json!({ "shows": [{ "metric": "luck" }] }), "shows.0", "found \"luck\""),
+        (json!({ "shows": [{ "verdict": "p99" }] }), "shows.0", "linearizable"),
+        (json!({ "shows": [{ "select": "moon" }] }), "shows.0", "a node (app"),
     ] {
         let mut step = bad.clone();
         step["says"] = json!("Try.");
@@ -281,11 +235,8 @@ fn an_invalid_step_is_refused_with_its_path() {
         assert_eq!(issues.0[0].path, format!("story.tries.0.{path}"));
         assert!(issues.0[0].problem.contains(words), "{issues}");
     }
-    for bad in [
-        json!([1]),
-        json!([{}]),
-        json!([{ "says": "Try.", "shows": [{ "tab": "moon" }] }]),
-    ] {
+    for bad in [json!([1]), json!([{}]), json!([{ "says": "Try.", "shows": [{ "tab": "moon" }] }])]
+    {
         assert!(lab_with_steps(bad).scenario().is_err());
     }
 }

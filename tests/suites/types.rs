@@ -26,12 +26,9 @@ fn for_each_object(schema: &mut Value, visit: &mut dyn FnMut(&mut Map<String, Va
     match schema {
         Value::Object(map) => {
             visit(map);
-            map.values_mut()
-                .for_each(|inner| for_each_object(inner, visit));
+            map.values_mut().for_each(|inner| for_each_object(inner, visit));
         }
-        Value::Array(items) => items
-            .iter_mut()
-            .for_each(|inner| for_each_object(inner, visit)),
+        Value::Array(items) => items.iter_mut().for_each(|inner| for_each_object(inner, visit)),
         _ => {}
     }
 }
@@ -84,10 +81,7 @@ fn without_help(mut schema: Value) -> Value {
 
 #[test]
 fn typescript_declarations_match_the_rust_types() {
-    let input = with_overrides(
-        with_loose_spellings(scenario::schema()),
-        "StepFields<Short>",
-    );
+    let input = with_overrides(with_loose_spellings(scenario::schema()), "StepFields<Short>");
     let canonical = without_help(with_overrides(scenario::annotated_schema(), "Step"));
     let generated = interfaces(&SOURCES, &["Summary", "Issue"])
         + &alias(
@@ -102,9 +96,8 @@ fn typescript_declarations_match_the_rust_types() {
             &input["$defs"]["step"],
         );
     let text = std::fs::read_to_string(DECLARATIONS_PATH).expect("the types are there");
-    let (handwritten, committed) = text
-        .split_once(GENERATED_MARKER)
-        .expect("the line that ends what is written by hand");
+    let (handwritten, committed) =
+        text.split_once(GENERATED_MARKER).expect("the line that ends what is written by hand");
     if std::env::var_os("UPDATE_TYPES").is_some() {
         return std::fs::write(
             DECLARATIONS_PATH,
@@ -113,16 +106,9 @@ fn typescript_declarations_match_the_rust_types() {
         .expect("the types can be written");
     }
     for (generated, committed) in generated.lines().zip(committed.lines()) {
-        assert_eq!(
-            generated, committed,
-            "a line of the core, then of netsplit.d.ts"
-        );
+        assert_eq!(generated, committed, "a line of the core, then of netsplit.d.ts");
     }
-    assert_eq!(
-        generated.len(),
-        committed.len(),
-        "netsplit.d.ts is as long as what the core says"
-    );
+    assert_eq!(generated.len(), committed.len(), "netsplit.d.ts is as long as what the core says");
 }
 
 /// The generator must pick up new fields, or the test above would accept incomplete declarations.
@@ -130,14 +116,8 @@ fn typescript_declarations_match_the_rust_types() {
 fn a_field_that_is_added_changes_the_types() {
     let source = |fields: &str| format!("/// One.\npub struct One {{ {fields} }}");
     let before = interfaces(&[&source("pub a: Vec<Option<f64>>,")], &["One"]);
-    let after = interfaces(
-        &[&source("pub a: Vec<Option<f64>>, pub b: (u32, String),")],
-        &["One"],
-    );
-    assert_eq!(
-        before,
-        "\n/** One. */\nexport interface One {\n  a: (number | null)[];\n}\n"
-    );
+    let after = interfaces(&[&source("pub a: Vec<Option<f64>>, pub b: (u32, String),")], &["One"]);
+    assert_eq!(before, "\n/** One. */\nexport interface One {\n  a: (number | null)[];\n}\n");
     assert!(after.contains("  b: [number, string];\n"), "{after}");
 }
 
@@ -150,8 +130,5 @@ fn a_list_of_alternatives_is_parenthesized() {
         list(json!({ "oneOf": [object("a"), object("b")] })),
         "\nexport type List = ({\n  a?: 1 | 2;\n} | {\n  b?: 1 | 2;\n})[];\n"
     );
-    assert_eq!(
-        list(object("a")),
-        "\nexport type List = {\n  a?: 1 | 2;\n}[];\n"
-    );
+    assert_eq!(list(object("a")), "\nexport type List = {\n  a?: 1 | 2;\n}[];\n");
 }

@@ -40,9 +40,8 @@ fn background_errors_do_not_change_the_recovery_time() {
         for errors in ["0%", "2%", max_errors] {
             design["global"] = json!({ "errors": errors });
             for seed in 1..=10 {
-                let recovery = run_summary(&design, seed)
-                    .metric("recovery")
-                    .and_then(|metric| metric.value);
+                let recovery =
+                    run_summary(&design, seed).metric("recovery").and_then(|metric| metric.value);
                 assert!(
                     recovery.is_some_and(|time| expected.contains(&time)),
                     "{errors}, seed {seed}: {recovery:?}"
@@ -58,27 +57,18 @@ fn probes_and_health_checks_are_not_requests() {
     design["nodes"]["api"]["readiness"] = json!({ "period": "1s" });
     design["calls"] = json!({ "users->api": { "health_check": { "interval": "100ms" } } });
     let result = run_summary(&design, 1);
-    let api = result
-        .nodes
-        .iter()
-        .find(|node| node.node == "api")
-        .expect("a node");
+    let api = result.nodes.iter().find(|node| node.node == "api").expect("a node");
     assert!((api.throughput - 20.0).abs() < 0.1, "{api:?}");
     assert_eq!(api.time_in_node, Some(0.01));
-    assert_eq!(
-        result.verdict("littles-law").map(|verdict| verdict.holds),
-        Some(Holds::Yes)
-    );
+    assert_eq!(result.verdict("littles-law").map(|verdict| verdict.holds), Some(Holds::Yes));
 }
 
 /// A 5 s pause blocks 100 threads in each caller. Without the pause, a caller needs 20 threads per second of backend work.
 #[test]
 fn containment_covers_indirect_and_already_saturated_callers() {
-    for (threads, work, expected) in [
-        (500, "10ms", Holds::Yes),
-        (10, "10ms", Holds::No),
-        (10, "1s", Holds::Undecided),
-    ] {
+    for (threads, work, expected) in
+        [(500, "10ms", Holds::Yes), (10, "10ms", Holds::No), (10, "1s", Holds::Undecided)]
+    {
         let mut design = service_scenario(
             &json!([{ "fault": "pause", "at": "10s", "lasts": "5s", "target": "backend" }]),
         );
@@ -86,11 +76,7 @@ fn containment_covers_indirect_and_already_saturated_callers() {
         design["nodes"]["middle"] = service(&json!({ "call": "backend" }), 500);
         design["nodes"]["backend"] = service(&json!({ "work": work }), 500);
         design["objectives"] = json!([{ "want": "contained" }]);
-        assert_eq!(
-            run_summary(&design, 1).outcome(),
-            expected,
-            "{threads}, {work}"
-        );
+        assert_eq!(run_summary(&design, 1).outcome(), expected, "{threads}, {work}");
     }
 }
 

@@ -42,12 +42,7 @@ async fn the_page_shows_the_title_of_its_lab() {
         yew::platform::time::sleep(std::time::Duration::from_millis(50)).await;
     }
     let title = mount_point.query_selector("h1").ok().flatten();
-    let title = title
-        .and_then(|title| title.text_content())
-        .unwrap_or_default();
+    let title = title.and_then(|title| title.text_content()).unwrap_or_default();
     let lab = current_link().document;
-    assert_eq!(
-        Some(title.as_str()),
-        lab.get("title").and_then(|title| title.as_str())
-    );
+    assert_eq!(Some(title.as_str()), lab.get("title").and_then(|title| title.as_str()));
 }

@@ -50,10 +50,7 @@ pub(crate) fn build_site(
 ) -> TaskResult {
     let mut trunk = trunk_command("build", optimised, folder)?;
     trunk.envs(reuses_tests.then_some(("NETSPLIT_BESIDE_TESTS", "1")));
-    run_step(
-        &mut trunk,
-        "See the message above; `cargo xtask lint` may say more.",
-    )
+    run_step(&mut trunk, "See the message above; `cargo xtask lint` may say more.")
 }
 
 /// A Trunk command that writes to a folder. Missing tools are installed first.

@@ -20,10 +20,7 @@ pub(crate) fn lint() -> TaskResult {
 }
 
 fn check_formatting() -> TaskResult {
-    run_step(
-        &mut command("cargo", ["fmt", "--all", "--check"]),
-        "Run `cargo fmt`.",
-    )
+    run_step(&mut command("cargo", ["fmt", "--all", "--check"]), "Run `cargo fmt`.")
 }
 
 /// The page is linted as native code: it has no target-specific code, and a second target would check the whole core again.
@@ -42,16 +39,10 @@ fn lint_bindgen() -> TaskResult {
     run_step(&mut command("cargo", ["fmt", MANIFEST, "--check"]), advice)?;
     let mut clippy = command("cargo", ["clippy", MANIFEST, "--locked", "--target-dir"]);
     clippy.arg(paths::target());
-    run_step(
-        clippy.args(["--", "-Dwarnings", "-Dclippy::pedantic"]),
-        advice,
-    )
+    run_step(clippy.args(["--", "-Dwarnings", "-Dclippy::pedantic"]), advice)
 }
 
 fn check_docs() -> TaskResult {
     let mut doc = command("cargo", ["doc", "--workspace", "--no-deps"]);
-    run_step(
-        doc.env("RUSTDOCFLAGS", "-D warnings"),
-        "Fix the links and examples reported above.",
-    )
+    run_step(doc.env("RUSTDOCFLAGS", "-D warnings"), "Fix the links and examples reported above.")
 }

@@ -107,25 +107,17 @@ fn main() -> ExitCode {
 fn run_task(task: Task) -> TaskResult {
     match task {
         Task::Setup => setup::install_all(),
-        Task::Serve {
-            port, dev: true, ..
-        } => serve::serve(port, OptimisationScope::Nothing),
-        Task::Serve {
-            port,
-            release: true,
-            ..
-        } => serve::serve(port, OptimisationScope::Everything),
+        Task::Serve { port, dev: true, .. } => serve::serve(port, OptimisationScope::Nothing),
+        Task::Serve { port, release: true, .. } => {
+            serve::serve(port, OptimisationScope::Everything)
+        }
         Task::Serve { port, .. } => serve::serve(port, OptimisationScope::Engine),
         Task::Build => build::build(),
         Task::Test(options) => test::test(&options),
         Task::Lint => lint::lint(),
         Task::Tidy => tidy::tidy(),
         Task::Fuzz { target, seconds } => fuzz::fuzz(target, seconds),
-        Task::Mutants {
-            wanted,
-            named: true,
-            ..
-        } => mutants::run_named_mutants(&wanted),
+        Task::Mutants { wanted, named: true, .. } => mutants::run_named_mutants(&wanted),
         Task::Mutants { wanted, shard, .. } => {
             mutants::run_mutation_tests(&wanted, shard.as_deref())
         }

@@ -59,10 +59,7 @@ fn publishable_packages() -> TaskResult<Vec<Package>> {
     let packages = members.filter(|member| member["publish"].is_null());
     let package = |member: &Value| {
         let (name, version) = (member["name"].as_str()?, member["version"].as_str()?);
-        Some(Package {
-            name: name.to_owned(),
-            folder: format!("{name}-{version}"),
-        })
+        Some(Package { name: name.to_owned(), folder: format!("{name}-{version}") })
     };
     Ok(packages.filter_map(package).collect())
 }
@@ -79,10 +76,7 @@ fn package_and_unpack(packages: &[Package], scratch: &Path) -> TaskResult {
     for package in packages {
         let archive = target.join(format!("package/{}.crate", package.folder));
         let mut tar = command("tar", ["-xzf"]);
-        run(
-            tar.arg(archive).current_dir(scratch),
-            "The archive is missing or damaged.",
-        )?;
+        run(tar.arg(archive).current_dir(scratch), "The archive is missing or damaged.")?;
     }
     Ok(())
 }
@@ -161,13 +155,10 @@ fn install_command(packages: &[Package], scratch: &Path, root: &Path) -> Command
 fn unoptimised_flags(packages: &[Package]) -> Vec<String> {
     let profile_settings = ["opt-level=0", "debug=0", "lto=\"off\""].map(str::to_owned);
     // The workspace's profile optimises some packages by name.
-    let package_overrides = packages
-        .iter()
-        .map(|Package { name, .. }| format!("package.{name}.opt-level=0"));
+    let package_overrides =
+        packages.iter().map(|Package { name, .. }| format!("package.{name}.opt-level=0"));
     let settings = profile_settings.into_iter().chain(package_overrides);
-    settings
-        .map(|setting| format!("--config=profile.dev.{setting}"))
-        .collect()
+    settings.map(|setting| format!("--config=profile.dev.{setting}")).collect()
 }
 
 /// Runs the lab with the CLI installed under `root`, and checks that its digest equals `expected`.
@@ -213,10 +204,7 @@ mod tests {
                 && is_publishable("netsplit-picture")
         );
         for private_crate in ["web", "site", "tests", "consumer", "python", "xtask"] {
-            assert!(
-                !is_publishable(&format!("netsplit-{private_crate}")),
-                "{private_crate}"
-            );
+            assert!(!is_publishable(&format!("netsplit-{private_crate}")), "{private_crate}");
         }
     }
 }

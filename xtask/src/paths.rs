@@ -11,10 +11,7 @@ pub(crate) fn root() -> PathBuf {
     let manifest_folder = env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
     let manifest_folder =
         manifest_folder.unwrap_or_else(|| PathBuf::from(env!("CARGO_MANIFEST_DIR")));
-    manifest_folder
-        .parent()
-        .map(Path::to_path_buf)
-        .unwrap_or(manifest_folder)
+    manifest_folder.parent().map(Path::to_path_buf).unwrap_or(manifest_folder)
 }
 
 /// Cargo's target folder.
@@ -72,19 +69,13 @@ pub(crate) fn tool_folder(name: &str, version: &str) -> TaskResult<PathBuf> {
 /// The first program of this name on the search path.
 pub(crate) fn find_on_path(program: &str) -> Option<PathBuf> {
     // On Windows, `npm` without a suffix is a shell script that cannot be started.
-    let suffixes: &[&str] = if cfg!(windows) {
-        &[".exe", ".cmd"]
-    } else {
-        &[""]
-    };
+    let suffixes: &[&str] = if cfg!(windows) { &[".exe", ".cmd"] } else { &[""] };
     find_program(&env::var_os("PATH")?, program, suffixes)
 }
 
 fn find_program(path: &OsStr, program: &str, suffixes: &[&str]) -> Option<PathBuf> {
     env::split_paths(path).find_map(|folder| {
-        let mut files = suffixes
-            .iter()
-            .map(|suffix| folder.join(format!("{program}{suffix}")));
+        let mut files = suffixes.iter().map(|suffix| folder.join(format!("{program}{suffix}")));
         files.find(|file| file.is_file())
     })
 }

@@ -11,20 +11,13 @@ use std::process::Command;
 const PACKAGE_FOLDER: &str = "bindings/python";
 
 /// The file name of the extension module in the package.
-const MODULE_FILE: &str = if cfg!(windows) {
-    "_native.pyd"
-} else {
-    "_native.abi3.so"
-};
+const MODULE_FILE: &str = if cfg!(windows) { "_native.pyd" } else { "_native.abi3.so" };
 
 /// Runs Ruff and mypy.
 pub(crate) fn lint() -> TaskResult {
     let python = setup::for_python()?;
     let advice = "Fix what is reported above.";
-    run_step(
-        module_command(&python, "ruff").args(["format", "--diff"]),
-        advice,
-    )?;
+    run_step(module_command(&python, "ruff").args(["format", "--diff"]), advice)?;
     run_step(module_command(&python, "ruff").arg("check"), advice)?;
     run_step(&mut module_command(&python, "mypy"), advice)
 }
@@ -70,30 +63,16 @@ pub(crate) fn package(scratch: &Path, url: &str, cargo_flags: &[String]) -> Task
     let cli = scratch.join("from-git/bin");
 
     let from_wheel = scratch.join("python-from-wheel");
-    run_step(
-        pip_install(&python, &from_wheel).arg(&wheel),
-        "The wheel does not install.",
-    )?;
-    run_pytest(
-        module_command(&python, "pytest").env("NETSPLIT_FULL", "1"),
-        &from_wheel,
-        &cli,
-    )?;
+    run_step(pip_install(&python, &from_wheel).arg(&wheel), "The wheel does not install.")?;
+    run_pytest(module_command(&python, "pytest").env("NETSPLIT_FULL", "1"), &from_wheel, &cli)?;
 
     // Install into a fresh environment to verify that the package has no dependencies.
     let environment = scratch.join("python-from-git");
-    run(
-        module_command(&python, "venv").arg(&environment),
-        "Is the temporary folder writable?",
-    )?;
+    run(module_command(&python, "venv").arg(&environment), "Is the temporary folder writable?")?;
     let clean_python = setup::interpreter_path(&environment);
     let quoted_flags: Vec<_> = flags.iter().map(|flag| format!("'{flag}'")).collect();
     let mut pip = module_command(&clean_python, "pip");
-    pip.args([
-        "install",
-        "--no-cache-dir",
-        &format!("git+{url}#subdirectory={PACKAGE_FOLDER}"),
-    ]);
+    pip.args(["install", "--no-cache-dir", &format!("git+{url}#subdirectory={PACKAGE_FOLDER}")]);
     pip.env("MATURIN_PEP517_ARGS", quoted_flags.join(" "));
     run_step(
         pip.env("CARGO_TARGET_DIR", &target).current_dir(scratch),
@@ -103,12 +82,8 @@ pub(crate) fn package(scratch: &Path, url: &str, cargo_flags: &[String]) -> Task
                  assert files(netsplit).joinpath('py.typed').is_file(); \
                  assert 'start 1 ' + netsplit.run('start')['digest'] in open(sys.argv[1]).read()";
     let mut lab = Command::new(&clean_python);
-    lab.args(["-I", "-c", check_script])
-        .arg(paths::root().join("tests/suites/digests.txt"));
-    run_step(
-        lab.current_dir(scratch),
-        "The installed package does not reproduce the lab.",
-    )
+    lab.args(["-I", "-c", check_script]).arg(paths::root().join("tests/suites/digests.txt"));
+    run_step(lab.current_dir(scratch), "The installed package does not reproduce the lab.")
 }
 
 /// Builds the release wheel, and compares a sweep on Dask with the same sweep by `cli`.
@@ -117,14 +92,9 @@ pub(crate) fn bench(cli: &Path) -> TaskResult {
     let folder = paths::target().join("python-bench");
     let wheel = build_wheel(&python, &[], &folder, &folder.join("wheels"))?;
     let path = folder.join("installed");
+    run_step(pip_install(&python, &path).arg(wheel), "The wheel does not install.")?;
     run_step(
-        pip_install(&python, &path).arg(wheel),
-        "The wheel does not install.",
-    )?;
-    run_step(
-        module_command(&python, "benchmark")
-            .arg(cli)
-            .env("PYTHONPATH", path),
+        module_command(&python, "benchmark").arg(cli).env("PYTHONPATH", path),
         "Measure on an idle machine with at least two cores.",
     )
 }
@@ -139,18 +109,10 @@ fn build_wheel(
     // The folder may not exist yet.
     let _ = fs::remove_dir_all(folder);
     let mut maturin = module_command(python, "maturin");
-    maturin
-        .args(["build", "--locked", "--interpreter"])
-        .arg(python)
-        .args(flags);
-    maturin
-        .arg("--out")
-        .arg(folder)
-        .env("CARGO_TARGET_DIR", target);
+    maturin.args(["build", "--locked", "--interpreter"]).arg(python).args(flags);
+    maturin.arg("--out").arg(folder).env("CARGO_TARGET_DIR", target);
     run_step(&mut maturin, "Does `cargo xtask test python` pass?")?;
-    let wheel = fs::read_dir(folder)
-        .ok()
-        .and_then(|mut files| files.next()?.ok());
+    let wheel = fs::read_dir(folder).ok().and_then(|mut files| files.next()?.ok());
     wheel
         .map(|file| file.path())
         .ok_or_else(|| format!("expected a wheel in {}, found none", folder.display()))
@@ -159,25 +121,20 @@ fn build_wheel(
 /// Builds a `pip install` command that installs into `folder`. The caller adds the package.
 fn pip_install(python: &Path, folder: &Path) -> Command {
     let mut pip = module_command(python, "pip");
-    pip.args(["install", "--no-index", "--upgrade", "--target"])
-        .arg(folder);
+    pip.args(["install", "--no-index", "--upgrade", "--target"]).arg(folder);
     pip
 }
 
 /// Runs the tests on the package in `path`, and compares it with the CLI in the folder `binaries`.
 fn run_pytest(pytest: &mut Command, path: &Path, binaries: &Path) -> TaskResult {
     pytest.env("PYTHONPATH", path);
-    pytest.env(
-        "NETSPLIT_CLI",
-        binaries.join(format!("netsplit{EXE_SUFFIX}")),
-    );
+    pytest.env("NETSPLIT_CLI", binaries.join(format!("netsplit{EXE_SUFFIX}")));
     run_step(pytest, "See the failures above.")
 }
 
 /// `python -m MODULE` in the package's folder.
 fn module_command(python: &Path, module: &str) -> Command {
     let mut tool = Command::new(python);
-    tool.args(["-m", module])
-        .current_dir(paths::root().join(PACKAGE_FOLDER));
+    tool.args(["-m", module]).current_dir(paths::root().join(PACKAGE_FOLDER));
     tool
 }

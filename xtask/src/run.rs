@@ -14,9 +14,7 @@ pub(crate) fn command<const N: usize>(program: &str, arguments: [&str; N]) -> Co
 
 /// Runs a command to completion. On failure, the error includes the command line and `advice`.
 pub(crate) fn run(command: &mut Command, advice: &str) -> TaskResult {
-    let status = command
-        .status()
-        .map_err(|cause| spawn_error(command, &cause))?;
+    let status = command.status().map_err(|cause| spawn_error(command, &cause))?;
     if status.success() {
         return Ok(());
     }
@@ -29,11 +27,7 @@ pub(crate) fn run_step(command: &mut Command, advice: &str) -> TaskResult {
     println!("\n== {}", command_line(command));
     let start = std::time::Instant::now();
     let outcome = run(command, advice);
-    println!(
-        "== {} s for {}",
-        start.elapsed().as_secs(),
-        command_line(command)
-    );
+    println!("== {} s for {}", start.elapsed().as_secs(), command_line(command));
     outcome
 }
 
@@ -43,20 +37,13 @@ pub(crate) fn check_all(checks: impl ExactSizeIterator<Item = TaskResult>) -> Ta
     let failures: Vec<String> = checks.filter_map(Result::err).collect();
     let pass_count = count - failures.len();
     println!("\n{pass_count} passed, {} failed", failures.len());
-    if failures.is_empty() {
-        Ok(())
-    } else {
-        Err(failures.join("\nerror: "))
-    }
+    if failures.is_empty() { Ok(()) } else { Err(failures.join("\nerror: ")) }
 }
 
 /// Standard output of a command, if it starts and succeeds.
 pub(crate) fn stdout_of(command: &mut Command) -> Option<String> {
-    let Output { status, stdout, .. } = command
-        .stderr(Stdio::null())
-        .stdin(Stdio::null())
-        .output()
-        .ok()?;
+    let Output { status, stdout, .. } =
+        command.stderr(Stdio::null()).stdin(Stdio::null()).output().ok()?;
     let text = String::from_utf8(stdout).ok()?;
     status.success().then(|| text.trim().to_string())
 }
@@ -103,11 +90,8 @@ mod tests {
 
     #[test]
     fn a_failure_names_the_command_and_the_advice() {
-        let error = run(
-            &mut command("cargo", ["no-such-verb", "--quiet"]),
-            "Do this.",
-        )
-        .unwrap_err();
+        let error =
+            run(&mut command("cargo", ["no-such-verb", "--quiet"]), "Do this.").unwrap_err();
         assert_eq!(error, "`cargo no-such-verb --quiet` failed. Do this.");
     }
 

@@ -16,15 +16,8 @@ const NODE_FOLDERS: [&str; 2] = ["bindings/npm/", "web/"];
 /// Runs `ESLint` on every script that is not exempt.
 pub(crate) fn lint() -> TaskResult {
     let mut eslint = node_tool("eslint/bin/eslint.js");
-    eslint.args([
-        "--config",
-        "tests/e2e/eslint.config.mjs",
-        "--max-warnings=0",
-    ]);
-    run_step(
-        eslint.args(checked_scripts()?),
-        "Fix what is reported above.",
-    )
+    eslint.args(["--config", "tests/e2e/eslint.config.mjs", "--max-warnings=0"]);
+    run_step(eslint.args(checked_scripts()?), "Fix what is reported above.")
 }
 
 /// Runs `tsc` on the published types and on every script that is neither exempt nor a test, and compares the types with each release.
@@ -35,15 +28,7 @@ pub(crate) fn type_check() -> TaskResult {
         .into_iter()
         .partition(|file| NODE_FOLDERS.iter().any(|folder| file.starts_with(folder)));
     tsc(&[PUBLISHED_TYPES_FILE], &browser_scripts)?;
-    tsc(
-        &[
-            "--typeRoots",
-            "tests/e2e/node_modules/@types",
-            "--types",
-            "node",
-        ],
-        &node_scripts,
-    )?;
+    tsc(&["--typeRoots", "tests/e2e/node_modules/@types", "--types", "node"], &node_scripts)?;
     run_step(
         &mut command("node", ["tests/e2e/types/check.mjs"]),
         "Keep the TypeScript types compatible with every release.",
@@ -53,8 +38,7 @@ pub(crate) fn type_check() -> TaskResult {
 fn tsc(arguments: &[&str], sources: &[String]) -> TaskResult {
     let mut tsc = node_tool("typescript/bin/tsc");
     tsc.args(["--noEmit", "--strict", "--allowJs", "--checkJs"]);
-    tsc.args(["--target", "esnext", "--module", "preserve"])
-        .args(arguments);
+    tsc.args(["--target", "esnext", "--module", "preserve"]).args(arguments);
     run_step(
         tsc.args(sources),
         "Add JSDoc types. Give an exempt script that typed code imports a `.d.ts` file.",
@@ -69,19 +53,15 @@ fn node_tool(script: &str) -> Command {
 
 /// The scripts of the checkout that are not exempt, untracked ones included.
 fn checked_scripts() -> TaskResult<Vec<String>> {
-    let mut git = command(
-        "git",
-        ["ls-files", "--cached", "--others", "--exclude-standard"],
-    );
+    let mut git = command("git", ["ls-files", "--cached", "--others", "--exclude-standard"]);
     let files = stdout_of(git.args(["*.js", "*.mjs"]))
         .ok_or("expected a Git checkout, but `git ls-files` failed")?;
     Ok(without_exempt(&files))
 }
 
 fn without_exempt(files: &str) -> Vec<String> {
-    let checked_files = files
-        .lines()
-        .filter(|file| EXEMPT_FILES.lines().all(|exempt| exempt != *file));
+    let checked_files =
+        files.lines().filter(|file| EXEMPT_FILES.lines().all(|exempt| exempt != *file));
     checked_files.map(str::to_owned).collect()
 }
 

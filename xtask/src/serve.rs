@@ -26,15 +26,10 @@ pub(crate) fn serve(port: u16, optimised: OptimisationScope) -> TaskResult {
     // Remove any previous site, because it would trigger the generator before the page is built.
     let _ = fs::remove_dir_all(&site);
     let css_listing = stdout_of(&mut command("git", ["ls-files", "*.css"])).unwrap_or_default();
-    let stylesheets = css_listing
-        .lines()
-        .filter(|sheet| paths::root().join(sheet).is_file());
+    let stylesheets = css_listing.lines().filter(|sheet| paths::root().join(sheet).is_file());
     let mut node = optimised.command("node")?;
     node.arg("web/serve.mjs");
-    node.arg(&site)
-        .arg(&address)
-        .args(stylesheets.clone())
-        .stdin(Stdio::piped());
+    node.arg(&site).arg(&address).args(stylesheets.clone()).stdin(Stdio::piped());
     node.envs((optimised == OptimisationScope::Everything).then_some(("TRUNK_PROFILE", "release")));
     let watcher = node
         .spawn()
@@ -53,9 +48,7 @@ pub(crate) fn serve(port: u16, optimised: OptimisationScope) -> TaskResult {
 fn exec_server(server: &mut Command) -> TaskResult {
     use std::os::unix::process::CommandExt;
     let cause = server.exec();
-    Err(format!(
-        "Trunk does not start ({cause}): run `cargo xtask setup`"
-    ))
+    Err(format!("Trunk does not start ({cause}): run `cargo xtask setup`"))
 }
 
 #[cfg(not(unix))]
@@ -79,9 +72,8 @@ mod tests {
     #[test]
     fn the_site_does_not_replace_the_output_of_a_cargo_profile() {
         let manifest = include_str!("../../Cargo.toml").lines();
-        let profiles: Vec<_> = manifest
-            .filter_map(|line| line.strip_prefix("[profile.")?.strip_suffix(']'))
-            .collect();
+        let profiles: Vec<_> =
+            manifest.filter_map(|line| line.strip_prefix("[profile.")?.strip_suffix(']')).collect();
         assert!(profiles.contains(&"serve"), "{profiles:?}");
         assert!(!profiles.contains(&SITE_FOLDER));
     }

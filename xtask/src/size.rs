@@ -48,9 +48,8 @@ fn check_budget(subject: &str, bytes: usize, budget: usize) -> TaskResult {
 
 /// The compressed size of a page and the files that block its first paint.
 fn first_paint_bytes(files: &[FileSize], page: &FileSize) -> usize {
-    let blocking_files = files
-        .iter()
-        .filter(|file| file.is_initial_load && file.blocks_first_paint());
+    let blocking_files =
+        files.iter().filter(|file| file.is_initial_load && file.blocks_first_paint());
     page.gzip_bytes + blocking_files.map(|file| file.gzip_bytes).sum::<usize>()
 }
 
@@ -63,9 +62,7 @@ impl FileSize {
 
     /// True for a file that blocks the first paint.
     fn blocks_first_paint(&self) -> bool {
-        Path::new(&self.name)
-            .extension()
-            .is_some_and(|extension| extension == "css")
+        Path::new(&self.name).extension().is_some_and(|extension| extension == "css")
             || self.name == "boot.js"
     }
 }
@@ -93,19 +90,10 @@ fn collect_sizes(site: &Path, folder: &Path, page: &str, files: &mut Vec<FileSiz
 
 fn measure_file(site: &Path, path: &Path, page: &str) -> TaskResult<FileSize> {
     let bytes = read(path)?;
-    let name = path
-        .strip_prefix(site)
-        .unwrap_or(path)
-        .to_string_lossy()
-        .replace('\\', "/");
+    let name = path.strip_prefix(site).unwrap_or(path).to_string_lossy().replace('\\', "/");
     let gzip = miniz_oxide::deflate::compress_to_vec(&bytes, 9).len() + GZIP_OVERHEAD;
     let is_initial_load = is_loaded_by_page(&name, page);
-    Ok(FileSize {
-        name,
-        raw_bytes: bytes.len(),
-        gzip_bytes: gzip,
-        is_initial_load,
-    })
+    Ok(FileSize { name, raw_bytes: bytes.len(), gzip_bytes: gzip, is_initial_load })
 }
 
 /// True if opening the page loads a file: the page itself, files that it names, and the worker script.
@@ -119,11 +107,8 @@ fn read(path: &Path) -> TaskResult<Vec<u8>> {
 
 fn format_summary(files: &[FileSize]) -> String {
     let total: usize = files.iter().map(|file| file.raw_bytes).sum();
-    let home_bytes: usize = files
-        .iter()
-        .filter(|file| file.is_initial_load)
-        .map(|file| file.gzip_bytes)
-        .sum();
+    let home_bytes: usize =
+        files.iter().filter(|file| file.is_initial_load).map(|file| file.gzip_bytes).sum();
     let pages = files.iter().filter(|file| file.is_lab_page());
     let max_first_paint = pages.map(|page| first_paint_bytes(files, page)).max();
     format!(
@@ -143,11 +128,7 @@ mod tests {
     fn the_initial_load_is_the_page_its_assets_and_the_worker() {
         let page = r#"<script src="./boot.js"></script><a href="./embed.html">"#;
         let loaded_files = ["index.html", "boot.js", "worker-boot.js"];
-        assert!(
-            loaded_files
-                .into_iter()
-                .all(|name| is_loaded_by_page(name, page))
-        );
+        assert!(loaded_files.into_iter().all(|name| is_loaded_by_page(name, page)));
         assert!(!is_loaded_by_page("labs/raft.html", page));
     }
 
@@ -155,10 +136,7 @@ mod tests {
     fn a_file_past_its_budget_is_refused() {
         assert_eq!(check_budget("it", 5, 5), Ok(()));
         let error = check_budget("it", 6, 5).unwrap_err();
-        assert!(
-            error.starts_with("it weighs 6 bytes, allowed are 5: "),
-            "{error}"
-        );
+        assert!(error.starts_with("it weighs 6 bytes, allowed are 5: "), "{error}");
     }
 
     #[test]

@@ -73,9 +73,7 @@ fn contains_std(library: &Path) -> bool {
 
 /// The toolchain that compiles for WebAssembly, if there is one.
 pub(crate) fn wasm_toolchain() -> Option<Toolchain> {
-    [Toolchain::Default, Toolchain::Debian]
-        .into_iter()
-        .find(|toolchain| toolchain.compiles_wasm())
+    [Toolchain::Default, Toolchain::Debian].into_iter().find(|toolchain| toolchain.compiles_wasm())
 }
 
 /// Creates a command for building the web page, with the WebAssembly toolchain selected and the pinned tools first on `PATH`.

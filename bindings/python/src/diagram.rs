@@ -26,10 +26,7 @@ pub(crate) fn svg(
     }
     let run = experiment::run_sampled(&document, seed, sample)?;
     let id = name.unwrap_or(DIAGRAM);
-    let brief = Brief {
-        figure: Some(id.to_owned()),
-        ..Brief::default()
-    };
+    let brief = Brief { figure: Some(id.to_owned()), ..Brief::default() };
     let clip = Finding::of(&document, &run, &brief)?.clip;
     let at = at.unwrap_or(clip.still);
     let scene =

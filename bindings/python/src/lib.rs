@@ -11,18 +11,8 @@ use pyo3::exceptions::{PyException, PyImportError};
 use pyo3::prelude::*;
 use pyo3::pybacked::PyBackedBytes;
 
-create_exception!(
-    netsplit,
-    Error,
-    PyException,
-    "Base class of Netsplit's exceptions."
-);
-create_exception!(
-    netsplit,
-    InputError,
-    Error,
-    "Invalid input. The message is the CLI's."
-);
+create_exception!(netsplit, Error, PyException, "Base class of Netsplit's exceptions.");
+create_exception!(netsplit, InputError, Error, "Invalid input. The message is the CLI's.");
 create_exception!(netsplit, InternalError, Error, "A bug in Netsplit.");
 
 /// The output of a command.
@@ -39,12 +29,8 @@ struct Captured {
 #[pyfunction]
 fn invoke(py: Python<'_>, words: Vec<String>, inputs: Vec<PyBackedBytes>) -> PyResult<Captured> {
     let inputs = inputs.into_iter().map(|input| input.to_vec()).collect();
-    let captured = worker::run(py, move |interrupt| {
-        embedded::invoke(&words, inputs, interrupt)
-    })?;
-    let scenario = captured
-        .selected
-        .map(|link| link.document.value().to_string());
+    let captured = worker::run(py, move |interrupt| embedded::invoke(&words, inputs, interrupt))?;
+    let scenario = captured.selected.map(|link| link.document.value().to_string());
     Ok(Captured {
         code: captured.code,
         output: captured.output,

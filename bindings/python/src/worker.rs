@@ -24,12 +24,10 @@ pub(crate) fn run<T: Send + 'static>(
     let interrupt = Interrupt::default();
     let shared = interrupt.clone();
     let (sender, receiver) = mpsc::channel();
-    let worker = thread::Builder::new()
-        .stack_size(STACK_SIZE)
-        .spawn(move || {
-            // After Ctrl-C there is no receiver.
-            let _ = sender.send(work(shared));
-        })?;
+    let worker = thread::Builder::new().stack_size(STACK_SIZE).spawn(move || {
+        // After Ctrl-C there is no receiver.
+        let _ = sender.send(work(shared));
+    })?;
     py.detach(move || {
         loop {
             match receiver.recv_timeout(POLL_INTERVAL) {

@@ -95,12 +95,7 @@ pub(crate) struct Check {
     pub(crate) consistency: Option<ConsistencyModel>,
     /// Initial value of every key: nil, a number, a string (quote a numeric string: "\"3\"") or EDN such as :a. For counter, the starting value; for bank,
     /// each account's balance.
-    #[arg(
-        long,
-        value_name = "V",
-        default_value = "nil",
-        allow_negative_numbers = true
-    )]
+    #[arg(long, value_name = "V", default_value = "nil", allow_negative_numbers = true)]
     pub(crate) initial: Value,
     /// Meaning of a read that returns nil: absent (the key has no value) or unknown (the read gives no information).
     #[arg(long, value_name = "MEANING", default_value = "absent")]

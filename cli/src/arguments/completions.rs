@@ -41,9 +41,7 @@ impl Completions {
 fn with_lab_ids(argument: Arg) -> Arg {
     let value_names = argument.get_value_names().unwrap_or_default();
     let is_scenario = value_names.iter().any(|name| name.starts_with("LAB"))
-        || argument
-            .get_help()
-            .is_some_and(|help| help.to_string().ends_with(SOURCE_HELP));
+        || argument.get_help().is_some_and(|help| help.to_string().ends_with(SOURCE_HELP));
     if !is_scenario || !argument.is_positional() {
         return argument;
     }

@@ -9,14 +9,8 @@ const COMMAND_GROUPS: [(&str, &[&str]); 7] = [
     ("Start a design", &["labs", "new", "guide", "schema"]),
     ("Run and explain", &["run", "why", "claims", "digest"]),
     ("Compare and size", &["compare", "sweep", "optimize"]),
-    (
-        "Find weaknesses",
-        &["lint", "report", "search", "inevitable"],
-    ),
-    (
-        "Work with a real system",
-        &["model", "latency", "import", "export", "products", "check"],
-    ),
+    ("Find weaknesses", &["lint", "report", "search", "inevitable"]),
+    ("Work with a real system", &["model", "latency", "import", "export", "products", "check"]),
     ("Share", &["link", "open", "render", "record"]),
     ("Other commands", &["validate", "completions"]),
 ];
@@ -25,30 +19,19 @@ const COMMAND_GROUPS: [(&str, &[&str]); 7] = [
 pub(super) fn with_grouped_help(program: Command) -> Command {
     let styles = program.get_styles();
     let (header, literal) = (styles.get_header(), styles.get_literal());
-    let name_lengths = program
-        .get_subcommands()
-        .map(|command| command.get_name().len());
+    let name_lengths = program.get_subcommands().map(|command| command.get_name().len());
     let name_width = name_lengths.max().unwrap_or_default();
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();
     for (heading, names) in COMMAND_GROUPS {
         let _ = writeln!(template, "\n{header}{heading}:{header:#}");
-        for command in names
-            .iter()
-            .filter_map(|name| program.find_subcommand(name))
-        {
+        for command in names.iter().filter_map(|name| program.find_subcommand(name)) {
             let name = command.get_name();
             let about = command.get_about().unwrap_or_default().ansi();
-            let _ = writeln!(
-                template,
-                "  {literal}{name:name_width$}{literal:#}  {about}"
-            );
+            let _ = writeln!(template, "  {literal}{name:name_width$}{literal:#}  {about}");
         }
     }
     template.push_str("\n`netsplit help COMMAND` lists a command's options and examples.\n");
-    let _ = write!(
-        template,
-        "\n{header}Options:{header:#}\n{{options}}{{after-help}}"
-    );
+    let _ = write!(template, "\n{header}Options:{header:#}\n{{options}}{{after-help}}");
     program.help_template(template)
 }
 
@@ -78,10 +61,7 @@ mod tests {
                 let listed_names = rows.filter_map(|row| Some(row.trim().split_once("  ")?.0));
                 assert_eq!(listed_names.collect::<Vec<_>>(), names);
             }
-            assert!(
-                !help.contains("Commands:") && help.contains("--version"),
-                "{help}"
-            );
+            assert!(!help.contains("Commands:") && help.contains("--version"), "{help}");
         }
     }
 }

@@ -57,17 +57,14 @@ pub(super) fn with_limit_flags(program: Command) -> Command {
 
 /// Keeps the parsed flags for [`run_limits`].
 pub(super) fn store_limit_flags(matches: &ArgMatches) {
-    let simulation_command = matches
-        .subcommand()
-        .filter(|(name, _)| SIMULATION_COMMANDS.contains(name));
+    let simulation_command =
+        matches.subcommand().filter(|(name, _)| SIMULATION_COMMANDS.contains(name));
     let limits = simulation_command.and_then(|(_, flags)| Limits::from_arg_matches(flags).ok());
     LIMIT_FLAGS.set(Some(limits.unwrap_or_default()));
 }
 
 fn limit_flags() -> Limits {
-    LIMIT_FLAGS
-        .get()
-        .expect("limits are read on the thread that parsed the arguments")
+    LIMIT_FLAGS.get().expect("limits are read on the thread that parsed the arguments")
 }
 
 /// The limits of every run of this invocation.

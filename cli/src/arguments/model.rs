@@ -34,9 +34,7 @@ pub(crate) struct Model {
 }
 
 fn sampling_rate(text: &str) -> Result<f64, String> {
-    let (number, divisor) = text
-        .strip_suffix('%')
-        .map_or((text, 1.0), |number| (number, 100.0));
+    let (number, divisor) = text.strip_suffix('%').map_or((text, 1.0), |number| (number, 100.0));
     let ratio = number.trim().parse::<f64>().map(|number| number / divisor);
     ratio.map_err(|_| "expected a percentage or a ratio, such as 10% or 0.1".to_owned())
 }

@@ -92,8 +92,6 @@ fn percentage(text: &str) -> Result<f64, String> {
         Some(number) => number.trim().parse().map(|percent: f64| percent / 100.0),
         None => text.parse(),
     };
-    let ratio = ratio
-        .ok()
-        .filter(|ratio| Options::PASS_RATES.contains(ratio));
+    let ratio = ratio.ok().filter(|ratio| Options::PASS_RATES.contains(ratio));
     ratio.ok_or_else(|| "expected a percentage from 1% to 100%, such as 90%".to_owned())
 }

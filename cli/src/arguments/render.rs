@@ -43,20 +43,10 @@ pub(crate) struct Render {
     #[arg(long)]
     pub(crate) animate: bool,
     /// The start of the animation. Defaults to the start of the run.
-    #[arg(
-        long,
-        value_name = "TIME",
-        requires = "animate",
-        allow_hyphen_values = true
-    )]
+    #[arg(long, value_name = "TIME", requires = "animate", allow_hyphen_values = true)]
     pub(crate) from: Option<Span>,
     /// The end of the animation. Defaults to the end of the run.
-    #[arg(
-        long,
-        value_name = "TIME",
-        requires = "animate",
-        allow_hyphen_values = true
-    )]
+    #[arg(long, value_name = "TIME", requires = "animate", allow_hyphen_values = true)]
     pub(crate) to: Option<Span>,
     /// The colours; "auto" follows the reader's colour scheme. Defaults to light.
     #[arg(long, value_parser = ["light", "dark", "auto"])]
@@ -87,18 +77,13 @@ impl Render {
             ("--width", self.width.is_some()),
             ("--height", self.height.is_some()),
         ];
-        flags
-            .into_iter()
-            .find_map(|(flag, is_given)| is_given.then_some(flag))
+        flags.into_iter().find_map(|(flag, is_given)| is_given.then_some(flag))
     }
 }
 
 fn pixels<const MIN_PIXELS: u32>(text: &str) -> Result<f64, String> {
     const MAX_PIXELS: u32 = 4000;
-    let number = text
-        .parse::<u32>()
-        .ok()
-        .filter(|size| (MIN_PIXELS..=MAX_PIXELS).contains(size));
+    let number = text.parse::<u32>().ok().filter(|size| (MIN_PIXELS..=MAX_PIXELS).contains(size));
     number
         .map(f64::from)
         .ok_or_else(|| format!("expected a whole number from {MIN_PIXELS} to {MAX_PIXELS}"))

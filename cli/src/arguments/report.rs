@@ -46,10 +46,7 @@ fn weakness(text: &str) -> Result<Weakness, String> {
         ("bottleneck", Weakness::Bottleneck),
         ("hard-dependency", Weakness::HardDependency),
     ];
-    let matching_kind = KINDS
-        .iter()
-        .find(|(name, _)| *name == text)
-        .map(|(_, kind)| *kind);
+    let matching_kind = KINDS.iter().find(|(name, _)| *name == text).map(|(_, kind)| *kind);
     matching_kind
         .ok_or_else(|| format!("expected one of {}", KINDS.map(|(name, _)| name).join(", ")))
 }

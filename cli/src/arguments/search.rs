@@ -119,9 +119,7 @@ mod tests {
         assert_eq!(parse_fault_range("0..3"), Ok((0, 3)));
         for invalid_input in ["3..1", "0..21", "-1", "a..b", "..", ""] {
             assert!(
-                parse_fault_range(invalid_input)
-                    .unwrap_err()
-                    .starts_with("expected "),
+                parse_fault_range(invalid_input).unwrap_err().starts_with("expected "),
                 "{invalid_input}"
             );
         }

@@ -116,10 +116,7 @@ fn batch(text: &str) -> Result<Range<u32>, String> {
 fn parse_shard(text: &str) -> Result<Shard, String> {
     let numbers = text.split_once('/');
     let numbers = numbers.and_then(|(part, of)| Some((part.parse().ok()?, of.parse().ok()?)));
-    let shard = numbers.map(|(part, of)| Shard {
-        number: part,
-        total: of,
-    });
+    let shard = numbers.map(|(part, of)| Shard { number: part, total: of });
     let shard = shard.filter(|shard| (1..=shard.total).contains(&shard.number));
     shard.ok_or_else(|| "expected I/N (shard I of N) with I from 1 to N, such as 2/4".to_owned())
 }
@@ -131,13 +128,11 @@ mod tests {
     #[test]
     fn shards_partition_the_runs() {
         let shards = ["1/3", "2/3", "3/3"].map(|text| parse_shard(text).unwrap());
-        assert!((0..10).all(|index| {
-            shards
-                .iter()
-                .filter(|part| part.contains_run(index))
-                .count()
-                == 1
-        }));
+        assert!(
+            (0..10).all(|index| {
+                shards.iter().filter(|part| part.contains_run(index)).count() == 1
+            })
+        );
         for invalid_input in ["0/3", "4/3", "1/0", "1", "a/b", "-1/2"] {
             assert!(parse_shard(invalid_input).is_err(), "{invalid_input}");
         }

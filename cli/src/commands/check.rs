@@ -72,10 +72,7 @@ fn check_history(check: &Check) -> Result<Report, Issues> {
     let check_request = Question {
         judge: check.model,
         consistency: None,
-        reading: ReadOptions {
-            keys: check.keys,
-            read_value: check.read_value.clone(),
-        },
+        reading: ReadOptions { keys: check.keys, read_value: check.read_value.clone() },
         options: Options {
             initial: check.initial.clone(),
             nil: check.nil,
@@ -89,13 +86,8 @@ fn check_history(check: &Check) -> Result<Report, Issues> {
     let text = text.map_err(|error| add_file_name(Issue::whole(error.problem)))?;
     let on_check_start =
         |count| progress.set_message(&format!("checking {}", report::counted(count, "operation")));
-    judge::check(
-        text.as_bytes(),
-        &check_request,
-        check.consistency,
-        on_check_start,
-    )
-    .map_err(add_file_name)
+    judge::check(text.as_bytes(), &check_request, check.consistency, on_check_start)
+        .map_err(add_file_name)
 }
 
 /// First bytes of a file compressed by gzip.
@@ -123,9 +115,6 @@ fn decompress(bytes: &[u8]) -> Result<Cow<'_, [u8]>, Issue> {
 /// Prefixes the issue's position with the name of the history file.
 fn with_file_name(name: &str, issue: Issue) -> Issues {
     let separator = if issue.path.is_empty() { "" } else { ", " };
-    Issue {
-        path: format!("{}{separator}{}", source::display_name(name), issue.path),
-        ..issue
-    }
-    .into()
+    Issue { path: format!("{}{separator}{}", source::display_name(name), issue.path), ..issue }
+        .into()
 }

@@ -59,15 +59,11 @@ fn check_labs(scenario: Option<&str>, claims: &Claims) -> Result<bool, Issues> {
         let results = test_claims(&lab, &link.document, claims.seeds)?;
         let first_report_index = reports.len();
         reports.extend(
-            results
-                .into_iter()
-                .map(|(result, warnings)| claim_report(&lab, result, warnings)),
+            results.into_iter().map(|(result, warnings)| claim_report(&lab, result, warnings)),
         );
         if !claims.json {
-            let claim_lines: String = reports[first_report_index..]
-                .iter()
-                .map(format_claim)
-                .collect();
+            let claim_lines: String =
+                reports[first_report_index..].iter().map(format_claim).collect();
             let text = lab_heading(&lab, reports.len() - first_report_index) + &claim_lines;
             if !output::print(&output::sanitize(&text))? {
                 break;
@@ -100,10 +96,8 @@ fn test_claims(
     seeds: Option<u32>,
 ) -> Result<Vec<(ClaimResult, ClaimCaveats)>, Issues> {
     let groups = ClaimGroup::all(document, |claim| seeds.unwrap_or(claim.seeds))?;
-    let tasks: Vec<_> = groups
-        .iter()
-        .flat_map(|group| group.seeds().map(move |seed| (group, seed)))
-        .collect();
+    let tasks: Vec<_> =
+        groups.iter().flat_map(|group| group.seeds().map(move |seed| (group, seed))).collect();
     let progress = Progress::bar(lab, tasks.len(), "runs");
     let run_task =
         |(group, seed): &(&ClaimGroup, u32)| progress.run_step(|| run_claims(group, *seed));
@@ -111,11 +105,7 @@ fn test_claims(
     drop(progress);
     let (runs, claims) = (runs.concat(), &document.scenario()?.claims);
     let results = claim_results(claims, &runs);
-    for (claim, result) in results
-        .iter()
-        .enumerate()
-        .filter(|(_, result)| !result.holds)
-    {
+    for (claim, result) in results.iter().enumerate().filter(|(_, result)| !result.holds) {
         let is_failure = |run: &&ClaimRun| run.claim == claim && run.holds == Holds::No;
         let Some(run) = runs.iter().find(is_failure) else {
             continue;
@@ -127,9 +117,8 @@ fn test_claims(
     let mut shown_notices = Vec::new();
     let attach_caveats = |(index, result): (usize, ClaimResult)| {
         let all_caveats = caveats.iter().flatten();
-        let run_caveats: Vec<_> = all_caveats
-            .filter_map(|(claim, run)| (*claim == index).then_some(run))
-            .collect();
+        let run_caveats: Vec<_> =
+            all_caveats.filter_map(|(claim, run)| (*claim == index).then_some(run)).collect();
         let passed_slo = claims[index].holds.as_ref().filter(|_| result.holds);
         let mut claim_caveats = passed_slo
             .map(|slo| ClaimCaveats::for_passed_slo(slo, &run_caveats))
@@ -142,11 +131,7 @@ fn test_claims(
         }
         (result, claim_caveats)
     };
-    Ok(results
-        .into_iter()
-        .enumerate()
-        .map(attach_caveats)
-        .collect())
+    Ok(results.into_iter().enumerate().map(attach_caveats).collect())
 }
 
 fn claim_report(lab: &str, result: ClaimResult, caveats: ClaimCaveats) -> ClaimReport {
@@ -196,11 +181,7 @@ fn failure_reason(report: &ClaimReport) -> String {
     if !report.default_seed_agrees && !report.holds {
         reasons.push("not on seed 1".to_owned());
     }
-    if reasons.is_empty() {
-        String::new()
-    } else {
-        format!(" ({})", reasons.join(", "))
-    }
+    if reasons.is_empty() { String::new() } else { format!(" ({})", reasons.join(", ")) }
 }
 
 #[cfg(test)]

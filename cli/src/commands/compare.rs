@@ -40,11 +40,7 @@ struct EstimateJson {
 
 impl EstimateJson {
     fn new(estimate: Estimate, domain: Domain) -> Self {
-        Self {
-            mean: estimate.mean,
-            margin: estimate.margin,
-            interval: estimate.interval(domain),
-        }
+        Self { mean: estimate.mean, margin: estimate.margin, interval: estimate.interval(domain) }
     }
 }
 
@@ -69,24 +65,15 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
     let named_designs = || ["A", "B"].map(str::to_owned).into_iter().zip(&designs);
     print_notices(named_designs());
     let progress = Progress::bar("comparing", designs.len() * compare.seeds as usize, "runs");
-    let [(a, a_caveats), (b, b_caveats)] = designs
-        .each_ref()
-        .map(|design| run_seeds(design, compare, &progress));
+    let [(a, a_caveats), (b, b_caveats)] =
+        designs.each_ref().map(|design| run_seeds(design, compare, &progress));
     drop(progress);
     let comparisons = seeds::compare(&a, &b);
     // Prices matter only if the designs differ in cost, and a lab does not model a real system.
-    let costs_differ = comparisons
-        .iter()
-        .any(|row| row.id == "cost" && row.difference.mean.abs() > 0.005);
-    print_assumptions(
-        named_designs(),
-        costs_differ && link.document.get("id").is_none(),
-    );
-    print_seed_notices(
-        named_designs()
-            .map(|(name, _)| name)
-            .zip([a_caveats, b_caveats]),
-    );
+    let costs_differ =
+        comparisons.iter().any(|row| row.id == "cost" && row.difference.mean.abs() > 0.005);
+    print_assumptions(named_designs(), costs_differ && link.document.get("id").is_none());
+    print_seed_notices(named_designs().map(|(name, _)| name).zip([a_caveats, b_caveats]));
     if compare.json {
         output::print_json(&comparisons.iter().map(comparison_json).collect::<Vec<_>>())?;
     } else {
@@ -98,9 +85,7 @@ pub(super) fn compare(compare: &Compare) -> Result<Holds, Issues> {
         )))?;
     }
     let runs = designs.iter().zip([&a, &b]);
-    Ok(report_outcome(runs.flat_map(|(design, runs)| {
-        runs.iter().map(move |run| (design, run))
-    })))
+    Ok(report_outcome(runs.flat_map(|(design, runs)| runs.iter().map(move |run| (design, run)))))
 }
 
 /// Explains why the means of design B differ from those of design A, giving the most weight to A's key metrics.
@@ -165,9 +150,7 @@ fn failure_table(a: &[Answers], b: &[Answers]) -> String {
         }
     };
     let mut check_names = seeds::judged(a);
-    let names_only_in_b = seeds::judged(b)
-        .into_iter()
-        .filter(|name| !check_names.contains(name));
+    let names_only_in_b = seeds::judged(b).into_iter().filter(|name| !check_names.contains(name));
     check_names.extend(names_only_in_b.collect::<Vec<_>>());
     let mut table = Table::new(1..3);
     table.add_row(&["", "A", "B"]);

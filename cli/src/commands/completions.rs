@@ -12,12 +12,7 @@ use crate::output;
 pub(super) fn print_completions(args: &Completions) -> Result<bool, Issues> {
     // The generator panics on a write error, such as a closed pipe, so it writes to memory.
     let mut script = Vec::new();
-    clap_complete::generate(
-        args.shell,
-        &mut args.clap_command(),
-        "netsplit",
-        &mut script,
-    );
+    clap_complete::generate(args.shell, &mut args.clap_command(), "netsplit", &mut script);
     output::print(&String::from_utf8_lossy(&script))?;
     Ok(true)
 }

@@ -48,11 +48,7 @@ pub(super) fn print_digests(digest: &Digest) -> Result<bool, Issues> {
 
 fn compute_digest(lab: &str, plan: &Arc<Plan>, seed: u32) -> RunDigest {
     let recording = Simulation::new(Arc::clone(plan), Seed(u64::from(seed))).run();
-    RunDigest {
-        lab: lab.to_owned(),
-        seed,
-        digest: recording.digest().to_string(),
-    }
+    RunDigest { lab: lab.to_owned(), seed, digest: recording.digest().to_string() }
 }
 
 fn print_digest(line: &RunDigest) -> Result<bool, Issues> {

@@ -36,15 +36,9 @@ pub(super) fn print_guide(args: &Guide) -> Result<bool, Issues> {
     }
     text += "Recommendations:\n";
     text.extend(decisions.iter().map(decision_text));
-    let arguments: Vec<_> = given_answers
-        .iter()
-        .map(|(question, answer)| format!(" {question}={answer}"))
-        .collect();
-    let arguments = if arguments.is_empty() {
-        " web-app".to_owned()
-    } else {
-        arguments.concat()
-    };
+    let arguments: Vec<_> =
+        given_answers.iter().map(|(question, answer)| format!(" {question}={answer}")).collect();
+    let arguments = if arguments.is_empty() { " web-app".to_owned() } else { arguments.concat() };
     let next_step = format!(
         "\nTo create a scenario with these decisions: netsplit new{arguments} > mine.json\n"
     );
@@ -60,9 +54,7 @@ fn format_needs() -> String {
 
 fn format_patterns(need: &Need) -> String {
     let format_pattern = |pattern: &Pattern| {
-        let Pattern {
-            says, because, lab, ..
-        } = pattern;
+        let Pattern { says, because, lab, .. } = pattern;
         format!("\n{says}\n  {because}\n  netsplit run {lab}\n")
     };
     let entries: String = need.patterns.iter().map(format_pattern).collect();
@@ -74,24 +66,14 @@ fn format_questions(guide: &guide::Guide) -> String {
         let options = question.options.iter();
         let option_lines =
             options.map(|option| format!("  {}={:<10} {}\n", question.id, option.id, option.says));
-        format!(
-            "{} {}\n{}\n",
-            question.asks,
-            question.help,
-            option_lines.collect::<String>()
-        )
+        format!("{} {}\n{}\n", question.asks, question.help, option_lines.collect::<String>())
     };
     guide.questions.iter().map(format_question).collect()
 }
 
 fn decision_text((topic, decision): &(&Topic, &Decision)) -> String {
-    let Decision {
-        says, because, lab, ..
-    } = decision;
-    format!(
-        "\n{}: {says}\n  {because}\n  netsplit run {lab}\n",
-        topic.title
-    )
+    let Decision { says, because, lab, .. } = decision;
+    format!("\n{}: {says}\n  {because}\n  netsplit run {lab}\n", topic.title)
 }
 
 fn decision_json((topic, decision): &(&Topic, &Decision)) -> Value {

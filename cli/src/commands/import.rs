@@ -41,11 +41,7 @@ pub(super) fn import(import: &Import) -> Result<bool, Issues> {
             if original_text.as_ref().is_some_and(|text| {
                 read_json(text.trim_start_matches(source::BYTE_ORDER_MARK).as_bytes()).is_err()
             }) {
-                let paths: Vec<_> = merge
-                    .settings
-                    .iter()
-                    .map(|(path, _)| path.as_str())
-                    .collect();
+                let paths: Vec<_> = merge.settings.iter().map(|(path, _)| path.as_str()).collect();
                 drop_defaults(&link.document, &mut document, &paths);
             }
             merge_notes = merge.notes;

@@ -19,11 +19,8 @@ use crate::trials::run_experiment;
 pub(super) fn analyze_inevitability(args: &arguments::Inevitable) -> Result<Holds, Issues> {
     let link = args.selection.load()?;
     super::study::print_caveats(&link.document);
-    let replay_options = Extent {
-        moments: args.moments,
-        lucks: args.lucks,
-        want: args.want.clone(),
-    };
+    let replay_options =
+        Extent { moments: args.moments, lucks: args.lucks, want: args.want.clone() };
     let progress = Progress::bar("replaying", args.moments as usize, "branch points");
     let analysis = Inquest::new(&link.document, link.seed, replay_options)?;
     let inquest = run_experiment(analysis, args.jobs, |inquest| {
@@ -34,10 +31,7 @@ pub(super) fn analyze_inevitability(args: &arguments::Inevitable) -> Result<Hold
         output::print_json(&to_json(&inquest))?;
     } else {
         let title = sanitize_line(&link.document.scenario()?.title);
-        output::print(&sanitize(&format!(
-            "{title}\n\n{}",
-            format_report(&inquest, link.seed)
-        )))?;
+        output::print(&sanitize(&format!("{title}\n\n{}", format_report(&inquest, link.seed))))?;
     }
     Ok(match inquest.inconclusive().runs {
         0 => Holds::Yes,
@@ -72,12 +66,7 @@ fn to_json(inquest: &Inquest) -> Value {
 
 fn format_report(inquest: &Inquest, seed: u32) -> String {
     let mut table = Table::new(0..3);
-    table.add_row(&[
-        "branch point",
-        "fails again",
-        "95 % confidence interval",
-        "",
-    ]);
+    table.add_row(&["branch point", "fails again", "95 % confidence interval", ""]);
     for branch_point in inquest.turns() {
         let failure_rate = branch_point.chance();
         let (lower, upper) = failure_rate.interval();
@@ -93,9 +82,7 @@ fn format_report(inquest: &Inquest, seed: u32) -> String {
         ]);
     }
     let reasons = inquest.inconclusive().lines().into_iter();
-    let reasons: Vec<_> = reasons
-        .map(|line| format!("  {}\n", sanitize_line(&line)))
-        .collect();
+    let reasons: Vec<_> = reasons.map(|line| format!("  {}\n", sanitize_line(&line))).collect();
     format!(
         "Failed on seed {seed}: {}\n\n{}\n{}\n{}{}",
         inquest.want(),
@@ -120,10 +107,7 @@ fn events_text(events: &[LogLine]) -> String {
         0 => String::new(),
         more => format!("  and {more} more\n"),
     };
-    format!(
-        "\nEvents in that time range\n{}{omitted_note}",
-        table.text()
-    )
+    format!("\nEvents in that time range\n{}{omitted_note}", table.text())
 }
 
 /// Formats a time with millisecond precision.

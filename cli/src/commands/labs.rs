@@ -53,10 +53,8 @@ struct ControlListing {
 /// # Errors
 /// If a lab cannot be read, or the list cannot be written.
 pub(super) fn list_labs(labs: &Labs) -> Result<bool, Issues> {
-    let listings: Vec<LabListing> = presets::all()
-        .iter()
-        .map(lab_listing)
-        .collect::<Result<_, _>>()?;
+    let listings: Vec<LabListing> =
+        presets::all().iter().map(lab_listing).collect::<Result<_, _>>()?;
     if labs.json {
         output::print_json(&listings)?;
     } else {
@@ -79,25 +77,17 @@ fn lab_listing(preset: &Preset) -> Result<LabListing, Issues> {
         title: scenario.title.clone(),
         claim: scenario.story.claim.clone(),
         controls: lab_controls.into_iter().map(control_listing).collect(),
-        objectives: scenario
-            .objectives
-            .iter()
-            .map(|objective| objective.want.clone())
-            .collect(),
+        objectives: scenario.objectives.iter().map(|objective| objective.want.clone()).collect(),
     })
 }
 
 fn control_listing(control: ControlState) -> ControlListing {
     let (min, max) = slider_bounds(&control.editor);
     let options = editor_options(control.editor.clone());
-    let values = options
-        .iter()
-        .map(String::as_str)
-        .chain(control.optional.then_some("none"));
+    let values = options.iter().map(String::as_str).chain(control.optional.then_some("none"));
     let labelled_values = values.filter(|value| control.label_of(value) != *value);
-    let value_labels = labelled_values
-        .map(|value| format!("{value}: {}", control.label_of(value)))
-        .collect();
+    let value_labels =
+        labelled_values.map(|value| format!("{value}: {}", control.label_of(value))).collect();
     let allowed_values = if options.is_empty() {
         range_text(min.as_deref(), max.as_deref())
     } else {
@@ -159,11 +149,7 @@ fn format_labs(labs: &[LabListing], verbose: bool) -> String {
     for (lab, line) in labs.iter().zip(table.lines()) {
         if lab.family != current_family {
             current_family = lab.family;
-            let separator = if lines.is_empty() || verbose {
-                ""
-            } else {
-                "\n"
-            };
+            let separator = if lines.is_empty() || verbose { "" } else { "\n" };
             lines.push(format!("{separator}{current_family}\n"));
         }
         lines.push(line + "\n");

@@ -35,9 +35,7 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let assumptions = assumption_caveats(&advisor::assumptions(&document)?);
     let (plan, notices) = experiment::lint(&document)?;
     let is_clean = notices.is_empty() && (!lint.strict || advisor::advise(&document)?.is_empty());
-    let seeds = lint
-        .seeds
-        .unwrap_or_else(|| guidance::affordable(&plan, MEASUREMENT_EVENT_BUDGET));
+    let seeds = lint.seeds.unwrap_or_else(|| guidance::affordable(&plan, MEASUREMENT_EVENT_BUDGET));
     let progress = Progress::counter("measuring advice", "runs");
     let baseline_caveats = OnceLock::new();
     let run = |jobs: &[Job]| run_jobs(jobs, &progress, &baseline_caveats);
@@ -71,18 +69,9 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     let advice_groups = measure_advice(&document, lint.all, &simulator, &progress)?;
     progress.clear();
     if lint.json {
-        output::print_json(&findings_json(
-            &notices,
-            &failures,
-            &advice_groups,
-            &assumptions,
-        ))?;
+        output::print_json(&findings_json(&notices, &failures, &advice_groups, &assumptions))?;
     } else if !advice_groups.is_empty() {
-        let sort_label = if seeds == 0 {
-            "not measured"
-        } else {
-            "by measured benefit"
-        };
+        let sort_label = if seeds == 0 { "not measured" } else { "by measured benefit" };
         let advice: String = advice_groups.iter().map(advice_text).collect();
         print(&format!("\nAdvice, {sort_label}:\n{advice}"))?;
     }
@@ -127,14 +116,9 @@ fn measure_advice(
     };
     let mut measured_groups = Vec::new();
     for (representative, similar) in groups {
-        progress.print_above_bar(&format!(
-            "Found: {} [{}]",
-            representative.path, representative.rule
-        ));
-        measured_groups.push((
-            guidance::assess(document, &representative, simulator),
-            similar,
-        ));
+        progress
+            .print_above_bar(&format!("Found: {} [{}]", representative.path, representative.rule));
+        measured_groups.push((guidance::assess(document, &representative, simulator), similar));
     }
     measured_groups.sort_by(|(left, _), (right, _)| left.order(right));
     Ok(measured_groups)
@@ -146,26 +130,16 @@ fn findings_json(
     groups: &[AdviceGroup],
     assumptions: &[Caveat],
 ) -> Value {
-    let mut entries: Vec<_> = notices
-        .iter()
-        .map(|notice| with_code(json!(notice), CaveatCode::Setting))
-        .collect();
+    let mut entries: Vec<_> =
+        notices.iter().map(|notice| with_code(json!(notice), CaveatCode::Setting)).collect();
     entries.extend(failures.iter().map(failure_json));
     for (assessment, similar) in groups {
         entries.push(advice_json(assessment));
-        entries.extend(
-            similar
-                .iter()
-                .map(|advice| advice_json(&Assessment::unmeasured(advice))),
-        );
+        entries.extend(similar.iter().map(|advice| advice_json(&Assessment::unmeasured(advice))));
     }
     for Caveat { code, text, .. } in assumptions {
-        let entry = entry_without_fix(
-            "assumption",
-            "provenance",
-            text,
-            Some("Supply the real values"),
-        );
+        let entry =
+            entry_without_fix("assumption", "provenance", text, Some("Supply the real values"));
         entries.push(with_code(entry, *code));
     }
     entries.into()
@@ -227,29 +201,10 @@ fn notices_or_summary(
 }
 
 fn failure_text(failure: &Failure) -> String {
-    let Failure {
-        rule,
-        path,
-        problem,
-        ..
-    } = failure;
-    let mut lines: Vec<_> = failure
-        .causes
-        .iter()
-        .map(|cause| format!("Cause: {cause}."))
-        .collect();
-    lines.extend(
-        failure
-            .no_cure
-            .iter()
-            .map(|sentence| format!("{sentence}.")),
-    );
-    lines.extend(
-        failure
-            .cure
-            .iter()
-            .flat_map(|cure| change_lines("Fix: ", cure)),
-    );
+    let Failure { rule, path, problem, .. } = failure;
+    let mut lines: Vec<_> = failure.causes.iter().map(|cause| format!("Cause: {cause}.")).collect();
+    lines.extend(failure.no_cure.iter().map(|sentence| format!("{sentence}.")));
+    lines.extend(failure.cure.iter().flat_map(|cure| change_lines("Fix: ", cure)));
     lines.extend(
         failure
             .mitigation
@@ -261,19 +216,11 @@ fn failure_text(failure: &Failure) -> String {
 }
 
 fn advice_text((assessment, similar): &AdviceGroup) -> String {
-    let Advice {
-        rule,
-        path,
-        problem,
-        ..
-    } = &assessment.advice;
+    let Advice { rule, path, problem, .. } = &assessment.advice;
     let mut lines = change_lines("", assessment);
     if !similar.is_empty() {
         let paths: Vec<_> = similar.iter().map(|advice| advice.path.as_str()).collect();
-        lines.push(format!(
-            "Also found at {}. Use --all for the details.",
-            paths.join(", ")
-        ));
+        lines.push(format!("Also found at {}. Use --all for the details.", paths.join(", ")));
     }
     let (path, lines) = (standard_path(path), lines.join("\n  "));
     format!("\n{path} [{rule}]: {problem}.\n  {lines}\n")
@@ -287,43 +234,25 @@ pub(super) fn change_lines(label: &str, assessment: &Assessment) -> Vec<String> 
         (Rating::Harmful, Some(why)) => lines.push(format!("Not recommended: {why}.")),
         (_, Some(why)) => lines.push(format!("Caution: {why}.")),
     }
-    lines.extend(
-        assessment
-            .trials
-            .iter()
-            .map(|(_, difference)| format!("{difference}.")),
-    );
+    lines.extend(assessment.trials.iter().map(|(_, difference)| format!("{difference}.")));
     lines.extend((!lab.is_empty()).then(|| format!("Related lab: {lab}")));
     lines
 }
 
 fn fix_notes(fixed: &Fixed) -> impl Iterator<Item = String> {
-    let describe = |Advice {
-                        path, rule, remedy, ..
-                    }: &Advice| format!("{path} [{rule}]: {remedy}.");
+    let describe =
+        |Advice { path, rule, remedy, .. }: &Advice| format!("{path} [{rule}]: {remedy}.");
     let applied_notes = fixed.applied.iter().map(move |assessment| {
-        let trial_lines = assessment
-            .trials
-            .iter()
-            .map(|(_, difference)| format!("\n  {difference}."));
-        format!(
-            "Applied {}{}",
-            describe(&assessment.advice),
-            trial_lines.collect::<String>()
-        )
+        let trial_lines =
+            assessment.trials.iter().map(|(_, difference)| format!("\n  {difference}."));
+        format!("Applied {}{}", describe(&assessment.advice), trial_lines.collect::<String>())
     });
     let skipped_notes = fixed.skipped.iter().map(move |assessment| {
         let reason = assessment.warning.as_deref().unwrap_or_default();
-        format!(
-            "Skipped {}\n  Reason: {reason}.",
-            describe(&assessment.advice)
-        )
+        format!("Skipped {}\n  Reason: {reason}.", describe(&assessment.advice))
     });
     let failure_notes = fixed.failures.iter().map(|failure| {
-        let no_fix_reason = failure
-            .no_cure
-            .iter()
-            .map(|sentence| format!("\n  {sentence}."));
+        let no_fix_reason = failure.no_cure.iter().map(|sentence| format!("\n  {sentence}."));
         format!(
             "Not passed: {} \"{}\".{}",
             failure.path,
@@ -346,17 +275,9 @@ pub(super) fn advice_json(assessment: &Assessment) -> Value {
 
 /// Converts a failure to JSON with all the fields of an advice entry, so that programs can parse both alike. `fix` is empty if no fix was found.
 fn failure_json(failure: &Failure) -> Value {
-    let Failure {
-        rule,
-        path,
-        problem,
-        ..
-    } = failure;
+    let Failure { rule, path, problem, .. } = failure;
     let unfixed_entry = || entry_without_fix(rule, path, problem, failure.no_cure.as_deref());
-    let mut value = failure
-        .cure
-        .as_ref()
-        .map_or_else(unfixed_entry, advice_json);
+    let mut value = failure.cure.as_ref().map_or_else(unfixed_entry, advice_json);
     value["check"] = json!(failure.check);
     value["holds"] = json!(failure.holds);
     value["causes"] = json!(failure.causes);

@@ -41,9 +41,8 @@ pub(super) fn build_model(model: &Model) -> Result<bool, Issues> {
     }
     progress.switch_to_spinner("fitting the model");
     let mut imported_model = progress.finish_after(|| importer.finish())?;
-    let skip_notes = skipped_files
-        .iter()
-        .map(|file| format!("Skipped {file}: it is not JSON, YAML or gzip."));
+    let skip_notes =
+        skipped_files.iter().map(|file| format!("Skipped {file}: it is not JSON, YAML or gzip."));
     imported_model.report.notes.extend(skip_notes);
     if model.json {
         output::print_json(imported_model.document.value())?;
@@ -76,9 +75,7 @@ fn collect_files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<St
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             paths.extend(collect_files(&name, skipped_files)?);
         } else if path.is_file()
-            && (EXTENSIONS
-                .iter()
-                .any(|known| extension.eq_ignore_ascii_case(known))
+            && (EXTENSIONS.iter().any(|known| extension.eq_ignore_ascii_case(known))
                 || fs::File::open(&path).is_ok_and(is_pod_usage))
         {
             paths.push(name);
@@ -94,18 +91,10 @@ fn fit_report_lines(report: &FitReport) -> Vec<String> {
         format!("Read {}: {}.", file.name, file.contents)
     };
     let mut lines = Vec::from_iter(report.coverage());
-    lines.extend(
-        report
-            .files
-            .iter()
-            .take(MAX_LISTED_FILES)
-            .map(describe_file),
-    );
+    lines.extend(report.files.iter().take(MAX_LISTED_FILES).map(describe_file));
     if report.files.len() > MAX_LISTED_FILES {
-        lines.push(format!(
-            "Read {}.",
-            counted(report.files.len() - MAX_LISTED_FILES, "more file")
-        ));
+        lines
+            .push(format!("Read {}.", counted(report.files.len() - MAX_LISTED_FILES, "more file")));
     }
     let mut add_section = |title: &str, rows: Vec<String>| {
         if !rows.is_empty() {
@@ -116,28 +105,16 @@ fn fit_report_lines(report: &FitReport) -> Vec<String> {
         add_section("Services", indented(&report.services));
         add_section("Calls between services", call_table(&report.edges));
     }
-    add_section(
-        "Calls to untraced dependencies",
-        call_table(&report.leaf_calls),
-    );
+    add_section("Calls to untraced dependencies", call_table(&report.leaf_calls));
     add_section("Workloads", workload_table(report));
     add_section(
         "Addresses found in the manifests (each may indicate a call between services)",
         indented(&report.addresses),
     );
-    add_section(
-        "Addresses that match no Kubernetes Service",
-        indented(&report.unknown_addresses),
-    );
+    add_section("Addresses that match no Kubernetes Service", indented(&report.unknown_addresses));
     for entry in &report.entries {
-        let (traces, rate) = (
-            counted(entry.traces, "trace"),
-            Unit::PerSecond.print(entry.rate),
-        );
-        add_section(
-            &format!("Latency of {} ({traces}, {rate})", entry.name),
-            latency_table(entry),
-        );
+        let (traces, rate) = (counted(entry.traces, "trace"), Unit::PerSecond.print(entry.rate));
+        add_section(&format!("Latency of {} ({traces}, {rate})", entry.name), latency_table(entry));
     }
     add_section("Notes", indented(&report.notes));
     lines
@@ -181,11 +158,7 @@ fn latency_table(entry: &EntryFit) -> Vec<String> {
     let mut table = Table::new(1..5);
     table.add_row(&["", "observed", "95 % interval", "simulated", "error"]);
     for quantile in &entry.quantiles {
-        let verdict = if quantile.matches() {
-            ""
-        } else {
-            "does not match"
-        };
+        let verdict = if quantile.matches() { "" } else { "does not match" };
         table.add_row(&quantile.row(verdict).each_ref().map(String::as_str));
     }
     table.lines()

@@ -12,10 +12,7 @@ use crate::{output, source};
 /// If the link is invalid.
 pub(super) fn open(open: &Open) -> Result<bool, Issues> {
     let link = source::open(&open.source)?;
-    output::print(&format!(
-        "{}\n",
-        output::escape_json(&link.document.pretty())
-    ))?;
+    output::print(&format!("{}\n", output::escape_json(&link.document.pretty())))?;
     if link.seed != DEFAULT_SEED {
         // A scenario file stores no seed, so the user needs the link's seed to reproduce the run.
         output::print_note(&format!(

@@ -25,11 +25,7 @@ pub(super) fn list_products(products: &Products) -> Result<bool, Issues> {
     });
     let mut table = Table::new(0..0);
     let (mut explanations, mut differences) = (Vec::new(), Vec::new());
-    for policy in policies()
-        .into_iter()
-        .chain(node_policies)
-        .filter(matches_name)
-    {
+    for policy in policies().into_iter().chain(node_policies).filter(matches_name) {
         let product = format!("{} {}", policy.product, policy.version);
         let value = policy.value.as_str().map(str::to_owned);
         let value = value.unwrap_or_else(|| policy.value.to_string());

@@ -43,10 +43,7 @@ pub(super) fn render(args: &Render) -> Result<Holds, Issues> {
     if !args.documents.is_empty() || posters::is_document(&args.selection.source) {
         return posters::write_posters(args);
     }
-    let file = args
-        .output
-        .as_deref()
-        .filter(|path| path.as_os_str() != "-");
+    let file = args.output.as_deref().filter(|path| path.as_os_str() != "-");
     files::check_outputs(&args.selection.source, &[("--output", file)])?;
     let link = args.selection.load()?;
     let times = resolve_times(args, &link)?;
@@ -80,16 +77,12 @@ fn resolve_times(args: &Render, link: &Link) -> Result<RenderTimes, Issues> {
     let from = checked_time("--from", args.from, (0.0, end))?.unwrap_or(window.0);
     let to = checked_time("--to", args.to, (0.0, end))?.unwrap_or(window.1.min(end));
     if from >= to {
-        return Err(Issue::whole(format!(
-            "--from: expected a time before {to}s, found {from}s"
-        ))
-        .into());
+        return Err(
+            Issue::whole(format!("--from: expected a time before {to}s, found {from}s")).into()
+        );
     }
     let cursor = checked_time("--at", args.at, (from, to))?.or(link.at.map(|at| at.min(end)));
-    Ok(RenderTimes {
-        cursor,
-        range: (from, to),
-    })
+    Ok(RenderTimes { cursor, range: (from, to) })
 }
 
 fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<String, Issues> {
@@ -99,10 +92,7 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     let renderer = Renderer::new(&link.document, run, args.width, height)?;
     let finding = compute_finding(args, link, run)?;
     let (subject, clip) = (choose_picture(args, link, run, &finding), &finding.clip);
-    let still_time = times
-        .cursor
-        .unwrap_or(clip.still)
-        .clamp(times.range.0, times.range.1);
+    let still_time = times.cursor.unwrap_or(clip.still).clamp(times.range.0, times.range.1);
     let scene_at = |at: Option<f64>| match subject {
         PictureChoice::Figure(id) => {
             let at = at.unwrap_or(still_time);
@@ -113,25 +103,14 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     let (frames, still_index) = if args.animate {
         let speed = clip.slow_down(speed_profile(link, &scenario, run), run.summary.duration);
         let mut frame_times = speed.instants(times.range, FRAME_COUNT);
-        let still_index = frame_times
-            .partition_point(|at| *at < still_time)
-            .min(FRAME_COUNT - 1);
+        let still_index = frame_times.partition_point(|at| *at < still_time).min(FRAME_COUNT - 1);
         frame_times[still_index] = still_time;
         let frame_at = |at| Ok(with_timestamp(scene_at(Some(at))?, at));
-        (
-            frame_times
-                .into_iter()
-                .map(frame_at)
-                .collect::<Result<_, Issue>>()?,
-            still_index,
-        )
+        (frame_times.into_iter().map(frame_at).collect::<Result<_, Issue>>()?, still_index)
     } else {
         // A chart has a cursor only if a time is stated.
         let step_time = linked_step(link).and_then(|(_, step)| step.at);
-        (
-            vec![scene_at(times.cursor.or(step_time.and(Some(still_time))))?],
-            0,
-        )
+        (vec![scene_at(times.cursor.or(step_time.and(Some(still_time))))?], 0)
     };
     let theme = match args.theme.as_deref().or(link.shown("theme")) {
         Some("auto") => None,
@@ -139,21 +118,14 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
         _ => Some(Theme::Light),
     };
     let size = (frames[still_index].width, frames[still_index].height);
-    Ok(svg::file(
-        &frames,
-        still_index,
-        theme,
-        scale_to_fit(size, args.width, args.height),
-    ))
+    Ok(svg::file(&frames, still_index, theme, scale_to_fit(size, args.width, args.height)))
 }
 
 /// Computes the finding that the web page would show for this link.
 fn compute_finding(args: &Render, link: &Link, run: &Run) -> Result<Finding, Issues> {
     let mut brief = Brief::of(link);
     brief.figure = args.figure.clone().or(brief.figure);
-    let comparison = brief
-        .step
-        .and_then(|index| step_comparison(&link.original, index));
+    let comparison = brief.step.and_then(|index| step_comparison(&link.original, index));
     Finder::default().find(&link.document, run, comparison.as_ref(), &brief)
 }
 
@@ -165,11 +137,7 @@ fn choose_picture<'a>(
     finding: &'a Finding,
 ) -> PictureChoice<'a> {
     let view = link.shown("view");
-    let first_chart = run
-        .summary
-        .charts
-        .first()
-        .filter(|_| view == Some("charts"));
+    let first_chart = run.summary.charts.first().filter(|_| view == Some("charts"));
     let choices = [
         args.chart.as_deref().map(PictureChoice::Chart),
         args.figure.as_deref().map(PictureChoice::Figure),
@@ -178,11 +146,7 @@ fn choose_picture<'a>(
         link.shown("figure").map(PictureChoice::Figure),
         (view != Some("diagram")).then_some(PictureChoice::Figure(&finding.figure)),
     ];
-    choices
-        .into_iter()
-        .flatten()
-        .next()
-        .unwrap_or(PictureChoice::Figure(DIAGRAM))
+    choices.into_iter().flatten().next().unwrap_or(PictureChoice::Figure(DIAGRAM))
 }
 
 /// Computes the animation's playback speed. Playback slows down at the story's cues if the scenario and seed are unchanged, and otherwise at the run's
@@ -190,21 +154,14 @@ fn choose_picture<'a>(
 fn speed_profile(link: &Link, scenario: &Scenario, run: &Run) -> SpeedProfile {
     let is_unchanged = link.seed == DEFAULT_SEED && link.document.value() == link.original.value();
     let cues = scenario.story.cues.iter().filter(|_| is_unchanged);
-    let mut cue_timings: Vec<_> = cues
-        .map(|cue| (cue.at.as_secs(), cue.lasts.map_or(0.0, Span::as_secs)))
-        .collect();
+    let mut cue_timings: Vec<_> =
+        cues.map(|cue| (cue.at.as_secs(), cue.lasts.map_or(0.0, Span::as_secs))).collect();
     if cue_timings.is_empty() {
         let mut summary = run.summary.clone();
         narration::add(&mut summary, &run.plan, &run.recording);
-        cue_timings.extend(
-            narration::cues(&summary)
-                .iter()
-                .map(|cue| (cue.from, cue.to - cue.from)),
-        );
+        cue_timings
+            .extend(narration::cues(&summary).iter().map(|cue| (cue.from, cue.to - cue.from)));
     }
-    let cues: Vec<_> = cue_timings
-        .iter()
-        .map(|event| (event.0, String::new()))
-        .collect();
+    let cues: Vec<_> = cue_timings.iter().map(|event| (event.0, String::new())).collect();
     SpeedProfile::new(run.summary.duration, &cues, &cue_timings)
 }

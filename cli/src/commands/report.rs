@@ -57,15 +57,11 @@ pub(super) fn print_stress_report(options: &Report) -> Result<Holds, Issues> {
     caveats.extend(plan_caveats(&baseline));
     caveats.extend(baseline_caveats.get().cloned().unwrap_or_default());
     let entries = report.findings.iter().enumerate().map(|(rank, finding)| {
-        let is_searched = options
-            .fixes
-            .map_or(report.is_top(rank), |fixes| rank < fixes);
+        let is_searched = options.fixes.map_or(report.is_top(rank), |fixes| rank < fixes);
         let address = Link::to(finding.document.clone()).address();
         FindingEntry {
             finding,
-            link: Link::follow(&address)
-                .is_ok()
-                .then(|| format!("{}{address}", options.base)),
+            link: Link::follow(&address).is_ok().then(|| format!("{}{address}", options.base)),
             is_searched,
             fix: is_searched.then(|| finding.fix(&simulator)).flatten(),
         }
@@ -79,10 +75,7 @@ pub(super) fn print_stress_report(options: &Report) -> Result<Holds, Issues> {
     } else {
         print_text(&report, &caveats, entries, options, &progress)?;
     }
-    Ok(options
-        .fail_on_harm
-        .as_ref()
-        .map_or(Holds::Yes, |kinds| check_harm(&report, kinds)))
+    Ok(options.fail_on_harm.as_ref().map_or(Holds::Yes, |kinds| check_harm(&report, kinds)))
 }
 
 /// Decides whether the report passes `--fail-on-harm` for the given kinds of weakness.
@@ -94,11 +87,7 @@ fn check_harm(report: &StressReport, kinds: &[Weakness]) -> Holds {
     };
     if report.findings.iter().any(is_failure) {
         Holds::No
-    } else if report
-        .not_tested
-        .iter()
-        .any(|untested| is_selected(untested.weakness))
-    {
+    } else if report.not_tested.iter().any(|untested| is_selected(untested.weakness)) {
         Holds::Undecided
     } else {
         Holds::Yes
@@ -122,19 +111,11 @@ fn print_text<'a>(
         let section_caveats = caveats
             .iter()
             .filter(|caveat| (caveat.code == CaveatCode::Assumption) == is_assumption);
-        print_section(
-            title,
-            &section_caveats.map(ToString::to_string).collect::<Vec<_>>(),
-            None,
-        )?;
+        print_section(title, &section_caveats.map(ToString::to_string).collect::<Vec<_>>(), None)?;
     }
     let (mut notes, mut omitted_link_note) = (report.notes.clone(), None);
     for (rank, entry) in (1..).zip(entries) {
-        let title = format!(
-            "{rank}. {}: {}",
-            entry.finding.weakness.label(),
-            entry.finding.title
-        );
+        let title = format!("{rank}. {}: {}", entry.finding.weakness.label(), entry.finding.title);
         let link = match &entry.link {
             Some(link) if options.markdown => Ok(format!("[Open this run](<{link}>)")),
             Some(link) if link.len() <= MAX_LINK_LENGTH => Ok(format!("Run: {link}")),
@@ -149,9 +130,7 @@ fn print_text<'a>(
     notes.extend(omitted_link_note.map(str::to_owned));
     let finding_count = report.findings.len();
     if options.fixes.is_none() && !(0..finding_count).all(|rank| report.is_top(rank)) {
-        notes.push(format!(
-            "Use --fixes {finding_count} to search for a fix for every finding."
-        ));
+        notes.push(format!("Use --fixes {finding_count} to search for a fix for every finding."));
     }
     print_section("Not tested", &report.not_tested_by_reason(), None)?;
     print_section("No harm", &report.survived, None)?;
@@ -166,17 +145,9 @@ fn format_section(
     link: Option<String>,
     is_markdown: bool,
 ) -> String {
-    let (heading, bullet) = if is_markdown {
-        ("## ", "- ")
-    } else {
-        ("", "  ")
-    };
+    let (heading, bullet) = if is_markdown { ("## ", "- ") } else { ("", "  ") };
     let escape = |text: &str| {
-        if is_markdown {
-            markdown_text(text)
-        } else {
-            output::sanitize_line(text)
-        }
+        if is_markdown { markdown_text(text) } else { output::sanitize_line(text) }
     };
     let mut text = String::new();
     if !lines.is_empty() {
@@ -193,11 +164,7 @@ impl FindingEntry<'_> {
         let mut lines = self.finding.sentences();
         match &self.fix {
             Some((fix, passes)) => {
-                let label = if *passes {
-                    "Fix: "
-                } else {
-                    "Best partial fix: "
-                };
+                let label = if *passes { "Fix: " } else { "Best partial fix: " };
                 lines.extend(super::lint::change_lines(label, fix));
             }
             None if self.is_searched => lines.push("No fix was found.".to_owned()),
@@ -213,11 +180,7 @@ impl FindingEntry<'_> {
             value["scenario"] = self.finding.document.value().clone();
         }
         value["fix_searched"] = json!(self.is_searched);
-        value["fix"] = json!(
-            self.fix
-                .as_ref()
-                .map(|(fix, _)| super::lint::advice_json(fix))
-        );
+        value["fix"] = json!(self.fix.as_ref().map(|(fix, _)| super::lint::advice_json(fix)));
         value["fix_passes"] = json!(self.fix.as_ref().map(|(_, passes)| passes));
         value
     }

@@ -28,10 +28,7 @@ const EVENTS_PER_SLICE: u32 = 100_000;
 /// If the scenario is invalid.
 pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let (junit, markdown) = (run.junit.as_deref(), run.markdown.as_deref());
-    files::check_outputs(
-        &run.selection.source,
-        &[("--junit", junit), ("--markdown", markdown)],
-    )?;
+    files::check_outputs(&run.selection.source, &[("--junit", junit), ("--markdown", markdown)])?;
     let link = run.selection.load()?;
     let scenario = link.document.scenario()?;
     let time_limit = run.max_seconds.map(Duration::from_secs);
@@ -44,13 +41,7 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     let explanation = if run.json {
         Explanation::default()
     } else {
-        Explanation::of(
-            &finished_run,
-            &link.document,
-            &scenario,
-            &diagnosis,
-            link.seed,
-        )
+        Explanation::of(&finished_run, &link.document, &scenario, &diagnosis, link.seed)
     };
     let report = Report {
         title: scenario.title.clone(),
@@ -99,11 +90,7 @@ fn simulate_and_diagnose(
     let recording = Arc::new(simulate_in_slices(simulation, time_limit));
     let _progress = Progress::spinner("checking the run");
     let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
-    let run = experiment::Run {
-        plan,
-        recording,
-        summary,
-    };
+    let run = experiment::Run { plan, recording, summary };
     let mut diagnosis = Diagnosis::of(&run, seed);
     diagnosis.caveats.splice(0..0, caveats);
     (run, diagnosis)
@@ -188,9 +175,7 @@ mod tests {
         let logged_lines = |slices: u32| -> Vec<_> {
             let mut log = ProgressLog::default();
             let fractions = (1..slices).map(|slice| f64::from(slice) / f64::from(slices));
-            fractions
-                .filter_map(|fraction| log.record_slice(fraction))
-                .collect()
+            fractions.filter_map(|fraction| log.record_slice(fraction)).collect()
         };
         assert_eq!(logged_lines(20), [""; 0]);
         assert_eq!(logged_lines(40), ["Still simulating: 50 % done."]);

@@ -22,20 +22,15 @@ pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
     let link = args.selection.load()?;
     super::study::print_caveats(&link.document);
     let title = link.document.scenario()?.title.clone();
-    let bounds = Bounds {
-        runs: args.runs,
-        faults: args.faults,
-        want: args.want.clone(),
-    };
+    let bounds = Bounds { runs: args.runs, faults: args.faults, want: args.want.clone() };
     let progress = Progress::bar("searching", args.runs as usize, "runs");
     let search = run_experiment(Search::new(link, bounds)?, args.jobs, |search| {
         show_progress(search, &progress);
     });
     let explanation = progress.finish_after(|| search.finding().map(Finding::tell).transpose())?;
     let to_save = search.finding().zip(args.save.as_deref());
-    let save_result = to_save.map_or(Ok(String::new()), |(finding, file)| {
-        save_failing_scenario(finding, file)
-    });
+    let save_result =
+        to_save.map_or(Ok(String::new()), |(finding, file)| save_failing_scenario(finding, file));
     if args.json {
         output::print_json(&to_json(&search, explanation.as_ref()))?;
     } else {
@@ -44,10 +39,7 @@ pub(super) fn search(args: &arguments::Search) -> Result<Holds, Issues> {
             _ => no_finding_text(&search),
         };
         let save_note = save_result.as_deref().unwrap_or_default();
-        output::print(&sanitize(&format!(
-            "{}\n\n{text}{save_note}",
-            sanitize_line(&title)
-        )))?;
+        output::print(&sanitize(&format!("{}\n\n{text}{save_note}", sanitize_line(&title))))?;
     }
     save_result.map(|_| search.outcome())
 }
@@ -57,18 +49,9 @@ fn save_failing_scenario(finding: &Finding, file: &Path) -> Result<String, Issue
     files::write(file, &(finding.link.document.pretty() + "\n"))?;
     let name = file.to_string_lossy();
     // Pass the file on standard input if `run` would mistake its name for a flag, a lab or a link.
-    let redirect = if name.starts_with('-') || !source::is_file(&name) {
-        "- < "
-    } else {
-        ""
-    };
-    let (name, seed) = (
-        shlex::try_quote(&name).unwrap_or_default(),
-        finding.link.seed,
-    );
-    Ok(format!(
-        "\nSaved: netsplit run {redirect}{name} --seed {seed}\n"
-    ))
+    let redirect = if name.starts_with('-') || !source::is_file(&name) { "- < " } else { "" };
+    let (name, seed) = (shlex::try_quote(&name).unwrap_or_default(), finding.link.seed);
+    Ok(format!("\nSaved: netsplit run {redirect}{name} --seed {seed}\n"))
 }
 
 fn show_progress(search: &Search, progress: &Progress) {
@@ -154,10 +137,7 @@ fn no_finding_text(search: &Search) -> String {
 
 /// Lists the inconclusive runs, grouped by reason.
 fn inconclusive_text(search: &Search) -> String {
-    let (total, runs) = (
-        format_count(search.tried()),
-        format_count(search.inconclusive().runs),
-    );
+    let (total, runs) = (format_count(search.tried()), format_count(search.inconclusive().runs));
     let heading = format!("Inconclusive runs, which do not count as passing: {runs} of {total}");
     format_section(&heading, &search.inconclusive().lines())
 }
@@ -203,11 +183,7 @@ fn cause_text(search: &Search, finding: &Finding, explanation: &Told) -> String 
 /// Describes the same measurement without the faults, which shows the design's margin.
 fn fault_free_text(explanation: &Told) -> String {
     let baseline = explanation.without.as_ref();
-    let fault_phrase = if explanation.faults.len() == 1 {
-        "this fault"
-    } else {
-        "these faults"
-    };
+    let fault_phrase = if explanation.faults.len() == 1 { "this fault" } else { "these faults" };
     let text =
         baseline.map(|result| format!("Without {fault_phrase}\n  {}\n\n", sanitize_line(result)));
     text.unwrap_or_default()
@@ -226,10 +202,7 @@ fn search_effort_text(search: &Search, finding: &Finding) -> String {
     let run_number = format_count(search.tried());
     let shrink_note = match finding.runs {
         0 => String::new(),
-        runs => format!(
-            "; shrinking took {}",
-            crate::report::counted(runs as usize, "more run")
-        ),
+        runs => format!("; shrinking took {}", crate::report::counted(runs as usize, "more run")),
     };
     format!("Found in run {run_number}, {faults_phrase}{shrink_note}.\n\n")
 }
@@ -253,8 +226,6 @@ fn format_count(number: u32) -> String {
 }
 
 fn indented_lines(entries: &[String]) -> String {
-    let lines = entries
-        .iter()
-        .map(|line| format!("  {}\n", sanitize_line(line)));
+    let lines = entries.iter().map(|line| format!("  {}\n", sanitize_line(line)));
     lines.collect()
 }

@@ -30,10 +30,7 @@ pub(super) fn warn_unused_seed(seed: u32, seeds: u32) {
 
 /// Prints the notices that need no run.
 pub(super) fn print_notices<'a>(designs: impl Iterator<Item = (String, &'a Design)>) {
-    print_grouped(
-        designs.map(|(name, design)| (name, plan_caveats(design.plan()))),
-        "",
-    );
+    print_grouped(designs.map(|(name, design)| (name, plan_caveats(design.plan()))), "");
 }
 
 /// Prints the notices that [`run_seed`] returned for each named design.
@@ -55,10 +52,7 @@ fn print_grouped(designs: impl Iterator<Item = (String, Vec<Caveat>)>, scope: &s
         output::print_note(&match count {
             _ if count >= design_count => format!("Notice{scope}: {notice}"),
             1 => format!("Notice for {first_design}{scope}: {notice}"),
-            _ => format!(
-                "Notice for {first_design} and {} more{scope}: {notice}",
-                count - 1
-            ),
+            _ => format!("Notice for {first_design} and {} more{scope}: {notice}", count - 1),
         });
     }
 }
@@ -71,21 +65,13 @@ pub(super) fn print_assumptions<'a>(
     let mut printed_kinds = [false, false, false, !shows_cost];
     for (index, (name, design)) in designs.enumerate() {
         let assumptions = Assumptions::of(design.plan());
-        for (text, is_printed) in [
-            &assumptions.fit,
-            &assumptions.capacity,
-            &assumptions.slos,
-            &assumptions.prices,
-        ]
-        .into_iter()
-        .zip(&mut printed_kinds)
+        for (text, is_printed) in
+            [&assumptions.fit, &assumptions.capacity, &assumptions.slos, &assumptions.prices]
+                .into_iter()
+                .zip(&mut printed_kinds)
         {
             if let Some(text) = text.as_ref().filter(|_| !*is_printed) {
-                let design_suffix = if index == 0 {
-                    String::new()
-                } else {
-                    format!(" for {name}")
-                };
+                let design_suffix = if index == 0 { String::new() } else { format!(" for {name}") };
                 let caveat = CaveatCode::Assumption.with(text.clone());
                 output::print_note(&format!("Notice{design_suffix}: {caveat}"));
                 *is_printed = true;
@@ -132,10 +118,7 @@ pub(super) fn run_seed(
     metrics: Option<&[&str]>,
 ) -> (Answers, Option<Vec<Caveat>>) {
     if seed != DEFAULT_SEED {
-        return (
-            metrics.map_or_else(|| design.run(seed), |ids| design.run_for(seed, ids)),
-            None,
-        );
+        return (metrics.map_or_else(|| design.run(seed), |ids| design.run_for(seed, ids)), None);
     }
     let (answers, caveats) = run_design_with_caveats(design, seed, metrics);
     (answers, Some(run_only_caveats(design.plan(), &caveats)))
@@ -155,18 +138,12 @@ pub(super) fn run_jobs(
         baseline_caveats.get_or_init(|| run_only_caveats(job.plan(), &caveats));
         summary
     };
-    jobs.par_iter()
-        .enumerate()
-        .map(|(index, job)| progress.run_step(|| run(index, job)))
-        .collect()
+    jobs.par_iter().enumerate().map(|(index, job)| progress.run_step(|| run(index, job))).collect()
 }
 
 /// Wraps each assumption text in a caveat.
 pub(super) fn assumption_caveats(texts: &[String]) -> Vec<Caveat> {
-    texts
-        .iter()
-        .map(|text| CaveatCode::Assumption.with(text.clone()))
-        .collect()
+    texts.iter().map(|text| CaveatCode::Assumption.with(text.clone())).collect()
 }
 
 /// Returns the outcome of a study over many runs, and prints the reason if it is inconclusive.
@@ -181,9 +158,7 @@ pub(super) fn report_outcome<'a>(
             "In {missed_fault_runs} of {total} runs, no target of a fault existed while it was active, so that fault had no effect."
         ));
     }
-    let inconclusive_runs = runs
-        .filter(|(design, run)| design.is_inconclusive(run))
-        .count();
+    let inconclusive_runs = runs.filter(|(design, run)| design.is_inconclusive(run)).count();
     if truncated_runs > 0 {
         output::print_note(&format!(
             "Inconclusive: {truncated_runs} of {total} runs were truncated by a resource limit, so their metrics are excluded. {}",

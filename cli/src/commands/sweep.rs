@@ -54,13 +54,7 @@ impl<'a> SweepRun<'a> {
         } else {
             (design.run_for(seed, metrics), None)
         };
-        Self {
-            settings,
-            design,
-            seed,
-            results,
-            caveats,
-        }
+        Self { settings, design, seed, results, caveats }
     }
 
     fn is_inconclusive(&self) -> bool {
@@ -86,15 +80,11 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     let designs = designs.collect::<Result<Vec<_>, Issues>>()?;
     if sweep.batch.is_none() {
         warn_unused_seed(link.seed, sweep.seeds);
-        let named_designs = designs
-            .iter()
-            .map(|(settings, design)| (label(settings), design));
+        let named_designs = designs.iter().map(|(settings, design)| (label(settings), design));
         print_notices(named_designs.clone());
         print_assumptions(named_designs, sweep.metrics.iter().any(|id| is_cost(id)));
     }
-    let tasks = designs
-        .iter()
-        .flat_map(|design| (1..=sweep.seeds).map(move |seed| (design, seed)));
+    let tasks = designs.iter().flat_map(|design| (1..=sweep.seeds).map(move |seed| (design, seed)));
     let shard_tasks = tasks
         .zip(first_run..)
         .filter(|(_, index)| batch.contains(index) && sweep.shard.contains_run(*index as usize))
@@ -113,11 +103,8 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
     if sweep.batch.is_some() {
         output::print(&format_json_lines(&sweep.metrics, &runs))?;
     } else {
-        let metrics = select_metrics(
-            &sweep.metrics,
-            &runs,
-            designs.first().map(|(_, design)| design),
-        )?;
+        let metrics =
+            select_metrics(&sweep.metrics, &runs, designs.first().map(|(_, design)| design))?;
         let ids: Vec<_> = metrics.iter().map(|metric| metric.id.clone()).collect();
         if sweep.describe {
             let sweep_json = json!({ "axes": space.axes(), "seeds": sweep.seeds, "metrics": ids });
@@ -131,9 +118,7 @@ pub(super) fn sweep(sweep: &Sweep) -> Result<Holds, Issues> {
             OutputFormat::Json => format_json_lines(&ids, &runs),
         }))?;
     }
-    Ok(report_outcome(
-        runs.iter().map(|run| (run.design, &run.results)),
-    ))
+    Ok(report_outcome(runs.iter().map(|run| (run.design, &run.results))))
 }
 
 /// The label of a design and its caveats on seed 1, which is simulated if another shard has that run.
@@ -142,9 +127,8 @@ fn named_caveats(
     runs: &[SweepRun<'_>],
 ) -> (String, Vec<Caveat>) {
     let mut design_runs = runs.iter().filter(|run| run.settings == *settings);
-    let caveats = design_runs
-        .find_map(|run| run.caveats.clone())
-        .or_else(|| run_seed(design, 1, None).1);
+    let caveats =
+        design_runs.find_map(|run| run.caveats.clone()).or_else(|| run_seed(design, 1, None).1);
     (label(settings), caveats.unwrap_or_default())
 }
 
@@ -162,33 +146,18 @@ fn select_metrics(
     runs: &[SweepRun<'_>],
     design: Option<&Design>,
 ) -> Result<Vec<Metric>, Issues> {
-    let all_metrics = || {
-        design
-            .map(|design| design.run(1).metrics)
-            .unwrap_or_default()
-    };
-    let known_metrics = runs
-        .first()
-        .map_or_else(all_metrics, |run| run.results.metrics.clone());
+    let all_metrics = || design.map(|design| design.run(1).metrics).unwrap_or_default();
+    let known_metrics = runs.first().map_or_else(all_metrics, |run| run.results.metrics.clone());
     let find_metric = |id: &str| known_metrics.iter().find(|metric| metric.id == id).cloned();
     if requested_ids.is_empty() {
-        return Ok(DEFAULT_METRICS
-            .iter()
-            .filter_map(|id| find_metric(id))
-            .collect());
+        return Ok(DEFAULT_METRICS.iter().filter_map(|id| find_metric(id)).collect());
     }
     let selected = requested_ids.iter().map(|id| {
         find_metric(id).ok_or_else(|| {
             let ids: Vec<_> = all_metrics().into_iter().map(|metric| metric.id).collect();
-            let message = format!(
-                "expected a metric of this scenario ({}), found \"{id}\"",
-                ids.join(", ")
-            );
-            Issue {
-                path: id.clone(),
-                problem: message,
-            }
-            .into()
+            let message =
+                format!("expected a metric of this scenario ({}), found \"{id}\"", ids.join(", "));
+            Issue { path: id.clone(), problem: message }.into()
         })
     });
     selected.collect()
@@ -214,27 +183,16 @@ fn format_table(
         let cells = metrics.iter().map(|metric| {
             let estimate = metric_mean(metric, settings, &groups);
             let domain = Domain::of(&metric.id, metric.unit);
-            estimate.map_or_else(
-                || "-".to_owned(),
-                |mean| format_estimate(metric.unit, domain, mean),
-            )
+            estimate
+                .map_or_else(|| "-".to_owned(), |mean| format_estimate(metric.unit, domain, mean))
         });
-        let failed_count = point_runs
-            .iter()
-            .filter(|run| has_failed_check(&run.results))
-            .count();
-        let undecided_note = match point_runs
-            .iter()
-            .filter(|run| run.is_inconclusive())
-            .count()
-        {
+        let failed_count = point_runs.iter().filter(|run| has_failed_check(&run.results)).count();
+        let undecided_note = match point_runs.iter().filter(|run| run.is_inconclusive()).count() {
             0 => String::new(),
             count => format!(" ({count} inconclusive)"),
         };
-        let cells = cells.chain([format!(
-            "{failed_count} of {}{undecided_note}",
-            point_runs.len()
-        )]);
+        let cells =
+            cells.chain([format!("{failed_count} of {}{undecided_note}", point_runs.len())]);
         let values = settings.iter().map(|(_, value)| value.clone());
         let cells: Vec<_> = values.chain(cells).collect();
         table.add_row(&cells.iter().map(String::as_str).collect::<Vec<_>>());
@@ -277,9 +235,7 @@ fn tipping_point_text(
             .filter(|estimate| !(is_inconclusive && limit.holds(estimate.mean)))
     };
     let means = series.iter().map(|settings| conclusive_mean(settings));
-    let values = series
-        .iter()
-        .filter_map(|settings| Some(settings.last()?.1.clone()));
+    let values = series.iter().filter_map(|settings| Some(settings.last()?.1.clone()));
     let sentence = limit.says(&values.collect::<Vec<_>>(), &means.collect::<Vec<_>>());
     let split_settings = series.first().and_then(|settings| settings.split_last());
     let fixed_settings = split_settings.map_or(&[][..], |(_, others)| others);
@@ -336,11 +292,7 @@ fn format_csv(axes: &[Axis], metrics: &[Metric], runs: &[SweepRun<'_>]) -> Strin
             .collect();
         cells.join(",") + "\n"
     };
-    heading
-        .iter()
-        .map(|title| cell(title))
-        .collect::<Vec<_>>()
-        .join(",")
+    heading.iter().map(|title| cell(title)).collect::<Vec<_>>().join(",")
         + "\n"
         + &runs.iter().map(format_run).collect::<String>()
 }

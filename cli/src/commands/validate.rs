@@ -39,10 +39,7 @@ pub(super) fn validate(validate: &Validate) -> Result<bool, Issues> {
     } else {
         output::print(&output::sanitize(&format_results(&tasks, &results)))?;
     }
-    Ok(results
-        .iter()
-        .flatten()
-        .all(|row| row.holds || row.is_known_miss()))
+    Ok(results.iter().flatten().all(|row| row.holds || row.is_known_miss()))
 }
 
 /// Selects the reference figures whose topic, name or source contains `only`.
@@ -52,9 +49,7 @@ fn select_tasks<'a>(topics: &'a [Topic], only: &str) -> Vec<ValidationTask<'a>> 
         let matches_reference = matches_filter(&topic.title) || matches_filter(&reference.source);
         let matches_figure = |figure: &Figure| matches_filter(&reference.title(figure));
         let mut reference = reference.clone();
-        reference
-            .figures
-            .retain(|figure| matches_reference || matches_figure(figure));
+        reference.figures.retain(|figure| matches_reference || matches_figure(figure));
         (!reference.figures.is_empty()).then_some(ValidationTask { topic, reference })
     };
     let topic_tasks = |topic: &'a Topic| {
@@ -80,10 +75,7 @@ fn measure_references(tasks: &[ValidationTask<'_>]) -> Result<Vec<Vec<Row>>, Iss
     let run_count = tasks.iter().map(|task| task.reference.runs as usize).sum();
     let progress = Progress::bar("validating", run_count, "runs");
     let limits = run_limits();
-    tasks
-        .par_iter()
-        .map(|task| measure_reference(task, limits, &progress))
-        .collect()
+    tasks.par_iter().map(|task| measure_reference(task, limits, &progress)).collect()
 }
 
 fn measure_reference(
@@ -141,10 +133,7 @@ fn results_table(tasks: &[ValidationTask<'_>], results: &[Vec<Row>]) -> Table {
 fn format_summary(results: &[Vec<Row>]) -> String {
     let rows = || results.iter().flatten();
     let passed_count = rows().filter(|row| row.holds).count();
-    let misses_note = match rows()
-        .filter(|row| !row.holds && row.is_known_miss())
-        .count()
-    {
+    let misses_note = match rows().filter(|row| !row.holds && row.is_known_miss()).count() {
         0 => String::new(),
         count => format!(" Known misses, which do not affect the exit code: {count}."),
     };

@@ -47,9 +47,7 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     if args.json {
         output::print_json(&report)?;
     } else {
-        let counted_failures = Harm::Failures
-            .parts(&Facts::new(&run.plan, &run.recording))
-            .len();
+        let counted_failures = Harm::Failures.parts(&Facts::new(&run.plan, &run.recording)).len();
         output::print(&sanitize(&report.text(counted_failures)))?;
     }
     Ok(true)
@@ -73,11 +71,7 @@ impl Report<'_> {
             self.events.map(format_event_delays),
             Some(format_latency_breakdown(self.why)),
         ];
-        sections
-            .into_iter()
-            .flatten()
-            .collect::<Vec<_>>()
-            .join("\n")
+        sections.into_iter().flatten().collect::<Vec<_>>().join("\n")
     }
 }
 
@@ -86,11 +80,7 @@ fn format_failures(failures: &Failures, counted_failures: usize) -> String {
     let mut table = Table::new(0..2);
     table.add_row(&["share", "--request", "cause"]);
     for cause in &failures.causes {
-        table.add_row(&[
-            &Unit::Share.print(cause.share),
-            &cause.example.to_string(),
-            &cause.says,
-        ]);
+        table.add_row(&[&Unit::Share.print(cause.share), &cause.example.to_string(), &cause.says]);
     }
     let in_flight = match (failures.failed as usize).saturating_sub(counted_failures) {
         0 => String::new(),
@@ -98,29 +88,18 @@ fn format_failures(failures: &Failures, counted_failures: usize) -> String {
             " Unlike `availability`, this counts requests that were still in flight at the end and no slower than usual (requests: {count})."
         ),
     };
-    format!(
-        "{}{in_flight}\n{}",
-        sanitize_line(&failures.says),
-        table.text()
-    )
+    format!("{}{in_flight}\n{}", sanitize_line(&failures.says), table.text())
 }
 
 fn format_event_delays(events: &EventDelays) -> String {
     let mut table = Table::new(0..2);
-    let parts = events
-        .parts
-        .iter()
-        .map(|part| (part.slow, part.usual, part.says.as_str()));
+    let parts = events.parts.iter().map(|part| (part.slow, part.usual, part.says.as_str()));
     if !events.parts.is_empty() {
         table.add_row(&["slow", "typical", ""]);
         for (slow, typical, label) in
             parts.chain([(events.slow, events.usual, "total, from publish to handled")])
         {
-            table.add_row(&[
-                &Unit::Seconds.print(slow),
-                &Unit::Seconds.print(typical),
-                label,
-            ]);
+            table.add_row(&[&Unit::Seconds.print(slow), &Unit::Seconds.print(typical), label]);
         }
     }
     format!("{}\n{}", sanitize_line(&events.says), table.text())
@@ -149,11 +128,7 @@ fn format_latency_breakdown(why: &Why) -> String {
     }
     add_row(&mut table, why.slow.mean, why.usual.mean, "latency");
     let slowest_waterfall = why.shown.first().map(format_waterfall).unwrap_or_default();
-    let next_slowest = why
-        .shown
-        .iter()
-        .skip(1)
-        .map(|waterfall| waterfall.request.to_string());
+    let next_slowest = why.shown.iter().skip(1).map(|waterfall| waterfall.request.to_string());
     let next_slowest: Vec<_> = next_slowest.collect();
     let [p99, slow_count, typical_count] = [
         Unit::Seconds.print(why.slow.from),
@@ -184,9 +159,5 @@ fn format_waterfall(request: &Waterfall) -> String {
         0 => String::new(),
         more => format!("  and {more} more\n"),
     };
-    format!(
-        "  {}\n{}{omitted_note}",
-        sanitize_line(&request.says),
-        table.text()
-    )
+    format!("  {}\n{}{omitted_note}", sanitize_line(&request.says), table.text())
 }

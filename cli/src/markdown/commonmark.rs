@@ -64,9 +64,7 @@ fn is_closed_fence(fence: &str, body: &str) -> bool {
     let fence = fence.trim();
     let marker = fence.chars().next().unwrap_or('`');
     let delimiter = &fence[..fence.len() - fence.trim_start_matches(marker).len()];
-    let has_inner_fence = body
-        .lines()
-        .any(|line| line.trim_start().starts_with(delimiter));
+    let has_inner_fence = body.lines().any(|line| line.trim_start().starts_with(delimiter));
     fence[delimiter.len()..].ends_with(delimiter) && !has_inner_fence
 }
 
@@ -85,12 +83,8 @@ fn classify_fence(info: &str) -> FenceKind {
     let is_directive = info.starts_with('{') && !first_word.starts_with(['.', '#']);
     let is_code = is_directive && CODE_DIRECTIVES.contains(&first_word);
     let language = words.get(usize::from(is_code)).copied().unwrap_or_default();
-    let is_class = |word: &&str| {
-        matches!(
-            word.strip_prefix('.'),
-            Some(FENCE_LANGUAGE | "language-netsplit")
-        )
-    };
+    let is_class =
+        |word: &&str| matches!(word.strip_prefix('.'), Some(FENCE_LANGUAGE | "language-netsplit"));
     if language.eq_ignore_ascii_case(FENCE_LANGUAGE) || words.iter().any(is_class) {
         FenceKind::Block
     } else if is_directive && !is_code || first_word == "mdx-code-block" {
@@ -102,10 +96,7 @@ fn classify_fence(info: &str) -> FenceKind {
 
 /// Splits the opening line of a `netsplit` fence into its list or quote prefix, its delimiter and its info string.
 pub(super) fn parse_opening_fence(line: &str) -> Option<(&str, &str, &str)> {
-    let start = ["```", "~~~", ":::"]
-        .iter()
-        .filter_map(|delimiter| line.find(delimiter))
-        .min()?;
+    let start = ["```", "~~~", ":::"].iter().filter_map(|delimiter| line.find(delimiter)).min()?;
     let (prefix, rest) = line.split_at(start);
     let info = rest.trim_start_matches(rest.chars().next()?);
     let is_prefix_char =
@@ -117,16 +108,10 @@ pub(super) fn parse_opening_fence(line: &str) -> Option<(&str, &str, &str)> {
 
 /// Blanks the options that start a directive: lines such as `:caption: Retries`, or YAML between two `---` lines.
 pub(super) fn without_options(body: &str) -> String {
-    let mut option_lines = body
-        .lines()
-        .take_while(|line| line.starts_with(':'))
-        .count();
+    let mut option_lines = body.lines().take_while(|line| line.starts_with(':')).count();
     if body.starts_with("---\n")
         && let Some(end) = body.lines().skip(1).position(|line| line == "---")
-        && body
-            .lines()
-            .skip(end + 2)
-            .any(|line| !line.trim().is_empty())
+        && body.lines().skip(end + 2).any(|line| !line.trim().is_empty())
     {
         option_lines = end + 2;
     }
@@ -145,18 +130,11 @@ fn to_commonmark(document: &str) -> String {
         if let Some((prefix, delimiter, info)) = parse_opening_fence(line) {
             in_colon_fence = delimiter.starts_with(':');
             let prefix = prefix.replace([':', '~'], "-");
-            text.extend([
-                prefix.as_str(),
-                if in_colon_fence { "~~~" } else { delimiter },
-                info,
-            ]);
+            text.extend([prefix.as_str(), if in_colon_fence { "~~~" } else { delimiter }, info]);
         } else if in_colon_fence && line.trim_start_matches([' ', '\t', '>']).starts_with(":::") {
             in_colon_fence = false;
             text.push_str(&line.replace(':', "~"));
-        } else if CONTAINER_PREFIXES
-            .iter()
-            .any(|start| rest.starts_with(start))
-        {
+        } else if CONTAINER_PREFIXES.iter().any(|start| rest.starts_with(start)) {
             text.extend([indentation, "-   ", rest]);
         } else {
             text.push_str(line);

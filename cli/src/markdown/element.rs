@@ -19,36 +19,24 @@ pub(super) fn extract_embeds(rest: &mut String) -> Vec<Embed> {
         };
         let inner = &text[OPEN_TAG.len() + tag_length..];
         let inner = inner.find(CLOSE_TAG).map_or("", |end| &inner[..end]);
-        let attribute = |name: &str| {
-            attributes
-                .iter()
-                .find(|&&(key, _)| key == name)
-                .map(|&(_, value)| value)
-        };
+        let attribute =
+            |name: &str| attributes.iter().find(|&&(key, _)| key == name).map(|&(_, value)| value);
         let is_neutral = |name: &str| {
             NEUTRAL_ATTRIBUTES.split(' ').any(|neutral| neutral == name)
                 || name.starts_with("data-")
                 || name.starts_with("aria-")
         };
         let has_overrides = attributes.iter().any(|(name, _)| !is_neutral(name));
-        let (line, end) = (
-            line_at(rest, start),
-            start + OPEN_TAG.len() + tag_length + inner.len(),
-        );
+        let (line, end) = (line_at(rest, start), start + OPEN_TAG.len() + tag_length + inner.len());
         let content = if attribute("lab").or(attribute("link")).is_some() {
             continue;
         } else if let Some(path) = attribute("src") {
             Content::File(unescape_html(path), has_overrides)
-        } else if let Some((block, is_raw)) = attribute("source")
-            .map(|source| (source, false))
-            .or(find_block(inner))
+        } else if let Some((block, is_raw)) =
+            attribute("source").map(|source| (source, false)).or(find_block(inner))
         {
             let offset = block.as_ptr().addr() - text.as_ptr().addr();
-            let block = if is_raw {
-                block.to_owned()
-            } else {
-                unescape_html(block)
-            };
+            let block = if is_raw { block.to_owned() } else { unescape_html(block) };
             if has_overrides {
                 Content::Unknown(block.lines().any(unchecked::has_expect))
             } else {
@@ -96,11 +84,7 @@ fn parse_attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
 
 /// Finds the block in an element's content. The flag is true for raw text, in which HTML character references are not decoded.
 fn find_block(inner: &str) -> Option<(&str, bool)> {
-    for (open, close) in [
-        ("<script", "</script>"),
-        ("<code", "</code>"),
-        ("<pre", "</pre>"),
-    ] {
+    for (open, close) in [("<script", "</script>"), ("<code", "</code>"), ("<pre", "</pre>")] {
         if let Some(range) = delimited_ranges(inner, open, close).pop() {
             let (_, text) = inner[range.start..range.end - close.len()].split_once('>')?;
             let is_expression = text.trim_start().starts_with("{`") || text.contains("<span");
@@ -115,9 +99,7 @@ fn find_block(inner: &str) -> Option<(&str, bool)> {
         let line = line.trim_start();
         line.starts_with("{\"")
             || line == "{"
-            || ["lab:", "src:", "nodes:"]
-                .iter()
-                .any(|key| line.starts_with(key))
+            || ["lab:", "src:", "nodes:"].iter().any(|key| line.starts_with(key))
     });
     (has_key && !has_tag && !inner.contains("{`")).then_some((inner, false))
 }
@@ -134,7 +116,5 @@ fn unescape_html(html: &str) -> String {
     ];
     entities
         .iter()
-        .fold(html.to_owned(), |text, (reference, character)| {
-            text.replace(reference, character)
-        })
+        .fold(html.to_owned(), |text, (reference, character)| text.replace(reference, character))
 }

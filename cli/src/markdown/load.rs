@@ -82,14 +82,10 @@ fn resolve_block(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>>
 /// Reads the file at `path`, which is relative to `file`, and returns its name and text.
 fn read_relative(file: &str, path: &str) -> Result<(String, String), Issues> {
     if path.contains("://") || path.starts_with('/') {
-        return Err(Issue::whole(format!(
-            "expected a path relative to this file, found {path}"
-        ))
-        .into());
+        return Err(
+            Issue::whole(format!("expected a path relative to this file, found {path}")).into()
+        );
     }
-    let name = Path::new(file)
-        .with_file_name(path)
-        .to_string_lossy()
-        .into_owned();
+    let name = Path::new(file).with_file_name(path).to_string_lossy().into_owned();
     source::read_file_text(&name).map(|text| (name, text))
 }

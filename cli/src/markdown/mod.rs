@@ -40,24 +40,15 @@ pub(crate) fn is_markdown(name: &str) -> bool {
 
 fn has_extension(name: &str, extensions: &[&str]) -> bool {
     let extension = Path::new(name).extension().unwrap_or_default();
-    extensions
-        .iter()
-        .any(|candidate| extension.eq_ignore_ascii_case(candidate))
+    extensions.iter().any(|candidate| extension.eq_ignore_ascii_case(candidate))
 }
 
 fn find_embeds(name: &str, document: &str) -> Vec<Embed> {
     let is_mdx = has_extension(name, &["mdx"]);
-    let Fences {
-        mut blocks,
-        line_ranges: lines,
-    } = Fences::parse(document);
+    let Fences { mut blocks, line_ranges: lines } = Fences::parse(document);
     let mut unparsed_lines: Vec<_> = document.lines().map(without_code_spans).collect();
     for range in lines {
-        unparsed_lines
-            .iter_mut()
-            .take(range.end - 1)
-            .skip(range.start - 1)
-            .for_each(String::clear);
+        unparsed_lines.iter_mut().take(range.end - 1).skip(range.start - 1).for_each(String::clear);
     }
     let mut rest = unparsed_lines.join("\n");
     let examples = example_lines(&rest, document);
@@ -72,30 +63,18 @@ fn find_embeds(name: &str, document: &str) -> Vec<Embed> {
     let mut other_embeds = extract_delimited_blocks(&mut rest, is_mdx);
     other_embeds.extend(element::extract_embeds(&mut rest));
     other_embeds.extend(unchecked::find_unchecked_blocks(&rest, &examples));
-    blocks.extend(
-        other_embeds
-            .into_iter()
-            .filter(|embed| !examples.contains(&embed.line)),
-    );
+    blocks.extend(other_embeds.into_iter().filter(|embed| !examples.contains(&embed.line)));
     blocks.sort_by_key(|block| block.line);
     blocks
 }
 
 /// Returns the number of the first non-blank line after each example marker.
 fn example_lines(rest: &str, document: &str) -> Vec<usize> {
-    let markers = (1..)
-        .zip(rest.lines())
-        .filter(|(_, line)| line.contains(EXAMPLE_MARKER));
+    let markers = (1..).zip(rest.lines()).filter(|(_, line)| line.contains(EXAMPLE_MARKER));
     let next_text_line = |(marker_line, _)| {
-        (1..)
-            .zip(document.lines())
-            .skip(marker_line)
-            .find(|(_, line)| !line.trim().is_empty())
+        (1..).zip(document.lines()).skip(marker_line).find(|(_, line)| !line.trim().is_empty())
     };
-    markers
-        .filter_map(next_text_line)
-        .map(|(line, _)| line)
-        .collect()
+    markers.filter_map(next_text_line).map(|(line, _)| line).collect()
 }
 
 /// Blanks inline code that could be mistaken for a block or a comment. JSX template literals are kept.
@@ -151,18 +130,11 @@ fn extract_delimited_blocks(rest: &mut String, is_mdx: bool) -> Vec<Embed> {
             continue;
         };
         let is_quoted = lines[index].trim_start().starts_with('>');
-        let body = lines_below[..length].iter().map(|line| {
-            if is_quoted {
-                line.trim_start().trim_start_matches('>')
-            } else {
-                line
-            }
-        });
+        let body = lines_below[..length]
+            .iter()
+            .map(|line| if is_quoted { line.trim_start().trim_start_matches('>') } else { line });
         let body: String = body.flat_map(|line| [line, "\n"]).collect();
-        embeds.push(Embed {
-            line: index + 1,
-            content: Content::Text(without_options(&body)),
-        });
+        embeds.push(Embed { line: index + 1, content: Content::Text(without_options(&body)) });
         lines[index..=index + length + 1].fill("");
     }
     *rest = lines.join("\n");
@@ -176,13 +148,10 @@ fn closing_delimiter(line: &str, is_mdx: bool) -> Option<&str> {
             && (prefix.ends_with("    ") || prefix.contains('\t'));
         return (is_mdx || !is_indented_code).then_some(delimiter);
     }
-    let mut words = line
-        .split([' ', '\t', '"', '{', '}', '<', '>', '%', '-'])
-        .filter(|word| !word.is_empty());
+    let mut words =
+        line.split([' ', '\t', '"', '{', '}', '<', '>', '%', '-']).filter(|word| !word.is_empty());
     let is_tag = words.next() == Some("highlight") && words.next() == Some(FENCE_LANGUAGE);
     let tag_pairs = [("{{", "/highlight"), ("{%", "endhighlight")];
-    let tag_pair = tag_pairs
-        .iter()
-        .find(|(open, _)| is_tag && line.trim_start().starts_with(open));
+    let tag_pair = tag_pairs.iter().find(|(open, _)| is_tag && line.trim_start().starts_with(open));
     tag_pair.map(|(_, close)| *close)
 }

@@ -9,18 +9,13 @@ pub(super) fn find_unchecked_blocks(rest: &str, examples: &[usize]) -> Vec<Embed
     let mut lookalikes: Vec<Embed> = Vec::new();
     let mut add_lookalike = |line, has_expect| {
         lookalikes.pop_if(|last| last.line == line);
-        lookalikes.push(Embed {
-            line,
-            content: Content::Unknown(has_expect),
-        });
+        lookalikes.push(Embed { line, content: Content::Unknown(has_expect) });
     };
     let (mut markup_line, mut scenario_line) = (None, None);
     for (number, line) in (1..).zip(rest.lines()) {
         if is_netsplit_markup(line) || examples.contains(&number) {
             // Enclosing tags may put the Netsplit markup up to two lines below the start of an example.
-            let example = examples
-                .iter()
-                .find(|start| (**start..**start + 3).contains(&number));
+            let example = examples.iter().find(|start| (**start..**start + 3).contains(&number));
             let number = example.copied().unwrap_or(number);
             markup_line = Some(number);
             // An included file is not read, so assume that it has an `expect`.
@@ -62,9 +57,7 @@ pub(super) fn has_expect(line: &str) -> bool {
 fn has_key(line: &str, key: &str) -> bool {
     line.match_indices(key).any(|(at, _)| {
         let (before, after) = (line[..at].trim_end(), &line[at + key.len()..]);
-        let after = after
-            .trim_start_matches("&quot;")
-            .trim_start_matches(['"', '\'', '\\', ' ']);
+        let after = after.trim_start_matches("&quot;").trim_start_matches(['"', '\'', '\\', ' ']);
         let starts_entry = before.is_empty()
             || before.ends_with("\\n")
             || before.ends_with(['-', '>', '{', ',', '"', '\'', ';', '`']);

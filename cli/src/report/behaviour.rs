@@ -26,16 +26,11 @@ use super::transactions::{
 /// The notes on each route.
 fn call_notes(run: &Run, effective: &Value) -> Vec<String> {
     let (topology, mut notes) = (&run.summary.topology, Vec::new());
-    for ((route, totals), series) in topology
-        .routes
-        .iter()
-        .zip(&run.summary.routes)
-        .zip(&run.recording.routes)
+    for ((route, totals), series) in
+        topology.routes.iter().zip(&run.summary.routes).zip(&run.recording.routes)
     {
-        let (callee, repeats) = (
-            &topology.nodes[route.to as usize],
-            totals.attempts.saturating_sub(totals.originals),
-        );
+        let (callee, repeats) =
+            (&topology.nodes[route.to as usize], totals.attempts.saturating_sub(totals.originals));
         let call = &effective["calls"][&route.name];
         notes.extend(retry_note(run, callee, totals, series.window, call));
         notes.extend(slowdown_note(run, callee, totals, effective));
@@ -91,12 +86,7 @@ pub(super) fn behaviour_notes(run: &Run, effective: &Value) -> Vec<String> {
     notes.extend(overlapping_faults_note(&run.summary));
     notes.extend(successive_faults_note(run));
     notes.extend(pause_note(run));
-    notes.extend(
-        run.plan
-            .faults
-            .iter()
-            .find_map(|fault| healed_partition_note(run, fault)),
-    );
+    notes.extend(run.plan.faults.iter().find_map(|fault| healed_partition_note(run, fault)));
     notes.extend(abandoned_sagas_note(run));
     notes.extend(paxos_note(&run.summary, effective));
     notes.extend(round_robin_note(run, effective));
@@ -111,17 +101,12 @@ fn retry_note(
     call: &Value,
 ) -> Option<String> {
     let summary = &run.summary;
-    let repeats = totals
-        .attempts
-        .checked_sub(totals.originals)
-        .filter(|count| *count > 0)?;
+    let repeats = totals.attempts.checked_sub(totals.originals).filter(|count| *count > 0)?;
     let count = |outcome: Outcome| totals.outcomes[outcome as usize];
     let fails_fast = count(Outcome::Refused) + count(Outcome::NotLeader) > count(Outcome::Timeout);
     // While another replica is up, the choice of replica matters, and waiting does not.
     let hits_all_replicas = |fault: &PlannedFault| {
-        callee
-            .member_processes()
-            .all(|process| fault.processes.contains(&process))
+        callee.member_processes().all(|process| fault.processes.contains(&process))
     };
     let is_full_outage =
         count(Outcome::NotLeader) > 0 || run.plan.faults.iter().any(hits_all_replicas);
@@ -189,24 +174,16 @@ fn closed_breaker_note(run: &Run, route: usize, effective: &Value) -> Option<Str
     let threshold = breaker["failures"]
         .as_u64()
         .filter(|_| counts_only_failures && run.recording.sampled == 0)?;
-    let calls = run
-        .recording
-        .guarded
-        .iter()
-        .filter(|call| usize::from(call.asked.route) == route);
-    let mut results: Vec<_> = calls
-        .filter_map(|call| Some((call.asked.process, call.told?)))
-        .collect();
+    let calls = run.recording.guarded.iter().filter(|call| usize::from(call.asked.route) == route);
+    let mut results: Vec<_> =
+        calls.filter_map(|call| Some((call.asked.process, call.told?))).collect();
     results.sort_by_key(|(caller, result)| (*caller, result.turn));
     let by_caller = results.chunk_by(|(left, _), (right, _)| left == right);
     let streaks = by_caller
         .flat_map(|results| results.split(|(_, result)| result.shows == Feedback::Success));
     let longest = streaks
         .map(|streak| {
-            streak
-                .iter()
-                .filter(|(_, result)| result.shows == Feedback::Failure)
-                .count() as u64
+            streak.iter().filter(|(_, result)| result.shows == Feedback::Failure).count() as u64
         })
         .max()?;
     ((1..threshold).contains(&longest) && totals.outcomes[Outcome::BreakerOpen as usize] == 0).then(|| format!(
@@ -226,9 +203,7 @@ fn incident_cost_note(summary: &Summary) -> Option<String> {
 
 /// Explains an amplification that exceeds a call's limit of attempts in the measurement window, but not over the whole run.
 fn amplification_note(totals: &RouteSummary, window: RouteWindow, call: &Value) -> Option<String> {
-    let limit = call["retry"]["attempts"]
-        .as_u64()
-        .filter(|_| window.originals > 0)?;
+    let limit = call["retry"]["attempts"].as_u64().filter(|_| window.originals > 0)?;
     (window.attempts > limit * window.originals && totals.attempts <= limit * totals.originals).then(|| format!(
         "On {}, `amplification` exceeds {limit} only in the measurement window, which includes the retries of earlier requests. Over the whole run it is {:.2}.",
         totals.route,
@@ -247,19 +222,12 @@ fn overlapping_faults_note(summary: &Summary) -> Option<String> {
 
 /// Counts the failed requests that lasted from one fault into the next.
 fn successive_faults_note(run: &Run) -> Option<String> {
-    let faults = || {
-        run.plan
-            .faults
-            .iter()
-            .filter(|fault| fault.does_something())
-    };
+    let faults = || run.plan.faults.iter().filter(|fault| fault.does_something());
     let count = Facts::new(&run.plan, &run.recording)
         .measured()
         .iter()
         .filter(|request| {
-            let ends = faults()
-                .map(|fault| fault.to)
-                .filter(|end| request.arrived < *end);
+            let ends = faults().map(|fault| fault.to).filter(|end| request.arrived < *end);
             request.outcome.is_some()
                 && !request.is_success()
                 && ends.min().is_some_and(|end| {
@@ -289,31 +257,23 @@ fn healed_partition_note(run: &Run, fault: &PlannedFault) -> Option<String> {
             &run.plan.settings[0].profiles[run.plan.shape.link_profiles[link as usize] as usize];
         profile.stream && relies_on_call_policies(&topology.nodes[route.from as usize])
     };
-    let links: BTreeSet<_> = fault
-        .links
-        .iter()
-        .copied()
-        .filter(|link| is_cut_call(*link))
-        .collect();
+    let links: BTreeSet<_> =
+        fault.links.iter().copied().filter(|link| is_cut_call(*link)).collect();
     if links.is_empty() {
         return None;
     }
     for entry in &run.recording.entries {
         match entry.what {
-            What::Lost {
-                link,
-                request,
-                attempt,
-                ..
-            } if (fault.from..fault.to).contains(&entry.at) && links.contains(&link) => {
+            What::Lost { link, request, attempt, .. }
+                if (fault.from..fault.to).contains(&entry.at) && links.contains(&link) =>
+            {
                 blocked.insert((link, request, attempt));
             }
-            What::Received {
-                link,
-                request,
-                attempt,
-                ..
-            } if blocked.remove(&(link, request, attempt)) => last_arrival = entry.at,
+            What::Received { link, request, attempt, .. }
+                if blocked.remove(&(link, request, attempt)) =>
+            {
+                last_arrival = entry.at
+            }
             _ => {}
         }
     }
@@ -353,10 +313,7 @@ fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
             && retry["host"] != "same"
     };
     let (route, totals) = routes.find(|(route, totals)| {
-        let (call, callee) = (
-            &effective["calls"][&route.name],
-            &topology.nodes[route.to as usize],
-        );
+        let (call, callee) = (&effective["calls"][&route.name], &topology.nodes[route.to as usize]);
         let hits_some_replicas = |fault: &PlannedFault| {
             let hit_count = callee
                 .endpoints()
@@ -371,17 +328,12 @@ fn round_robin_note(run: &Run, effective: &Value) -> Option<String> {
             .iter()
             .any(|outcome| totals.outcomes[*outcome as usize] > 0);
         (has_retries(totals) || is_blind && has_failures)
-            && matches!(
-                callee.kind.as_str(),
-                "service" | "store" | "balancer" | "database"
-            )
+            && matches!(callee.kind.as_str(), "service" | "store" | "balancer" | "database")
             && topology.nodes[route.from as usize].kind != "broker"
             && (call.is_null() || call["balance"] == "round-robin")
             && call["connections"].is_null()
             && !plan.shape.traits[route.to as usize].is_led
-            && plan
-                .led_stores()
-                .all(|(store, _)| store.name != callee.name)
+            && plan.led_stores().all(|(store, _)| store.name != callee.name)
             && plan.faults.iter().any(hits_some_replicas)
     })?;
     if !has_retries(totals) {

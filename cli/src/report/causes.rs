@@ -32,10 +32,7 @@ pub(super) fn has_unexplained_tail(run: &Run, results: &[ResultCauses]) -> bool 
     };
     let is_notable = p99 > LONG_TAIL_FACTOR * median
         || run.plan.faults.iter().any(PlannedFault::does_something)
-        || run.plan.settings[0]
-            .profiles
-            .iter()
-            .any(|link| link.loss + link.added_loss > 0.0);
+        || run.plan.settings[0].profiles.iter().any(|link| link.loss + link.added_loss > 0.0);
     is_notable && can_add_cause(run, results, "p99")
 }
 
@@ -59,12 +56,7 @@ pub(super) fn format_causes(
 ) -> String {
     let (mut text, mut listed_paths) = (String::new(), Vec::new());
     for result in results {
-        let _ = writeln!(
-            text,
-            "  {}: {}.",
-            result.id,
-            sanitize_line(&headline(run, result))
-        );
+        let _ = writeln!(text, "  {}: {}.", result.id, sanitize_line(&headline(run, result)));
         for line in part_lines(run, &result.parts) {
             let _ = writeln!(text, "    {line}");
         }
@@ -78,9 +70,8 @@ pub(super) fn format_causes(
             values.push(format!("`{path}` (not set)"));
             listed_paths.push(path);
         }
-        for path in large_causes(result)
-            .into_iter()
-            .flat_map(|cause| related_paths(run, cause, settings))
+        for path in
+            large_causes(result).into_iter().flat_map(|cause| related_paths(run, cause, settings))
         {
             if !listed_paths.contains(&path) {
                 values.extend(settings.describe(&path));
@@ -88,11 +79,8 @@ pub(super) fn format_causes(
             }
         }
         if !values.is_empty() {
-            let _ = writeln!(
-                text,
-                "      Related settings: {}.",
-                sanitize_line(&values.join(", "))
-            );
+            let _ =
+                writeln!(text, "      Related settings: {}.", sanitize_line(&values.join(", ")));
         }
     }
     text
@@ -124,10 +112,8 @@ fn headline(run: &Run, result: &ResultCauses) -> String {
 /// Names a fault during which a data integrity harm is concentrated.
 fn coinciding_fault(run: &Run, result: &ResultCauses) -> Option<String> {
     let harm = Harm::of(&result.id).filter(|harm| *harm < Harm::Failures)?;
-    let (cases, (start, end)) = (
-        harm.parts(&Facts::new(&run.plan, &run.recording)),
-        run.summary.window,
-    );
+    let (cases, (start, end)) =
+        (harm.parts(&Facts::new(&run.plan, &run.recording)), run.summary.window);
     run.summary.faults.iter().find_map(|fault| {
         let count = cases
             .iter()
@@ -136,11 +122,7 @@ fn coinciding_fault(run: &Run, result: &ResultCauses) -> Option<String> {
         let ratio = count as f64 / cases.len() as f64;
         let time_ratio = (fault.to.min(end) - fault.from.max(start)) / (end - start);
         (ratio > time_ratio.midpoint(1.0).max(0.5)).then(|| {
-            format!(
-                "{count} of {} cases occur during a fault: {}.",
-                cases.len(),
-                fault.label
-            )
+            format!("{count} of {} cases occur during a fault: {}.", cases.len(), fault.label)
         })
     })
 }
@@ -241,17 +223,11 @@ fn degrading_fault<'a>(run: &'a Run, part: &CausePart) -> Option<&'a str> {
             }
             (Some(Effect::Latency(_) | Effect::Loss { .. }), Place::Call(route)) => {
                 let links = &run.plan.shape.topology.links;
-                fault
-                    .links
-                    .iter()
-                    .any(|link| links[*link as usize].route == u32::from(route))
+                fault.links.iter().any(|link| links[*link as usize].route == u32::from(route))
             }
             _ => false,
         };
-        let during = part
-            .times
-            .iter()
-            .filter(|time| (fault.from..fault.to).contains(*time));
+        let during = part.times.iter().filter(|time| (fault.from..fault.to).contains(*time));
         is_at_place && 2 * during.count() > part.times.len()
     })?;
     Some(&span.label)
@@ -264,10 +240,7 @@ fn large_causes(result: &ResultCauses) -> Vec<Cause> {
         Some((main, ..)) => vec![main],
         None => Vec::new(),
     };
-    let large_parts = result
-        .parts
-        .iter()
-        .filter(|part| part.ratio >= MIN_RATIO_FOR_SETTINGS);
+    let large_parts = result.parts.iter().filter(|part| part.ratio >= MIN_RATIO_FOR_SETTINGS);
     causes.extend(large_parts.map(|part| part.cause));
     causes
 }

@@ -29,33 +29,24 @@ pub(super) fn censored_ids(run: &Run) -> Vec<&'static str> {
     {
         ids.extend(["in_doubt", "locked"]);
     }
-    if summary
-        .verdict("nothing-stuck")
-        .is_some_and(|verdict| verdict.holds == Holds::No)
-    {
+    if summary.verdict("nothing-stuck").is_some_and(|verdict| verdict.holds == Holds::No) {
         ids.push("saga_p99");
     }
     let requests = Facts::new(&run.plan, &run.recording).measured();
     if let Some(youngest) = requests.iter().rfind(|request| request.outcome.is_none()) {
         let age = youngest.latency_until(run.recording.end).as_secs();
-        ids.extend(
-            ["mean", "p50", "p90", "p95", "p99", "p999"]
-                .into_iter()
-                .filter(|id| {
-                    value(summary, id) >= Some(age)
-                        || *id == "mean" && value(summary, "unfinished") > Some(0.0)
-                }),
-        );
+        ids.extend(["mean", "p50", "p90", "p95", "p99", "p999"].into_iter().filter(|id| {
+            value(summary, id) >= Some(age)
+                || *id == "mean" && value(summary, "unfinished") > Some(0.0)
+        }));
     }
     ids
 }
 
 /// Names the other durations that exceed the cool-down, and so may be censored.
 pub(super) fn censoring_note(run: &Run) -> Option<String> {
-    let (known, cool_down) = (
-        censored_ids(run),
-        run.recording.end.as_secs() - run.summary.window.1,
-    );
+    let (known, cool_down) =
+        (censored_ids(run), run.recording.end.as_secs() - run.summary.window.1);
     let ids: Vec<_> = OPEN_ENDED_METRICS
         .split(' ')
         .filter(|id| !known.contains(id) && value(&run.summary, id) > Some(cool_down))
@@ -68,16 +59,9 @@ pub(super) fn censoring_note(run: &Run) -> Option<String> {
 fn has_unfinished_saga(run: &Run) -> bool {
     let mut last_phases = BTreeMap::new();
     for observation in &run.recording.observations {
-        if let Observed::Saga {
-            saga,
-            change: SagaChange::Phase(phase),
-        } = observation.what
-        {
+        if let Observed::Saga { saga, change: SagaChange::Phase(phase) } = observation.what {
             last_phases.insert(saga, phase);
         }
     }
-    run.recording.sampled > 0
-        || last_phases
-            .values()
-            .any(|phase| !matches!(phase, Phase::Ended(_)))
+    run.recording.sampled > 0 || last_phases.values().any(|phase| !matches!(phase, Phase::Ended(_)))
 }

@@ -38,10 +38,8 @@ fn first_vacancy(run: &Run, store: &NodeShape, reason: Vacancy) -> Option<f64> {
 }
 
 fn slow_vote_note(run: &Run, store: &NodeShape, settings: &Value) -> Option<String> {
-    let (fsync, timeout) = (
-        settings["fsync"].as_str()?,
-        settings["replication"]["election_timeout"].as_str()?,
-    );
+    let (fsync, timeout) =
+        (settings["fsync"].as_str()?, settings["replication"]["election_timeout"].as_str()?);
     first_vacancy(run, store, Vacancy::SlowVotes)?;
     Some(format!(
         "A vote at {} takes a network round trip, and is written to disk first (`fsync: {fsync}`). A candidate starts again after `election_timeout: {timeout}` plus its random spread.",
@@ -89,11 +87,8 @@ fn starvation_note(run: &Run, store: &NodeShape) -> Option<String> {
     value(&run.summary, "contested").filter(|ratio| *ratio > 0.5)?;
     let (mut winners, mut wins) = (BTreeMap::new(), BTreeMap::new());
     for observation in &run.recording.observations {
-        if let Observed::Decree {
-            decree,
-            change: DecreeChange::Learned(chosen),
-            ..
-        } = observation.what
+        if let Observed::Decree { decree, change: DecreeChange::Learned(chosen), .. } =
+            observation.what
             && store.processes().contains(&observation.process)
         {
             winners.insert(decree, chosen.proposed.proposer());
@@ -112,12 +107,7 @@ fn ballot_note(run: &Run, store: &NodeShape) -> Option<String> {
     let (mut start_times, mut durations, mut ballots) = (BTreeMap::new(), BTreeMap::new(), 0);
     let (mut streaks, mut longest_streak) = (BTreeMap::<_, usize>::new(), 0);
     for observation in Facts::new(&run.plan, &run.recording).observations_of(store) {
-        if let Observed::Decree {
-            decree,
-            change,
-            ballot,
-        } = observation.what
-        {
+        if let Observed::Decree { decree, change, ballot } = observation.what {
             let start = *start_times.entry(decree).or_insert(observation.at);
             match change {
                 DecreeChange::Begun => {
@@ -134,11 +124,8 @@ fn ballot_note(run: &Run, store: &NodeShape) -> Option<String> {
         }
     }
     let longest = durations.values().max()?.as_secs();
-    let mean = durations
-        .values()
-        .map(|duration| duration.as_secs())
-        .sum::<f64>()
-        / durations.len() as f64;
+    let mean =
+        durations.values().map(|duration| duration.as_secs()).sum::<f64>() / durations.len() as f64;
     Some(format!(
         "{} runs {} to complete {}. A slot takes a mean of {}, and up to {}, until a proposer learns its value. \
          `ballots` and `longest_decree` stop earlier, when a majority has accepted. A request whose proposer loses a slot waits for a later one: a proposer runs up to {longest_streak} ballots before it wins a slot, and waits up to `backoff` whenever it is preempted.",

@@ -43,10 +43,8 @@ struct SloJson<'a> {
 
 impl<'a> SloJson<'a> {
     fn new(report: &'a Report, result: &'a ObjectiveResult) -> Self {
-        let warnings = report
-            .caveats_of(Some(&result.want))
-            .map(|warning| warning.text.as_str())
-            .collect();
+        let warnings =
+            report.caveats_of(Some(&result.want)).map(|warning| warning.text.as_str()).collect();
         Self { result, warnings }
     }
 }

@@ -96,14 +96,7 @@ fn violation_heading(violation: &Violation, guarantee: Guarantee) -> &'static st
 
 /// A checked history as JSON. Values have the same form as in a JSON Lines history.
 pub(crate) fn check_result_json(judged: &JudgedKeys) -> Json {
-    let JudgedKeys {
-        history,
-        keys,
-        options,
-        guarantee,
-        finding,
-        ..
-    } = judged;
+    let JudgedKeys { history, keys, options, guarantee, finding, .. } = judged;
     json!({
         "holds": finding.holds,
         "says": finding.says,
@@ -227,10 +220,7 @@ mod tests {
 
     #[test]
     fn an_exhausted_limit_is_undecided_and_has_no_violation() {
-        let options = Options {
-            steps: 0,
-            ..Options::default()
-        };
+        let options = Options { steps: 0, ..Options::default() };
         // Two clients write the same value concurrently, so the read does not identify its writer.
         let duplicate_writes = r#"
             {"process": 0, "type": "invoke", "f": "write", "value": 1}

@@ -49,9 +49,7 @@ pub(crate) struct Report {
 impl Report {
     /// The warnings of an SLO, or the notices of the run for `None`.
     fn caveats_of<'a>(&'a self, slo: Option<&'a str>) -> impl Iterator<Item = &'a Caveat> {
-        self.caveats
-            .iter()
-            .filter(move |caveat| caveat.is_about(slo))
+        self.caveats.iter().filter(move |caveat| caveat.is_about(slo))
     }
 }
 

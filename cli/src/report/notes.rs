@@ -42,10 +42,8 @@ fn scope_notes(run: &Run, effective: &Value, lacks_causes: bool) -> Vec<String> 
         .verdicts
         .iter()
         .any(|verdict| verdict.holds == Holds::Yes && !is_accounting(&verdict.id));
-    let has_timeouts = summary
-        .routes
-        .iter()
-        .any(|route| route.outcomes[Outcome::Timeout as usize] > 0);
+    let has_timeouts =
+        summary.routes.iter().any(|route| route.outcomes[Outcome::Timeout as usize] > 0);
     let mut workloads = effective["workload"].as_object().into_iter().flatten();
     let has_closed_loop = workloads.any(|(_, workload)| workload["loop"] == "closed");
     for (applies, note) in [
@@ -107,19 +105,16 @@ fn request_count(summary: &Summary) -> Option<f64> {
 fn window_note(run: &Run) -> Option<String> {
     let summary = &run.summary;
     let [from, to] = [summary.window.0, summary.window.1].map(|time| Unit::Seconds.print(time));
-    let ids = WHOLE_RUN_METRICS
-        .split(' ')
-        .filter(|id| summary.metric(id).is_some());
+    let ids = WHOLE_RUN_METRICS.split(' ').filter(|id| summary.metric(id).is_some());
     let requests = run.recording.operations.iter();
     let early_failures = requests
         .take_while(|request| request.arrived < run.plan.window.0)
         .filter(|request| !request.is_success());
     let warm_up = match early_failures.count() {
         0 => String::new(),
-        count => format!(
-            " Availability excludes {} of the warm-up.",
-            counted(count, "failed request")
-        ),
+        count => {
+            format!(" Availability excludes {} of the warm-up.", counted(count, "failed request"))
+        }
     };
     Some(format!(
         "Most metrics cover {from} to {to}, with {} requests. Verdicts, routes and some metrics, including {}, cover the whole run.{warm_up}",
@@ -149,21 +144,18 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
             let rounded: f64 = format!("{points:.1e}").parse().unwrap_or(points);
             format!(" Availability varies by about {rounded} points if failures are independent, and can vary far more under contention.")
         });
-    let duplicates = value(summary, "duplicates")
-        .filter(|count| *count > 0.0)
-        .map_or_else(String::new, |count| {
+    let duplicates = value(summary, "duplicates").filter(|count| *count > 0.0).map_or_else(
+        String::new,
+        |count| {
             format!(
                 " `duplicates` varies by about {:.0} if they are independent.",
                 2.0 * count.sqrt()
             )
-        });
+        },
+    );
     let remedy = if has_timed_fault {
         "More seeds reduce the noise; a longer `duration` would change the fraction of the run that the faults cover."
-    } else if summary
-        .nodes
-        .iter()
-        .any(|node| node.utilisation >= Some(SATURATION))
-    {
+    } else if summary.nodes.iter().any(|node| node.utilisation >= Some(SATURATION)) {
         "More seeds reduce the noise; a longer `duration` changes the results if the queue of a saturated node keeps growing."
     } else {
         "A longer `duration` reduces the noise."
@@ -177,11 +169,7 @@ fn noise_note(summary: &Summary, effective: &Value, has_timed_fault: bool) -> Op
 fn recovery_note(run: &Run) -> Option<String> {
     value(&run.summary, "recovery")?;
     let facts = Facts::new(&run.plan, &run.recording);
-    let Some(last_failure) = facts
-        .measured()
-        .iter()
-        .rfind(|request| !request.is_success())
-    else {
+    let Some(last_failure) = facts.measured().iter().rfind(|request| !request.is_success()) else {
         return Some(
             "`recovery` measures only availability, not latency or stale data.".to_owned(),
         );

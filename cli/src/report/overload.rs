@@ -56,9 +56,7 @@ pub(super) fn slowdown_note(
             return None;
         };
         let is_target = fault.does_something()
-            && callee
-                .processes()
-                .any(|process| fault.processes.contains(&process));
+            && callee.processes().any(|process| fault.processes.contains(&process));
         let seconds = factor * longest_service_time(&effective["nodes"][&callee.name]);
         (is_target && seconds > limit && fails_during(run, &totals.route, fault)).then_some(seconds)
     })?;
@@ -85,14 +83,9 @@ fn longest_service_time(settings: &Value) -> f64 {
     let times = ["read", "write", "work"]
         .into_iter()
         .filter_map(|key| settings[key].as_str()?.parse::<Distribution>().ok()?.mean());
-    let fields = settings
-        .as_object()
-        .into_iter()
-        .flat_map(serde_json::Map::values);
+    let fields = settings.as_object().into_iter().flat_map(serde_json::Map::values);
     let children = fields.chain(settings.as_array().into_iter().flatten());
-    times
-        .chain(children.map(longest_service_time))
-        .fold(0.0, f64::max)
+    times.chain(children.map(longest_service_time)).fold(0.0, f64::max)
 }
 
 /// The attempt counts of the calls to a node, excluding traffic between its replicas.
@@ -113,9 +106,7 @@ fn has_outbound_route(run: &Run, index: usize) -> bool {
 fn saturation_note(run: &Run, index: usize) -> Option<String> {
     let (node, (start, end)) = (&run.summary.nodes[index], run.summary.window);
     let utilisation = node.utilisation.filter(|ratio| *ratio >= SATURATION)?;
-    let attempts: u64 = inbound_series(run, index)
-        .map(|series| series.window.attempts)
-        .sum();
+    let attempts: u64 = inbound_series(run, index).map(|series| series.window.attempts).sum();
     Some(format!(
         "{} is saturated: its threads are {} busy, its callers attempt {}, and its throughput is {}.",
         node.node,
@@ -129,10 +120,7 @@ fn saturation_note(run: &Run, index: usize) -> Option<String> {
 fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
     let (topology, recording) = (&run.summary.topology, &run.recording);
     let lengths = topology.nodes[index].processes().flat_map(|process| {
-        let bins = recording.processes[process as usize]
-            .bins
-            .iter()
-            .enumerate();
+        let bins = recording.processes[process as usize].bins.iter().enumerate();
         bins.map(move |(bin, load)| (load.queue_max, Reverse(bin), process as usize))
     });
     let (peak, Reverse(peak_bin), process) =
@@ -150,10 +138,7 @@ fn backlog_note(run: &Run, index: usize, effective: &Value) -> Option<String> {
     );
     let (period, bins) = match drained {
         Some((bin, _)) => ("While it drains", peak_bin..bin),
-        None => (
-            "In the last tenth of the run",
-            bin_count - bin_count.div_ceil(10)..bin_count,
-        ),
+        None => ("In the last tenth of the run", bin_count - bin_count.div_ceil(10)..bin_count),
     };
     let scope = if peak > run.summary.nodes[index].queue_max {
         " (`max queue` covers only the measurement window)"
@@ -182,28 +167,20 @@ fn attempt_rate(run: &Run, index: usize, bins: Range<usize>) -> f64 {
 /// The capacity of an unsaturated node that calls no other node: its threads divided by its mean service time.
 fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<String> {
     let (node, routes) = (&run.summary.nodes[index], &run.summary.topology.routes);
-    let utilisation = node
-        .utilisation
-        .filter(|ratio| (f64::EPSILON..SATURATION).contains(ratio))?;
+    let utilisation =
+        node.utilisation.filter(|ratio| (f64::EPSILON..SATURATION).contains(ratio))?;
     let totals = &run.recording.nodes[index];
     let thread_nanos_per_second = run.recording.windows[index].slot_area as f64
         / (run.summary.window.1 - run.summary.window.0)
         / utilisation;
     let is_leaf = !has_outbound_route(run, index);
     // A request that is dropped or cancelled leaves without its service time.
-    let mut inbound = routes
-        .iter()
-        .zip(&run.summary.routes)
-        .filter(|(route, _)| route.to as usize == index);
+    let mut inbound =
+        routes.iter().zip(&run.summary.routes).filter(|(route, _)| route.to as usize == index);
     let serves_all = inbound.all(|(route, calls)| {
         let settings = &effective["calls"][&route.name];
-        let dropped = [
-            Outcome::Rejected,
-            Outcome::Refused,
-            Outcome::Cancelled,
-            Outcome::Error,
-        ]
-        .map(|outcome| calls.outcomes[outcome as usize]);
+        let dropped = [Outcome::Rejected, Outcome::Refused, Outcome::Cancelled, Outcome::Error]
+            .map(|outcome| calls.outcomes[outcome as usize]);
         settings["cancel"] != true && dropped == [0; 4]
     });
     let has_deadlines = effective["calls"]
@@ -213,10 +190,7 @@ fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<Strin
     let processes = run.summary.topology.nodes[index].processes();
     let is_slowed = run.plan.faults.iter().any(|fault| {
         matches!(fault.effect, Some(Effect::Slow(_)))
-            && fault
-                .processes
-                .iter()
-                .any(|process| processes.contains(process))
+            && fault.processes.iter().any(|process| processes.contains(process))
     });
     (is_leaf && !is_slowed && serves_all && !has_deadlines && totals.worked > 0).then(|| {
         format!(
@@ -230,19 +204,14 @@ fn capacity_sentence(run: &Run, index: usize, effective: &Value) -> Option<Strin
 
 /// Explains a queue at a node whose threads mostly wait.
 fn blocked_threads_note(run: &Run, index: usize) -> Option<String> {
-    let (node, totals, window) = (
-        &run.summary.nodes[index],
-        &run.recording.nodes[index],
-        &run.recording.windows[index],
-    );
+    let (node, totals, window) =
+        (&run.summary.nodes[index], &run.recording.nodes[index], &run.recording.windows[index]);
     let utilisation = node
         .utilisation
         .filter(|ratio| *ratio > 0.5 && node.queue_mean > 0.1 && window.left > 0)?;
     let thread_seconds = window.slot_area as f64 / 1e9;
-    let (held, service_time) = (
-        thread_seconds / window.left as f64,
-        totals.worked as f64 / totals.left as f64 / 1e9,
-    );
+    let (held, service_time) =
+        (thread_seconds / window.left as f64, totals.worked as f64 / totals.left as f64 / 1e9);
     let busy_threads = thread_seconds / (run.summary.window.1 - run.summary.window.0);
     (has_outbound_route(run, index) && held > 2.0 * service_time).then(|| format!(
         "A request holds a thread of {} for a mean of {}, also while it waits for calls or peers. That keeps {busy_threads:.1} of {:.0} threads busy, and a mean of {:.1} requests queue for one. See `concurrency`.",

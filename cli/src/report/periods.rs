@@ -31,10 +31,7 @@ const HARM_COLUMNS: [(Harm, &str); 9] = [
 /// Empty if there is only one period, or if requests were sampled.
 pub(super) fn format_periods(run: &Run) -> String {
     let ((start, end), faults) = (run.summary.window, &run.summary.faults);
-    let mut bounds: Vec<_> = faults
-        .iter()
-        .flat_map(|fault| [fault.from, fault.to])
-        .collect();
+    let mut bounds: Vec<_> = faults.iter().flat_map(|fault| [fault.from, fault.to]).collect();
     bounds.retain(|time| start < *time && *time < end);
     let requests = Facts::new(&run.plan, &run.recording).measured();
     // Without a fault, thirds show whether failures are steady, or belong to the start or to a growing queue.
@@ -58,20 +55,12 @@ pub(super) fn format_periods(run: &Run) -> String {
     heading.extend(["mean", "slowest", "failures", "faults"]);
     table.add_row(&heading);
     for (&from, &to) in bounds.iter().zip(&bounds[1..]) {
-        let active = faults
-            .iter()
-            .filter(|fault| fault.from.max(from) < fault.to.min(to));
+        let active = faults.iter().filter(|fault| fault.from.max(from) < fault.to.min(to));
         let labels: Vec<_> = active.map(|fault| fault.label.as_str()).collect();
         let mut cells = vec![time_range(from, to)];
-        cells.extend(statistics(
-            run,
-            &requests[count_before(from)..count_before(to)],
-        ));
+        cells.extend(statistics(run, &requests[count_before(from)..count_before(to)]));
         let harm_counts = harms.iter().map(|(_, times)| {
-            let count = times
-                .iter()
-                .filter(|time| (from..to).contains(*time))
-                .count();
+            let count = times.iter().filter(|time| (from..to).contains(*time)).count();
             Unit::Count.print(count as f64)
         });
         cells.splice(3..3, harm_counts);
@@ -90,14 +79,9 @@ fn harmed_start_times(run: &Run) -> Vec<(&'static str, Vec<f64>)> {
     let (facts, mut columns) = (Facts::new(&run.plan, &run.recording), Vec::new());
     for (harm, heading) in HARM_COLUMNS {
         if harm.metric().and_then(|id| value(&run.summary, id)) > Some(0.0) {
-            let ids: BTreeSet<_> = harm
-                .parts(&facts)
-                .iter()
-                .filter_map(|part| part.witness.request)
-                .collect();
-            let requests = ids
-                .iter()
-                .filter_map(|id| run.recording.operations.get(*id as usize));
+            let ids: BTreeSet<_> =
+                harm.parts(&facts).iter().filter_map(|part| part.witness.request).collect();
+            let requests = ids.iter().filter_map(|id| run.recording.operations.get(*id as usize));
             let times: Vec<_> = requests.map(|request| request.arrived.as_secs()).collect();
             columns.extend((!times.is_empty()).then_some((heading, times)));
         }
@@ -114,28 +98,20 @@ fn time_range(from: f64, to: f64) -> String {
 
 /// The numbers of requests and failures, the mean and the maximum latency, and the time range in which the failed requests started.
 fn statistics(run: &Run, requests: &[ClientRequest]) -> [String; 5] {
-    let latencies = requests
-        .iter()
-        .map(|request| request.latency_until(run.recording.end).as_secs());
+    let latencies =
+        requests.iter().map(|request| request.latency_until(run.recording.end).as_secs());
     let slowest = latencies.clone().reduce(f64::max);
     let mean = slowest.map(|_| latencies.sum::<f64>() / requests.len() as f64);
-    let failed = requests
-        .iter()
-        .filter(|request| request.outcome.is_some() && !request.is_success());
+    let failed =
+        requests.iter().filter(|request| request.outcome.is_some() && !request.is_success());
     let failure_times: Vec<_> = failed.map(|request| request.arrived.as_secs()).collect();
     let failure_count = Unit::Count.print(failure_times.len() as f64);
     [
         Some(Unit::Count.print(requests.len() as f64)),
-        Some(
-            match requests
-                .iter()
-                .filter(|request| request.outcome.is_none())
-                .count()
-            {
-                0 => failure_count,
-                count => format!("{failure_count} (+{count} unfinished)"),
-            },
-        ),
+        Some(match requests.iter().filter(|request| request.outcome.is_none()).count() {
+            0 => failure_count,
+            count => format!("{failure_count} (+{count} unfinished)"),
+        }),
         mean.map(|seconds| Unit::Seconds.print(seconds)),
         slowest.map(|seconds| Unit::Seconds.print(seconds)),
         failure_times

@@ -48,11 +48,8 @@ pub(super) fn fresh_quorum_note(run: &Run, store: &NodeShape, effective: &Value)
 }
 
 pub(super) fn clock_skew_note(run: &Run) -> Option<String> {
-    let skews = run
-        .plan
-        .faults
-        .iter()
-        .filter(|fault| matches!(fault.effect, Some(Effect::Clock { .. })));
+    let skews =
+        run.plan.faults.iter().filter(|fault| matches!(fault.effect, Some(Effect::Clock { .. })));
     let end = skews.map(|fault| fault.to).max()?;
     let stale_reads = Harm::StaleReads.parts(&Facts::new(&run.plan, &run.recording));
     stale_reads.iter().any(|read| read.cause.mechanism == Mechanism::OlderTimestamp && read.witness.at > end).then(|| "Stale reads outlast the clock skew: a stored value keeps its timestamp, and wins until a write has a higher timestamp. A replica's timestamps never decrease, so its next write can end that early. The SLO `nothing-lost` checks for the writes that this loses.".to_owned())
@@ -65,21 +62,14 @@ pub(super) fn late_duplicate_note(run: &Run) -> Option<String> {
     let facts = Facts::new(&run.plan, &run.recording);
     let request_of = |part: &Part| run.recording.operations.get(part.witness.request? as usize);
     let value_of = |part: &Part| Some(request_of(part)?.value);
-    let duplicates: BTreeSet<_> = Harm::Duplicates
-        .parts(&facts)
-        .iter()
-        .filter_map(value_of)
-        .collect();
+    let duplicates: BTreeSet<_> =
+        Harm::Duplicates.parts(&facts).iter().filter_map(value_of).collect();
     let mut reads = Harm::StaleReads.parts(&facts);
     reads.retain(|read| {
         read.cause.mechanism == Mechanism::Overwritten
             && value_of(read).is_some_and(|value| duplicates.contains(&value))
     });
-    let first = reads
-        .iter()
-        .filter_map(request_of)
-        .map(|read| read.completed)
-        .min()?;
+    let first = reads.iter().filter_map(request_of).map(|read| read.completed).min()?;
     Some(format!(
         "From {}, {} returned the value of a write that ran twice. An attempt that timed out still runs once its replica resumes or is reachable. \
          It gets its timestamp only then, and so overwrites later writes. See `retry.idempotent_only`.",

@@ -23,11 +23,8 @@ pub(super) fn related_paths(run: &Run, cause: Cause, settings: &Settings<'_>) ->
         );
     }
     if cause.mechanism.is_queueing() {
-        let amplified = run
-            .summary
-            .routes
-            .iter()
-            .filter(|totals| 2 * totals.attempts > 3 * totals.originals);
+        let amplified =
+            run.summary.routes.iter().filter(|totals| 2 * totals.attempts > 3 * totals.originals);
         let retries = amplified.map(|totals| format!("calls.{}.retry.attempts", totals.route));
         paths.extend(retries.filter(|path| settings.is_written(path)));
     }
@@ -38,15 +35,10 @@ pub(super) fn related_paths(run: &Run, cause: Cause, settings: &Settings<'_>) ->
 /// The paths of the `work` and `wait` steps inside `value`.
 fn service_time_paths(path: &str, value: &Value) -> Vec<String> {
     let children: Vec<_> = match value {
-        Value::Object(fields) => fields
-            .iter()
-            .map(|(key, child)| (key.clone(), child))
-            .collect(),
-        Value::Array(items) => items
-            .iter()
-            .enumerate()
-            .map(|(index, child)| (index.to_string(), child))
-            .collect(),
+        Value::Object(fields) => fields.iter().map(|(key, child)| (key.clone(), child)).collect(),
+        Value::Array(items) => {
+            items.iter().enumerate().map(|(index, child)| (index.to_string(), child)).collect()
+        }
         _ if matches!(path.rsplit('.').next(), Some("work" | "wait")) => {
             return vec![path.to_owned()];
         }
@@ -66,22 +58,14 @@ fn link_path(run: &Run, cause: Cause, settings: &Settings<'_>) -> Option<String>
         _ => return None,
     };
     let name = &run.summary.topology.routes[usize::from(route)].name;
-    [
-        format!("network.links.{name}.{key}"),
-        format!("network.{key}"),
-    ]
-    .into_iter()
-    .find(|path| settings.is_written(path))
+    [format!("network.links.{name}.{key}"), format!("network.{key}")]
+        .into_iter()
+        .find(|path| settings.is_written(path))
 }
 
 /// False for a call that sends only datagrams, which the network never retransmits.
 fn uses_stream(run: &Run, place: Place) -> bool {
-    let mut links = run
-        .summary
-        .topology
-        .links
-        .iter()
-        .zip(&run.plan.shape.link_profiles);
+    let mut links = run.summary.topology.links.iter().zip(&run.plan.shape.link_profiles);
     links.any(|(link, profile)| {
         let is_at_place = !matches!(place, Place::Call(route) if u32::from(route) != link.route);
         is_at_place && run.plan.settings[0].profiles[*profile as usize].stream
@@ -96,18 +80,11 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
         if place == Place::Call(index)
             || matches!(place, Place::Process(_)) && route.to == u32::from(node)
         {
-            paths.extend(
-                mechanism
-                    .settings(name, &route.name)
-                    .into_iter()
-                    .map(|(path, _)| path),
-            );
+            paths.extend(mechanism.settings(name, &route.name).into_iter().map(|(path, _)| path));
         }
         // The timeout that expires may belong to any caller upstream.
-        if matches!(
-            mechanism,
-            Mechanism::TimedOut(_) | Mechanism::Spent(Delay::FailedAttempt)
-        ) && run.summary.routes[usize::from(index)].outcomes[Outcome::Timeout as usize] > 0
+        if matches!(mechanism, Mechanism::TimedOut(_) | Mechanism::Spent(Delay::FailedAttempt))
+            && run.summary.routes[usize::from(index)].outcomes[Outcome::Timeout as usize] > 0
         {
             paths.extend(["timeout", "deadline"].map(|key| format!("calls.{}.{key}", route.name)));
         }
@@ -136,10 +113,8 @@ fn setting_paths(run: &Run, Cause { mechanism, place }: Cause) -> Vec<String> {
         let capacity = ["concurrency", "replicas"].map(|key| format!("nodes.{name}.{key}"));
         paths.retain(|path| !capacity.contains(path));
     }
-    if matches!(
-        mechanism.delay(),
-        Some(Delay::Retransmission | Delay::Partition)
-    ) && uses_stream(run, place)
+    if matches!(mechanism.delay(), Some(Delay::Retransmission | Delay::Partition))
+        && uses_stream(run, place)
     {
         paths.push("network.retransmit".to_owned());
     }

@@ -19,10 +19,8 @@ struct ReplicaLoad<'a> {
 
 impl<'a> ReplicaLoad<'a> {
     fn of(run: &'a Run, process: usize) -> Self {
-        let (bins, nanos) = (
-            &run.recording.processes[process].bins,
-            run.recording.end.0.max(1) as f64,
-        );
+        let (bins, nanos) =
+            (&run.recording.processes[process].bins, run.recording.end.0.max(1) as f64);
         Self {
             name: &run.summary.topology.processes[process].name,
             in_progress: bins.iter().map(|bin| bin.busy_area as f64 / nanos).sum(),

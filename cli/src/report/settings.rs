@@ -47,11 +47,7 @@ pub(super) struct Settings<'a> {
 
 impl<'a> Settings<'a> {
     pub(super) fn new(document: &'a Document, scenario: &'a Scenario) -> Self {
-        Self {
-            scenario,
-            written: document.value(),
-            effective: scenario.write(),
-        }
+        Self { scenario, written: document.value(), effective: scenario.write() }
     }
 
     pub(super) fn is_written(&self, path: &str) -> bool {
@@ -62,16 +58,8 @@ impl<'a> Settings<'a> {
     pub(super) fn describe(&self, path: &str) -> Option<String> {
         let value = value_at(&self.effective, path)
             .filter(|value| !(value.is_null() || value.is_object() || value.is_array()))?;
-        let origin = if self.is_written(path) {
-            ""
-        } else {
-            " (default)"
-        };
-        Some(format!(
-            "`{}: {}`{origin}",
-            standard_path(path),
-            input_text(value)
-        ))
+        let origin = if self.is_written(path) { "" } else { " (default)" };
+        Some(format!("`{}: {}`{origin}", standard_path(path), input_text(value)))
     }
 
     /// Lists the unwritten values of each node, call and workload, and of the network.
@@ -84,18 +72,9 @@ impl<'a> Settings<'a> {
             if !self.written["nodes"][&node.name]["replicas"].is_null() {
                 ignored.push(format!("nodes.{}.copies", node.name));
             }
-            ignored.extend(
-                settings
-                    .fsync
-                    .is_none()
-                    .then(|| format!("nodes.{}.fsync", node.name)),
-            );
+            ignored.extend(settings.fsync.is_none().then(|| format!("nodes.{}.fsync", node.name)));
         }
-        if topology
-            .processes
-            .windows(2)
-            .all(|pair| pair[0].zone == pair[1].zone)
-        {
+        if topology.processes.windows(2).all(|pair| pair[0].zone == pair[1].zone) {
             ignored.extend(["network.zones", "network.wide"].map(str::to_owned));
         }
         for section in ["nodes", "calls", "workload"] {
@@ -154,10 +133,9 @@ impl<'a> Settings<'a> {
             }
         }
         // The complete JSON omits a limit that is off, so a sibling key shows where the limit applies.
-        for (limit, sibling, text) in [
-            ("timeout", "retry", "no timeout"),
-            ("queue", "queueing", "unbounded queue"),
-        ] {
+        for (limit, sibling, text) in
+            [("timeout", "retry", "no timeout"), ("queue", "queueing", "unbounded queue")]
+        {
             if object.get(sibling).is_some()
                 && object.get(limit).is_none()
                 && path.matches('.').count() == 1
@@ -184,10 +162,7 @@ fn notable_value(key: &str, value: &Value) -> Option<String> {
         Value::String(text) => matches!(text.as_str(), "" | "0s" | "0%"),
         Value::Null | Value::Array(_) | Value::Object(_) => return None,
     };
-    let is_notable = if is_off {
-        SAFEGUARD_KEYS.contains(&key)
-    } else {
-        !MINOR_KEYS.contains(&key)
-    };
+    let is_notable =
+        if is_off { SAFEGUARD_KEYS.contains(&key) } else { !MINOR_KEYS.contains(&key) };
     is_notable.then(|| input_text(value))
 }

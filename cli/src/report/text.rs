@@ -28,20 +28,14 @@ pub(crate) fn text_report(report: &Report, verbose: bool) -> String {
             format_verdicts(summary, &failed_verdicts) + &exit_code_hint(summary, &failed_verdicts),
         ),
         ("Main causes", explanation.causes.clone()),
-        (
-            "Key metrics",
-            format_metrics(&key_metrics, &explanation.censored_ids, verbose),
-        ),
+        ("Key metrics", format_metrics(&key_metrics, &explanation.censored_ids, verbose)),
         ("Tail latency", explanation.tail.clone()),
         ("Requests by start time", explanation.periods.clone()),
         ("Incident", incident_cost_note(summary)),
         ("Notices", format_notices(report)),
         ("Behaviour", format_notes(&explanation.behaviour)),
         ("Verdicts", format_verdicts(summary, &other_verdicts)),
-        (
-            "Other metrics",
-            format_metrics(&other_metrics, &explanation.censored_ids, verbose),
-        ),
+        ("Other metrics", format_metrics(&other_metrics, &explanation.censored_ids, verbose)),
         ("Nodes", format_nodes(summary)),
         ("Uneven replicas (whole run)", explanation.replicas.clone()),
         ("Routes", format_routes(&summary.routes)),
@@ -49,9 +43,8 @@ pub(crate) fn text_report(report: &Report, verbose: bool) -> String {
         ("Measurement", format_notes(&explanation.measurement)),
     ];
     let non_empty_sections = sections.iter().filter(|(_, section)| !section.is_empty());
-    let body: Vec<_> = non_empty_sections
-        .map(|(name, section)| format!("\n{name}\n{section}"))
-        .collect();
+    let body: Vec<_> =
+        non_empty_sections.map(|(name, section)| format!("\n{name}\n{section}")).collect();
     sanitize(&format!(
         "{}\n{}\nDigest {}\n{} events, seed {}, engine {}\n",
         sanitize_line(&report.title),
@@ -104,11 +97,7 @@ fn split_metrics<'a>(
 fn format_metrics(metrics: &[&Metric], censored_ids: &[&str], verbose: bool) -> String {
     let mut table = Table::new(1..2);
     for metric in metrics {
-        let bound = if censored_ids.contains(&metric.id.as_str()) {
-            " (at least)"
-        } else {
-            ""
-        };
+        let bound = if censored_ids.contains(&metric.id.as_str()) { " (at least)" } else { "" };
         table.add_row(&[
             &metric.id,
             &format_value(metric.unit, metric.value),
@@ -116,30 +105,14 @@ fn format_metrics(metrics: &[&Metric], censored_ids: &[&str], verbose: bool) -> 
         ]);
     }
     let with_definition = |(line, metric): (String, &Metric)| {
-        if verbose {
-            format!("{line}\n{INDENT}{}\n", metric.definition)
-        } else {
-            line + "\n"
-        }
+        if verbose { format!("{line}\n{INDENT}{}\n", metric.definition) } else { line + "\n" }
     };
-    table
-        .lines()
-        .into_iter()
-        .zip(metrics.iter().copied())
-        .map(with_definition)
-        .collect()
+    table.lines().into_iter().zip(metrics.iter().copied()).map(with_definition).collect()
 }
 
 fn format_nodes(summary: &Summary) -> String {
     let mut table = Table::new(1..6);
-    table.add_row(&[
-        "",
-        "utilisation",
-        "mean queue",
-        "max queue",
-        "throughput",
-        "time in node",
-    ]);
+    table.add_row(&["", "utilisation", "mean queue", "max queue", "throughput", "time in node"]);
     for node in &summary.nodes {
         table.add_row(&[
             &node.node,
@@ -157,11 +130,7 @@ fn format_nodes(summary: &Summary) -> String {
     };
     let mut text = table.text();
     let cool_down = summary.duration - summary.window.1;
-    if summary
-        .nodes
-        .iter()
-        .any(|node| node.time_in_node > Some(cool_down))
-    {
+    if summary.nodes.iter().any(|node| node.time_in_node > Some(cool_down)) {
         text += "  A time in node above the cool-down is a rough estimate: an unfinished request counts with its age, and only if that exceeds the mean of the finished requests.\n";
     }
     if summary.nodes.iter().any(averages_replicas) {
@@ -175,24 +144,17 @@ fn format_routes(routes: &[RouteSummary]) -> String {
         return String::new();
     }
     // Only the outcomes that occurred get a column, so that the table fits a terminal.
-    let has_occurred = |outcome: &Outcome| {
-        routes
-            .iter()
-            .any(|route| route.outcomes[*outcome as usize] > 0)
-    };
+    let has_occurred =
+        |outcome: &Outcome| routes.iter().any(|route| route.outcomes[*outcome as usize] > 0);
     let outcomes: Vec<_> = Outcome::ALL.into_iter().filter(has_occurred).collect();
     let outcome_names = outcomes.iter().map(|outcome| outcome.word());
     let heading: Vec<_> = ["", "attempts"].into_iter().chain(outcome_names).collect();
     let mut table = Table::new(1..heading.len());
     table.add_row(&heading);
     for route in routes.iter().filter(|route| route.messages.is_none()) {
-        let outcome_counts = outcomes
-            .iter()
-            .map(|outcome| &route.outcomes[*outcome as usize]);
+        let outcome_counts = outcomes.iter().map(|outcome| &route.outcomes[*outcome as usize]);
         let counts = std::iter::once(&route.attempts).chain(outcome_counts);
-        let counts: Vec<_> = counts
-            .map(|count| Unit::Count.print(*count as f64))
-            .collect();
+        let counts: Vec<_> = counts.map(|count| Unit::Count.print(*count as f64)).collect();
         let cells = std::iter::once(&route.route).chain(&counts);
         table.add_row(&cells.map(String::as_str).collect::<Vec<_>>());
     }
@@ -230,13 +192,8 @@ fn format_verdicts(summary: &Summary, verdicts: &[&Verdict]) -> String {
 
 /// Formats a verdict's evidence as one line.
 fn evidence_line(summary: &Summary, evidence: &Evidence) -> String {
-    let processes = process_names(summary, evidence)
-        .into_iter()
-        .map(str::to_owned);
-    let requests = evidence
-        .requests
-        .iter()
-        .filter(|number| **number != NO_REQUEST);
+    let processes = process_names(summary, evidence).into_iter().map(str::to_owned);
+    let requests = evidence.requests.iter().filter(|number| **number != NO_REQUEST);
     let request_labels = requests.map(|number| format!("request #{number}"));
     let participants: Vec<_> = processes.chain(request_labels).collect();
     let culprits = match participants.len() {
@@ -262,21 +219,13 @@ fn format_slos(report: &Report) -> String {
     let summary = &report.summary;
     let mut table = Table::new(0..0);
     for objective in &summary.objectives {
-        table.add_row(&[
-            outcome_word(objective.holds),
-            &objective.want,
-            &objective.says,
-        ]);
+        table.add_row(&[outcome_word(objective.holds), &objective.want, &objective.says]);
     }
     let mut text = String::new();
     for (line, objective) in table.lines().into_iter().zip(&summary.objectives) {
         let _ = writeln!(text, "{line}");
         for warning in report.caveats_of(Some(&objective.want)) {
-            let _ = writeln!(
-                text,
-                "{INDENT}warning: {}",
-                sanitize_line(&warning.to_string())
-            );
+            let _ = writeln!(text, "{INDENT}warning: {}", sanitize_line(&warning.to_string()));
         }
     }
     text
@@ -284,12 +233,7 @@ fn format_slos(report: &Report) -> String {
 
 /// Says how to make a failed verdict fail the command.
 fn exit_code_hint(summary: &Summary, failed_verdicts: &[&Verdict]) -> String {
-    let is_slo = |id: &str| {
-        summary
-            .objectives
-            .iter()
-            .any(|slo| names_verdict(&slo.want, id))
-    };
+    let is_slo = |id: &str| summary.objectives.iter().any(|slo| names_verdict(&slo.want, id));
     let non_slo_verdict = failed_verdicts.iter().find(|verdict| !is_slo(&verdict.id));
     non_slo_verdict.map_or_else(String::new, |Verdict { id, .. }| {
         format!("  A verdict decides the exit code only as an SLO: add `{id}` to `slos`.\n")
@@ -306,17 +250,14 @@ fn format_notes(notes: &[String]) -> String {
 
 /// Formats the note that gives the cost of the run's faults and the assumption behind it.
 fn incident_cost_note(summary: &Summary) -> String {
-    let note = summary
-        .metric("incident_cost")
-        .and_then(|metric| metric.note.as_ref());
+    let note = summary.metric("incident_cost").and_then(|metric| metric.note.as_ref());
     note.map(|note| format!("  {note}\n")).unwrap_or_default()
 }
 
 fn format_notices(report: &Report) -> String {
     let notices = report.caveats_of(None);
-    let lines: Vec<_> = notices
-        .map(|notice| format!("  {}\n", sanitize_line(&notice.to_string())))
-        .collect();
+    let lines: Vec<_> =
+        notices.map(|notice| format!("  {}\n", sanitize_line(&notice.to_string()))).collect();
     lines.concat()
 }
 
@@ -350,10 +291,7 @@ mod tests {
         });
         let text = format_verdicts(&summary, &[&summary.verdicts[0]]);
         assert!(text.starts_with("  failed  Linearizable: It is not.\n"));
-        assert!(
-            text.contains("at 2.50 s (db/1, request #3, request #4): 4 reads"),
-            "{text}"
-        );
+        assert!(text.contains("at 2.50 s (db/1, request #3, request #4): 4 reads"), "{text}");
     }
 
     #[test]
@@ -365,30 +303,15 @@ mod tests {
             title: String::new(),
             key_metric_ids: vec!["p99".to_owned(), "cost".to_owned()],
             seed: 1,
-            summary: netsplit_core::experiment::run(&document, 1)
-                .unwrap()
-                .summary,
+            summary: netsplit_core::experiment::run(&document, 1).unwrap().summary,
             digest: Digest::default(),
         };
         let text = text_report(&report, false);
-        let expected_order = [
-            "\nSLOs\n",
-            "\nKey metrics\n  p99 ",
-            "\n  cost ",
-            "\nOther metrics\n",
-        ];
-        assert!(
-            expected_order
-                .map(|part| text.find(part).unwrap())
-                .is_sorted(),
-            "{text}"
-        );
+        let expected_order =
+            ["\nSLOs\n", "\nKey metrics\n  p99 ", "\n  cost ", "\nOther metrics\n"];
+        assert!(expected_order.map(|part| text.find(part).unwrap()).is_sorted(), "{text}");
         for metric in &report.summary.metrics {
-            assert_eq!(
-                text.matches(&format!("\n  {}  ", metric.id)).count(),
-                1,
-                "{text}"
-            );
+            assert_eq!(text.matches(&format!("\n  {}  ", metric.id)).count(), 1, "{text}");
         }
     }
 

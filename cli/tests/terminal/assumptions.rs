@@ -33,10 +33,8 @@ fn import_model(name: &str, resources: &Value, top: &str) -> CliOutput {
     let traces: Value = (1..=200).map(span).collect();
     let pod = json!({ "spec": { "containers": [{ "name": "app", "image": "app", "resources": resources }] } });
     let manifest = json!({ "apiVersion": "apps/v1", "kind": "Deployment", "metadata": { "name": "app" }, "spec": { "replicas": 2, "template": pod } });
-    let manifest = write_temp_file(
-        &format!("{name}-manifest.json"),
-        manifest.to_string().as_bytes(),
-    );
+    let manifest =
+        write_temp_file(&format!("{name}-manifest.json"), manifest.to_string().as_bytes());
     let usage_file = write_temp_file(&format!("{name}-top.txt"), top.as_bytes());
     let mut arguments = vec!["model", "-", &manifest];
     arguments.extend((!top.is_empty()).then_some(usage_file.as_str()));
@@ -110,11 +108,7 @@ fn a_pass_above_the_recorded_load_needs_a_known_capacity() {
     );
     // Earlier releases stored no recorded load.
     model["recorded"] = Value::Null;
-    assert_output(
-        &run_on_scenario(&model, "run --set workload.users.rate=60/s"),
-        1,
-        "3.0 times",
-    );
+    assert_output(&run_on_scenario(&model, "run --set workload.users.rate=60/s"), 1, "3.0 times");
 }
 
 #[test]
@@ -149,15 +143,9 @@ fn placeholder_prices_are_marked_until_they_are_set() {
         "sweep --over replicas=2,3 --seeds 1 --metric cost",
         "optimize --over replicas=2 --seeds 1 --confirm 1 --json",
     ] {
-        assert_output(
-            &run_on_scenario(&small_scenario(), command),
-            0,
-            "placeholder prices",
-        );
-        let priced_run = run_on_scenario(
-            &small_scenario(),
-            &format!("{command} --set nodes.app.price=$50"),
-        );
+        assert_output(&run_on_scenario(&small_scenario(), command), 0, "placeholder prices");
+        let priced_run =
+            run_on_scenario(&small_scenario(), &format!("{command} --set nodes.app.price=$50"));
         assert!(
             priced_run.exit_code == 0
                 && !(priced_run.stdout + &priced_run.stderr).contains("placeholder"),
@@ -186,10 +174,7 @@ fn an_export_has_no_assumed_policy() {
     }
     model["calls"]["users->app"]["retry"] = json!({ "attempts": 1 });
     assert_eq!(
-        run_on_scenario(&model, "export --as istio")
-            .stdout
-            .matches("attempts: 0")
-            .count(),
+        run_on_scenario(&model, "export --as istio").stdout.matches("attempts: 0").count(),
         1
     );
 }
@@ -197,10 +182,9 @@ fn an_export_has_no_assumed_policy() {
 /// Each worker handles 40 of the 100 events per second, so three workers are needed.
 #[test]
 fn the_optimizer_rejects_a_growing_backlog() {
-    for step in [
-        json!({ "publish": "jobs", "to": "bus" }),
-        json!({ "async": [[{ "call": "worker" }]] }),
-    ] {
+    for step in
+        [json!({ "publish": "jobs", "to": "bus" }), json!({ "async": [[{ "call": "worker" }]] })]
+    {
         let mut model = small_scenario();
         model["duration"] = json!("10s");
         model["workload"]["users"]["rate"] = json!("100/s");
@@ -213,15 +197,8 @@ fn the_optimizer_rejects_a_growing_backlog() {
             "optimize --over nodes.worker.replicas=1..4 --seeds 3 --confirm 3 --json",
         )
         .json();
-        assert_eq!(
-            result["winner"]["settings"]["nodes.worker.replicas"], "3",
-            "{result}"
-        );
-        assert!(
-            result["designs"][1]["reason"]
-                .to_string()
-                .contains("keeps growing")
-        );
+        assert_eq!(result["winner"]["settings"]["nodes.worker.replicas"], "3", "{result}");
+        assert!(result["designs"][1]["reason"].to_string().contains("keeps growing"));
     }
 }
 
@@ -229,47 +206,25 @@ fn the_optimizer_rejects_a_growing_backlog() {
 #[test]
 fn cpu_usage_gives_the_capacity_of_the_utilisation_law() {
     for (millicores, capacity) in [(50, 400.0), (200, 100.0)] {
-        let mut model = short_model(&import_model(
-            "law",
-            &one_core_limit(),
-            &kubectl_top_output(millicores),
-        ));
+        let mut model =
+            short_model(&import_model("law", &one_core_limit(), &kubectl_top_output(millicores)));
         model["objectives"] = json!([{ "want": "availability >= 99%" }]);
-        assert_output(
-            &run_on_scenario(&model, "run --set global.load=3"),
-            0,
-            "passed",
-        );
+        assert_output(&run_on_scenario(&model, "run --set global.load=3"), 0, "passed");
         model["workload"]["users"] = json!({ "loop": "closed", "to": "app", "users": 24, "think": "0s", "mix": model["workload"]["users"]["mix"] });
-        let throughput = run_on_scenario(&model, "run --json").json()["summary"]["throughput"]
-            .as_f64()
-            .unwrap();
-        assert!(
-            (throughput / capacity - 1.0).abs() < 0.08,
-            "{throughput} instead of {capacity}"
-        );
+        let throughput =
+            run_on_scenario(&model, "run --json").json()["summary"]["throughput"].as_f64().unwrap();
+        assert!((throughput / capacity - 1.0).abs() < 0.08, "{throughput} instead of {capacity}");
     }
 }
 
 /// Each request takes 40 ms of CPU time, half of it outside its span, so the pods saturate at 2.5 times the load.
 #[test]
 fn cpu_time_outside_spans_counts_against_capacity() {
-    let mut model = short_model(&import_model(
-        "background",
-        &one_core_limit(),
-        &kubectl_top_output(400),
-    ));
+    let mut model =
+        short_model(&import_model("background", &one_core_limit(), &kubectl_top_output(400)));
     model["objectives"] = json!([{ "want": "p99 <= 400ms" }]);
-    assert_output(
-        &run_on_scenario(&model, "run --set global.load=1.6"),
-        0,
-        "passed",
-    );
-    assert_output(
-        &run_on_scenario(&model, "run --set global.load=4"),
-        1,
-        "failed",
-    );
+    assert_output(&run_on_scenario(&model, "run --set global.load=1.6"), 0, "passed");
+    assert_output(&run_on_scenario(&model, "run --set global.load=4"), 1, "failed");
 }
 
 #[test]
@@ -314,63 +269,28 @@ fn the_layouts_of_kubectl_top_are_read_or_refused() {
     let second_sample = kubectl_top_output(80);
     let (_, rows) = second_sample.split_once('\n').unwrap();
     for (text, code, message) in [
-        (
-            kubectl_top_output(20) + &kubectl_top_output(80),
-            0,
-            usage_note,
-        ),
+        (kubectl_top_output(20) + &kubectl_top_output(80), 0, usage_note),
         (
             kubectl_top_output(50) + "app-db-0 900m 9Mi\n ________ ________\n 1000m 27Mi\n",
             0,
             usage_note,
         ),
-        (
-            kubectl_top_output(50) + "app-backup-q8z2m 9m 9Mi\n",
-            0,
-            usage_note,
-        ),
+        (kubectl_top_output(50) + "app-backup-q8z2m 9m 9Mi\n", 0, usage_note),
         (kubectl_top_output(50) + "app-debug 9m 9Mi\n", 0, usage_note),
         (kubectl_top_output(20) + rows, 0, usage_note),
+        (kubectl_top_output(20) + " ____ ____\n 40m 18Mi\n" + rows, 0, usage_note),
         (
-            kubectl_top_output(20) + " ____ ____\n 40m 18Mi\n" + rows,
+            format!("{DATE_LINE}$ kubectl top pods\n{}{DATE_LINE}{rows}", kubectl_top_output(20)),
             0,
             usage_note,
         ),
-        (
-            format!(
-                "{DATE_LINE}$ kubectl top pods\n{}{DATE_LINE}{rows}",
-                kubectl_top_output(20)
-            ),
-            0,
-            usage_note,
-        ),
-        (
-            format!("{DATE_LINE}{rows}"),
-            2,
-            "line 2: expected the header",
-        ),
-        (
-            kubectl_top_output(50) + "app-1 50m\n",
-            2,
-            "line 4: expected",
-        ),
+        (format!("{DATE_LINE}{rows}"), 2, "line 2: expected the header"),
+        (kubectl_top_output(50) + "app-1 50m\n", 2, "line 4: expected"),
         (per_container_output.to_owned(), 0, usage_note),
-        (
-            format!("{per_container_output}test app-0 app 1m 9Mi\n"),
-            0,
-            "several namespaces",
-        ),
-        (
-            kubectl_top_output(50) + "app-1 -5m 9Mi\n",
-            2,
-            "line 4: expected",
-        ),
+        (format!("{per_container_output}test app-0 app 1m 9Mi\n"), 0, "several namespaces"),
+        (kubectl_top_output(50) + "app-1 -5m 9Mi\n", 2, "line 4: expected"),
         ("app-0 50m 9Mi\n".to_owned(), 2, "--no-headers"),
-        (
-            "NAME CPU(cores) CPU% MEMORY(bytes)\n".to_owned(),
-            2,
-            "top nodes",
-        ),
+        ("NAME CPU(cores) CPU% MEMORY(bytes)\n".to_owned(), 2, "top nodes"),
     ] {
         let output = import_model("layouts", &one_core_limit(), &text);
         assert_output(&output, code, message);
@@ -393,15 +313,8 @@ fn editing_an_assumed_value_clears_the_assumption() {
     model["objectives"] = json!([{ "want": "p50 <= 1s" }, { "want": "availability >= 99%" }]);
     let output = run_on_scenario(&model, "run --set global.load=3");
     assert_output(&output, 0, "This SLO is assumed");
-    let mut slo_lines = output
-        .stdout
-        .lines()
-        .filter(|line| line.contains("p50 <= 1s"));
-    assert!(
-        slo_lines.all(|line| !line.contains("assumed")),
-        "{}",
-        output.stdout
-    );
+    let mut slo_lines = output.stdout.lines().filter(|line| line.contains("p50 <= 1s"));
+    assert!(slo_lines.all(|line| !line.contains("assumed")), "{}", output.stdout);
 }
 
 #[test]
@@ -418,10 +331,8 @@ fn the_optimizer_rejects_capacity_just_below_the_load() {
         "workload": { "u": { "loop": "open", "to": "api", "rate": "40/s" } },
         "objectives": [{ "want": "availability >= 99%" }],
     });
-    let output = run_on_scenario(
-        &design,
-        "optimize --over nodes.ocr.replicas=3..6 --seeds 3 --confirm 3",
-    );
+    let output =
+        run_on_scenario(&design, "optimize --over nodes.ocr.replicas=3..6 --seeds 3 --confirm 3");
     assert_output(&output, 0, "design: nodes.ocr.replicas=5");
 }
 
@@ -447,12 +358,7 @@ fn a_declared_retry_of_a_traced_insert_may_write_twice() {
         let report = run_on_scenario(&model, "report --set duration=6s").stdout;
         assert!(!is_flagged || !report.contains("attempts"), "{report}");
         let output = run_on_scenario(&model, &format!("lint --seeds 0 {retry}"));
-        assert_eq!(
-            output.stdout.contains("[retry-twice]"),
-            is_flagged,
-            "{}",
-            output.stdout
-        );
+        assert_eq!(output.stdout.contains("[retry-twice]"), is_flagged, "{}", output.stdout);
     }
 }
 
@@ -461,14 +367,8 @@ fn optimize_warns_of_a_design_that_is_fast_because_it_fails() {
     let mut design = small_scenario();
     design["objectives"] = json!([{ "want": "p99 <= 1s" }]);
     let optimize_command = "optimize --over replicas=1,2 --seeds 1 --confirm 1";
-    assert!(
-        !run_on_scenario(&design, optimize_command)
-            .stdout
-            .contains("failing fast")
-    );
-    let failing_run = run_on_scenario(
-        &design,
-        &format!("{optimize_command} --set global.errors=50%"),
-    );
+    assert!(!run_on_scenario(&design, optimize_command).stdout.contains("failing fast"));
+    let failing_run =
+        run_on_scenario(&design, &format!("{optimize_command} --set global.errors=50%"));
     assert_output(&failing_run, 0, "by failing fast");
 }

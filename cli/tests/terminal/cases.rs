@@ -15,11 +15,7 @@ fn case_arguments(case: &Value, key: &str, folder: &Path) -> Vec<String> {
     let resolve = |word: &str| {
         let word = word.replace("{}", case["file"].as_str().unwrap_or_default());
         let path = folder.join(&word);
-        if path.is_file() {
-            path.display().to_string()
-        } else {
-            word
-        }
+        if path.is_file() { path.display().to_string() } else { word }
     };
     words.filter_map(Value::as_str).map(resolve).collect()
 }
@@ -46,22 +42,15 @@ fn run_case(case: &Value, folder: &Path) -> Vec<CliOutput> {
 /// The first expectation that a case does not meet.
 fn first_failure(case: &Value, folder: &Path) -> Option<String> {
     let (runs, expected_exit) = (run_case(case, folder), &case["exit"]);
-    let allowed_codes = expected_exit
-        .as_array()
-        .map_or(std::slice::from_ref(expected_exit), Vec::as_slice);
-    if let Some(run) = runs
-        .iter()
-        .find(|run| !allowed_codes.contains(&run.exit_code.into()))
-    {
+    let allowed_codes =
+        expected_exit.as_array().map_or(std::slice::from_ref(expected_exit), Vec::as_slice);
+    if let Some(run) = runs.iter().find(|run| !allowed_codes.contains(&run.exit_code.into())) {
         return Some(format!("exit code {}: {}", run.exit_code, run.stderr));
     }
     let mut metrics = case["metrics"].as_object().into_iter().flatten();
     metrics.find_map(|(name, bounds)| {
         let as_number = |value: &Value| value.as_f64().unwrap_or(f64::NAN);
-        let sum: f64 = runs
-            .iter()
-            .map(|run| as_number(&run.json()["summary"][name]))
-            .sum();
+        let sum: f64 = runs.iter().map(|run| as_number(&run.json()["summary"][name])).sum();
         let mean = sum / runs.len() as f64;
         let is_in_bounds = (as_number(&bounds[0])..=as_number(&bounds[1])).contains(&mean);
         (!is_in_bounds).then(|| format!("{name} is {mean}, expected {bounds}"))
@@ -76,11 +65,7 @@ fn assert_cases_pass(folder: &str) {
         let case: Value = serde_json::from_str(line).expect("a case is JSON");
         let has_patterns = case.get("match").or(case.get("nomatch")).is_some();
         assert!(!has_patterns, "this runner does not check patterns: {line}");
-        Some(format!(
-            "{}: {}",
-            case["file"],
-            first_failure(&case, &folder)?
-        ))
+        Some(format!("{}: {}", case["file"], first_failure(&case, &folder)?))
     });
     let failures: Vec<_> = failures.collect();
     assert!(failures.is_empty(), "{failures:#?}");

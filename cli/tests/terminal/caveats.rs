@@ -40,11 +40,7 @@ fn the_suggested_setting_fixes_the_slo() {
             "slos: [error rate ≤ 1%]",
             "warm_up",
         ),
-        (
-            "app: { kind: store, zones: [eu/a] }",
-            "slos: [p99 < 30ms]",
-            "zone",
-        ),
+        ("app: { kind: store, zones: [eu/a] }", "slos: [p99 < 30ms]", "zone"),
         (QUORUM_NODES, "slos: [p99 < 30ms]", "balance"),
         (
             QUORUM_NODES,
@@ -72,10 +68,7 @@ fn the_suggested_setting_fixes_the_slo() {
         };
         let fixed_run = run(&text, &["--json", "--set", &setting]);
         assert_eq!(
-            (
-                fixed_run.exit_code,
-                &*caveat_messages(&fixed_run.json(), "unset-default")
-            ),
+            (fixed_run.exit_code, &*caveat_messages(&fixed_run.json(), "unset-default")),
             (0, ""),
             "{setting}"
         );
@@ -87,12 +80,7 @@ fn only_an_implicit_default_is_named_as_a_cause() {
     let slow_service = "app: { kind: service, handlers: { any: [{ work: 4s }] } }";
     let raft_nodes = "app: { kind: store, zones: [home/a, us/a, asia/a], replication: { mode: raft, election_timeout: 1s } }";
     for (nodes, extra_yaml, setting, hint) in [
-        (
-            slow_service,
-            "slos: [p99 < 5s]",
-            "nodes.app.concurrency=8",
-            "`concurrency: ",
-        ),
+        (slow_service, "slos: [p99 < 5s]", "nodes.app.concurrency=8", "`concurrency: "),
         (
             raft_nodes,
             "slos: [leaderless < 100ms]\nwarm_up: 0s\nnetwork: { inter_region: 200ms }",
@@ -120,23 +108,13 @@ fn only_an_implicit_default_is_named_as_a_cause() {
     ] {
         let text = scenario_yaml(nodes, extra_yaml);
         assert!(run(&text, &[]).stdout.contains(hint), "{text}");
-        assert!(
-            !run(&text, &["--set", setting]).stdout.contains(hint),
-            "{text}"
-        );
+        assert!(!run(&text, &["--set", setting]).stdout.contains(hint), "{text}");
     }
     // Calls always go to the leader, so the load balancing default is irrelevant.
-    assert!(
-        !run(&scenario_yaml(raft_nodes, "warm_up: 10s"), &[])
-            .stdout
-            .contains("`balance")
-    );
+    assert!(!run(&scenario_yaml(raft_nodes, "warm_up: 10s"), &[]).stdout.contains("`balance"));
     let outage = "slos: [availability >= 99%]\nfaults: [{ fault: crash, target: app, at: 5s, duration: 5s }]";
     let text = scenario_yaml("app: { kind: store, replication: { mode: raft } }", outage);
-    assert_eq!(
-        caveat_messages(&run(&text, &["--json"]).json(), "unset-default"),
-        ""
-    );
+    assert_eq!(caveat_messages(&run(&text, &["--json"]).json(), "unset-default"), "");
 }
 
 #[test]
@@ -147,10 +125,7 @@ fn a_counterexample_reports_its_duplicate_write() {
     for words in ["executed more than once", "Add `idempotent_only: true`"] {
         assert!(output.contains(words), "{output}");
     }
-    let fixed_output = run(
-        &text,
-        &["--set", "calls.users->app.retry.idempotent_only=true"],
-    );
+    let fixed_output = run(&text, &["--set", "calls.users->app.retry.idempotent_only=true"]);
     assert_eq!(fixed_output.exit_code, 0);
 }
 
@@ -181,21 +156,15 @@ fn the_unset_default_notice_follows_the_main_cause() {
             "slos: [writes_lost = 0]",
             "nodes.app.replication.conflicts=last-write-wins",
         ),
-        (
-            SERVICE_NODES.replace("5ms", "10us"),
-            "slos: [p50 < 100us]",
-            "network.latency=1ms",
-        ),
+        (SERVICE_NODES.replace("5ms", "10us"), "slos: [p50 < 100us]", "network.latency=1ms"),
         (
             SERVICE_NODES.to_owned(),
             "slos: [p99 < 20ms]\nglobal: { errors: 20% }\ncalls: { users->app: { retry: { attempts: 5, backoff: exponential } } }",
             "calls.users->app.retry.base=100ms",
         ),
     ] {
-        let (text, (path, _)) = (
-            scenario_yaml(&nodes, extra_yaml),
-            setting.split_once('=').unwrap(),
-        );
+        let (text, (path, _)) =
+            (scenario_yaml(&nodes, extra_yaml), setting.split_once('=').unwrap());
         let (parent_path, key) = path.rsplit_once('.').unwrap();
         let notice = caveat_messages(&run(&text, &["--json"]).json(), "unset-default");
         assert!(
@@ -213,10 +182,8 @@ fn the_unset_default_notice_follows_the_main_cause() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_study_prints_the_caveats_that_need_a_run() {
-    let text = scenario_yaml(
-        &SAGA_NODES.replace("steps", "zone: eu/a, steps"),
-        "slos: [p50 < 30ms]",
-    );
+    let text =
+        scenario_yaml(&SAGA_NODES.replace("steps", "zone: eu/a, steps"), "slos: [p50 < 30ms]");
     for command in [
         "compare - --with global.load=2 --seeds 2",
         "sweep - --over global.load=1,2 --seeds 1",
@@ -236,15 +203,12 @@ fn every_study_prints_the_caveats_that_need_a_run() {
 #[test]
 fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
     let faults = "warm_up: 5s\nfaults: [{ fault: crash, target: leader:app+1, at: 2s }]";
-    let text = scenario_yaml(
-        "app: { kind: store, replication: { mode: raft, replicas: 4 } }",
-        faults,
-    );
+    let text =
+        scenario_yaml("app: { kind: store, replication: { mode: raft, replicas: 4 } }", faults);
     let output = run(&text, &[]).stdout;
-    for expected_text in [
-        "too few replicas are up for a quorum",
-        "Most metrics cover 5.00 s to 19.0 s",
-    ] {
+    for expected_text in
+        ["too few replicas are up for a quorum", "Most metrics cover 5.00 s to 19.0 s"]
+    {
         assert!(output.contains(expected_text), "{output}");
     }
 }
@@ -255,32 +219,17 @@ fn a_passed_slo_warns_about_unexercised_behaviour() {
     let with_request_type = scenario_yaml(&two_phase_nodes, "requests: { pay: {} }")
         .replace("loop:", "mix: { requests: [pay] }, loop:");
     let scenario_with_fault = |keys: &str| {
-        scenario_yaml(
-            SERVICE_NODES,
-            &format!("warm_up: 3s\nfaults: [{{ target: app, {keys} }}]"),
-        )
+        scenario_yaml(SERVICE_NODES, &format!("warm_up: 3s\nfaults: [{{ target: app, {keys} }}]"))
     };
     for (text, warning, fix) in [
-        (
-            scenario_yaml(SAGA_NODES, ""),
-            "`mix: { reads: 0% }`",
-            "workload.users.mix.reads=0%",
-        ),
-        (
-            with_request_type,
-            "`operation: write`",
-            "requests.pay.operation=write",
-        ),
+        (scenario_yaml(SAGA_NODES, ""), "`mix: { reads: 0% }`", "workload.users.mix.reads=0%"),
+        (with_request_type, "`operation: write`", "requests.pay.operation=write"),
         (
             scenario_with_fault("fault: outages, at: 0s, mttf: 1h, mttr: 1s"),
             "drew no outage",
             "faults.0.mttf=2s",
         ),
-        (
-            scenario_with_fault("fault: crash, at: 19.5s"),
-            "in the cool-down",
-            "faults.0.at=18s",
-        ),
+        (scenario_with_fault("fault: crash, at: 19.5s"), "in the cool-down", "faults.0.at=18s"),
         (
             scenario_with_fault("fault: crash, at: 1s, duration: 1s"),
             "in the warm-up",
@@ -289,15 +238,9 @@ fn a_passed_slo_warns_about_unexercised_behaviour() {
     ] {
         let text = text + "slos: [availability >= 99%]";
         let slo = &run(&text, &["--json"]).json()["objectives"][0];
-        assert!(
-            slo["warnings"].to_string().contains(warning),
-            "{text}: {slo}"
-        );
+        assert!(slo["warnings"].to_string().contains(warning), "{text}: {slo}");
         assert_eq!(
-            caveat_messages(
-                &run(&text, &["--json", "--set", fix]).json(),
-                "not-exercised"
-            ),
+            caveat_messages(&run(&text, &["--json", "--set", fix]).json(), "not-exercised"),
             ""
         );
     }
@@ -337,21 +280,13 @@ fn every_output_prints_notices_and_warnings_with_their_codes() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn claims_says_that_a_page_would_truncate_a_block() {
-    let text = scenario_yaml(
-        "app: { kind: service, threads: 1, handlers: { any: [{ work: 1s }] } }",
-        "",
-    )
-    .replace("40 req/s", "20000/s");
-    let post_path = write_temp_file(
-        "large-post.md",
-        format!("```netsplit\n{text}```\n").as_bytes(),
-    );
+    let text =
+        scenario_yaml("app: { kind: service, threads: 1, handlers: { any: [{ work: 1s }] } }", "")
+            .replace("40 req/s", "20000/s");
+    let post_path =
+        write_temp_file("large-post.md", format!("```netsplit\n{text}```\n").as_bytes());
     let output = netsplit(&["claims", &post_path]);
-    assert!(
-        output.exit_code == 0 && output.stdout.contains("[page-limit]"),
-        "{}",
-        output.stdout
-    );
+    assert!(output.exit_code == 0 && output.stdout.contains("[page-limit]"), "{}", output.stdout);
 }
 
 #[test]
@@ -362,19 +297,11 @@ fn an_error_shows_the_correct_syntax() {
             "calls: { users->app: { breaker: { rate: 50% } } }",
             "such as { failures: 50%,",
         ),
-        (
-            "app: { kind: load-balancer, to: web }",
-            "",
-            "unknown node \"web\"",
-        ),
+        ("app: { kind: load-balancer, to: web }", "", "unknown node \"web\""),
         ("app: { kind: cache, to: db }", "", "`store: db`"),
         ("app: { kind: cache, colour: red }", "", " ttl, "),
         ("app: service", "", "such as { kind: service }"),
-        (
-            "app: { kind: limiter, rate: 5/s }",
-            "",
-            "a key of its `limit`",
-        ),
+        ("app: { kind: limiter, rate: 5/s }", "", "a key of its `limit`"),
         (
             "app: { kind: limiter, limit: { by: fixed-window, rate: 5/s } }",
             "",
@@ -388,11 +315,7 @@ fn an_error_shows_the_correct_syntax() {
         (SERVICE_NODES, "title: **One** replica", "expected quotes"),
         (SERVICE_NODES, "title: # One", "quote text"),
         (SERVICE_NODES, "title: `db` fails", "expected quotes"),
-        (
-            SERVICE_NODES,
-            "title: [Raft](https://example.org) elects",
-            "expected quotes",
-        ),
+        (SERVICE_NODES, "title: [Raft](https://example.org) elects", "expected quotes"),
     ] {
         let error = run(&scenario_yaml(nodes, extra_yaml), &[]).stderr;
         assert!(error.contains(expected_text), "{error}");
@@ -401,17 +324,10 @@ fn an_error_shows_the_correct_syntax() {
 
 #[test]
 fn any_http_error_status_counts_as_its_class() {
-    for (status, outcome) in [
-        (402, "bad request"),
-        (408, "gateway timeout"),
-        (507, "error"),
-    ] {
+    for (status, outcome) in [(402, "bad request"), (408, "gateway timeout"), (507, "error")] {
         let nodes = SERVICE_NODES.replace("work: 5ms", &format!("fail: {{ {status}: 100% }}"));
         let json = run(&scenario_yaml(&nodes, ""), &["--json"]).json();
-        assert!(
-            json["routes"][0]["outcomes"][outcome].as_u64() > Some(700),
-            "{status}"
-        );
+        assert!(json["routes"][0]["outcomes"][outcome].as_u64() > Some(700), "{status}");
     }
 }
 
@@ -438,10 +354,7 @@ fn a_crash_between_transactions_gets_a_time_that_interrupts_one() {
         )
         .replace("40 req/s", "5/s, mix: { reads: 0% }");
         let warning = caveat_messages(&run(&text, &["--json"]).json(), "not-exercised");
-        let time = warning
-            .split('`')
-            .find_map(|part| part.strip_prefix("at: "))
-            .expect(&text);
+        let time = warning.split('`').find_map(|part| part.strip_prefix("at: ")).expect(&text);
         let output = run(&text, &["--set", &format!("faults.0.at={time}")]);
         assert!(
             output.exit_code == 1 && !output.stdout.contains("not-exercised"),
@@ -458,9 +371,7 @@ fn the_notes_on_round_robin_and_the_window_match_the_metrics() {
         "calls: { users->app: { retry: { attempts: 2 } } }\nfaults: [{ fault: crash, target: app/1, at: 0s }, { fault: crash, target: app/2, at: 0s }]",
     );
     let metric = |id: &str, setting: &str| {
-        run(&text, &["--json", "--set", setting]).json()["summary"][id]
-            .as_f64()
-            .unwrap()
+        run(&text, &["--json", "--set", setting]).json()["summary"][id].as_f64().unwrap()
     };
     let output = run(&text, &[]).stdout;
     assert!(
@@ -468,22 +379,15 @@ fn the_notes_on_round_robin_and_the_window_match_the_metrics() {
     );
     assert!((metric("availability", "warm_up=0s") - 0.5).abs() < 0.03);
     assert!((metric("amplification", "faults.1.enabled=false") - 1.5).abs() < 0.03);
-    assert_eq!(
-        metric("peak", "warm_up=0s"),
-        metric("peak", "warm_up=18.9s")
-    );
+    assert_eq!(metric("peak", "warm_up=0s"), metric("peak", "warm_up=18.9s"));
 }
 
 #[test]
 fn notes_name_default_delays_and_an_election_in_the_warm_up() {
-    let text = scenario_yaml(
-        "app: { kind: store, replication: { mode: raft } }",
-        "warm_up: 2s",
-    );
-    for (note, setting) in [
-        ("fsync: 1ms", "nodes.app.fsync=2ms"),
-        ("count from the end of the warm-up", "warm_up=0s"),
-    ] {
+    let text = scenario_yaml("app: { kind: store, replication: { mode: raft } }", "warm_up: 2s");
+    for (note, setting) in
+        [("fsync: 1ms", "nodes.app.fsync=2ms"), ("count from the end of the warm-up", "warm_up=0s")]
+    {
         assert!(run(&text, &[]).stdout.contains(note), "{note}");
         assert!(!run(&text, &["--set", setting]).stdout.contains(note));
     }

@@ -8,10 +8,7 @@ use crate::harness::{netsplit, run_with_stdin, scenario_with_value, small_scenar
 fn passing_claims_exit_with_0() {
     let output = run_with_stdin(&["claims", "-"], small_scenario().to_string().as_bytes());
     assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
-    assert_eq!(
-        output.stdout,
-        "-\n  passed  100 % of 3 seeds  It is available.\n"
-    );
+    assert_eq!(output.stdout, "-\n  passed  100 % of 3 seeds  It is available.\n");
 }
 
 #[test]
@@ -21,10 +18,7 @@ fn a_claim_that_fails_exits_with_1() {
         { "says": "False.", "set": { "replicas": 1 }, "holds": "p50 <= 1us" }
     ]);
     let scenario = scenario_with_value("/claims", claims);
-    let output = run_with_stdin(
-        &["claims", "-", "--seeds", "2", "--json"],
-        scenario.as_bytes(),
-    );
+    let output = run_with_stdin(&["claims", "-", "--seeds", "2", "--json"], scenario.as_bytes());
     assert_eq!(output.exit_code, 1, "{}", output.stderr);
     assert_eq!(
         output.json()[1],
@@ -55,26 +49,15 @@ fn lab_claims_are_tested() {
 #[test]
 fn an_invalid_claim_is_reported_with_its_path() {
     let claims = json!([{ "says": "?", "set": { "colour": "red" }, "holds": "p99 <= 1s" }]);
-    let output = run_with_stdin(
-        &["claims", "-"],
-        scenario_with_value("/claims", claims).as_bytes(),
-    );
+    let output =
+        run_with_stdin(&["claims", "-"], scenario_with_value("/claims", claims).as_bytes());
     assert_eq!(output.exit_code, 2);
-    assert!(
-        output.stderr.starts_with("claims.0.colour: "),
-        "{}",
-        output.stderr
-    );
+    assert!(output.stderr.starts_with("claims.0.colour: "), "{}", output.stderr);
 }
 
 #[test]
 fn a_scenario_without_claims_passes() {
-    let output = run_with_stdin(
-        &["claims", "-"],
-        scenario_with_value("/claims", json!([])).as_bytes(),
-    );
-    assert_eq!(
-        (output.exit_code, output.stdout.as_str()),
-        (0, "- has no claims\n")
-    );
+    let output =
+        run_with_stdin(&["claims", "-"], scenario_with_value("/claims", json!([])).as_bytes());
+    assert_eq!((output.exit_code, output.stdout.as_str()), (0, "- has no claims\n"));
 }

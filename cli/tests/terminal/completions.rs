@@ -6,11 +6,7 @@ use crate::harness::netsplit;
 fn every_shell_gets_commands_and_options() {
     for shell in ["bash", "zsh", "fish", "powershell", "elvish"] {
         let output = netsplit(&["completions", shell]);
-        assert_eq!(
-            (output.exit_code, output.stderr.as_str()),
-            (0, ""),
-            "{shell}"
-        );
+        assert_eq!((output.exit_code, output.stderr.as_str()), (0, ""), "{shell}");
         for word in ["inevitable", "junit", "max-memory"] {
             assert!(output.stdout.contains(word), "{shell} lacks {word}");
         }

@@ -29,17 +29,9 @@ fn fixes_and_imports_only_add_to_the_text() {
     );
     let json = format!("{:#}\n", parse_scenario(YAML_SCENARIO));
     let fix_command = ["lint", "-", "--fix", "--seeds", "2"];
-    for command in [
-        &fix_command[..],
-        &[
-            "import",
-            &nginx_config_path,
-            "--into",
-            "-",
-            "--call",
-            "users->desk",
-        ],
-    ] {
+    for command in
+        [&fix_command[..], &["import", &nginx_config_path, "--into", "-", "--call", "users->desk"]]
+    {
         let expected = run_with_stdin(command, json.as_bytes()).json();
         assert_ne!(expected, parse_scenario(YAML_SCENARIO));
         for text in [
@@ -51,16 +43,11 @@ fn fixes_and_imports_only_add_to_the_text() {
             let edited_text = run_with_stdin(command, text.as_bytes()).stdout;
             assert_eq!(parse_scenario(&edited_text), expected);
             let mut rest = edited_text.chars();
-            assert!(
-                text.chars().all(|kept| rest.any(|c| c == kept)),
-                "{edited_text}"
-            );
+            assert!(text.chars().all(|kept| rest.any(|c| c == kept)), "{edited_text}");
         }
     }
-    let as_json = run_with_stdin(
-        &[&fix_command[..], &["--json"]].concat(),
-        YAML_SCENARIO.as_bytes(),
-    );
+    let as_json =
+        run_with_stdin(&[&fix_command[..], &["--json"]].concat(), YAML_SCENARIO.as_bytes());
     assert_eq!(as_json.json()["duration"], "6s");
 }
 
@@ -86,27 +73,15 @@ fn a_json_value_sets_a_whole_section() {
         ("calls", json!({ "users->desk": { "timeout": "10ms" } })),
         ("nodes.desk", json!({ "kind": "service" })),
         ("nodes.desk.handlers.any", json!([{ "work": "3ms" }])),
-        (
-            "workload.users",
-            json!({ "loop": "open", "to": "desk", "rate": "5/s" }),
-        ),
-        (
-            "faults",
-            json!([{ "fault": "crash", "at": "1s", "target": "desk" }]),
-        ),
+        ("workload.users", json!({ "loop": "open", "to": "desk", "rate": "5/s" })),
+        ("faults", json!([{ "fault": "crash", "at": "1s", "target": "desk" }])),
     ] {
         for text in [YAML_SCENARIO, &with_call] {
             let scenario = with_setting(text, &format!("{path}={value}"));
-            assert_eq!(
-                scenario.pointer(&format!("/{}", path.replace('.', "/"))),
-                Some(&value)
-            );
+            assert_eq!(scenario.pointer(&format!("/{}", path.replace('.', "/"))), Some(&value));
         }
     }
-    assert_eq!(
-        with_setting(&with_call, "calls.users->desk=none")["calls"],
-        json!({})
-    );
+    assert_eq!(with_setting(&with_call, "calls.users->desk=none")["calls"], json!({}));
     let invalid_run = run_with_stdin(
         &["run", "-", "--set", r#"calls.users->desk={"timeut":"1s"}"#],
         YAML_SCENARIO.as_bytes(),
@@ -122,12 +97,7 @@ fn a_json_value_sets_a_whole_section() {
 fn a_product_default_keeps_the_fields_that_it_does_not_list() {
     let table = netsplit(&["products"]).stdout;
     for (node, part, kept_field, (key, value)) in [
-        (
-            "service, autoscale: { max: 5, period: 1s }",
-            "autoscale",
-            "max",
-            ("period", "15s"),
-        ),
+        ("service, autoscale: { max: 5, period: 1s }", "autoscale", "max", ("period", "15s")),
         (
             "store, replication: { mode: raft, replicas: 5 }",
             "replication",
@@ -141,21 +111,10 @@ fn a_product_default_keeps_the_fields_that_it_does_not_list() {
             ("mode", "raft"),
         ),
     ] {
-        let table_entry = table
-            .lines()
-            .find_map(|line| line.split_once(&format!(".{part} ")));
-        let setting = format!(
-            "nodes.desk.{part}={}",
-            table_entry.expect("it is listed").1.trim()
-        );
-        let scenario = with_setting(
-            &YAML_SCENARIO.replace("service, replicas: 3", node),
-            &setting,
-        );
+        let table_entry = table.lines().find_map(|line| line.split_once(&format!(".{part} ")));
+        let setting = format!("nodes.desk.{part}={}", table_entry.expect("it is listed").1.trim());
+        let scenario = with_setting(&YAML_SCENARIO.replace("service, replicas: 3", node), &setting);
         let group = &scenario["nodes"]["desk"][part];
-        assert_eq!(
-            (&group[kept_field], &group[key]),
-            (&json!(5), &json!(value))
-        );
+        assert_eq!((&group[kept_field], &group[key]), (&json!(5), &json!(value)));
     }
 }

@@ -24,11 +24,7 @@ fn report(nodes: &str, extra_yaml: &str, settings: &[&str]) -> String {
 
 fn number_after(output: &str, prefix: &str) -> f64 {
     let (_, rest) = output.split_once(prefix).expect(output);
-    rest.split_whitespace()
-        .next()
-        .expect(output)
-        .parse()
-        .expect(output)
+    rest.split_whitespace().next().expect(output).parse().expect(output)
 }
 
 #[test]
@@ -58,9 +54,7 @@ fn line_with<'a>(text: &'a str, phrase: &str) -> &'a str {
 }
 
 fn numbers(line: &str) -> Vec<f64> {
-    line.split_whitespace()
-        .filter_map(|word| word.parse().ok())
-        .collect()
+    line.split_whitespace().filter_map(|word| word.parse().ok()).collect()
 }
 
 fn fault(kind: &str, target: &str) -> String {
@@ -71,52 +65,35 @@ fn fault(kind: &str, target: &str) -> String {
 fn the_attempts_of_a_crashed_caller_are_cancelled() {
     for (target, is_cancelled) in [("app", true), ("db", false)] {
         let output = report(TWO_TIERS, &fault("crash", target), &[]);
-        assert_eq!(
-            section(&output, "Routes").contains("cancelled"),
-            is_cancelled,
-            "{output}"
-        );
+        assert_eq!(section(&output, "Routes").contains("cancelled"), is_cancelled, "{output}");
     }
 }
 
 #[test]
 fn a_vote_to_abort_is_no_timeout_of_the_other_participant() {
-    let output = report(
-        TRANSFER_NODES,
-        "",
-        &["nodes.app.protocol=two-phase", "nodes.b.refuse=50%"],
-    );
+    let output =
+        report(TRANSFER_NODES, "", &["nodes.app.protocol=two-phase", "nodes.b.refuse=50%"]);
     let routes = section(&output, "Routes");
-    assert!(
-        routes.contains("cancelled") && !routes.contains("timeout"),
-        "{output}"
-    );
+    assert!(routes.contains("cancelled") && !routes.contains("timeout"), "{output}");
 }
 
 #[test]
 fn the_parts_of_the_failures_add_up_and_include_small_ones() {
     let yaml = fault("crash", "b") + "calls: { users->app: { timeout: 1s } }";
     // Of 17 s, the crash fails about 4.5 s, and b refuses some of the rest: 2.5 / (4.5 + 2.5) and 0.25 / (4.5 + 0.25).
-    for (setting, expected) in [
-        ("nodes.b.refuse=20%", 26.0..46.0),
-        ("nodes.b.refuse=2%", 1.0..10.0),
-    ] {
+    for (setting, expected) in
+        [("nodes.b.refuse=20%", 26.0..46.0), ("nodes.b.refuse=2%", 1.0..10.0)]
+    {
         let output = report(TRANSFER_NODES, &yaml, &[setting]);
         let causes = section(&output, "Main causes");
         assert!(
             expected.contains(&numbers(line_with(causes, "%  get rejected by b"))[0]),
             "{output}"
         );
-        let total: f64 = causes
-            .lines()
-            .filter(|line| line.contains(" %  "))
-            .map(|line| numbers(line)[0])
-            .sum();
+        let total: f64 =
+            causes.lines().filter(|line| line.contains(" %  ")).map(|line| numbers(line)[0]).sum();
         assert!((total - 100.0).abs() <= 2.0, "{output}");
-        assert!(
-            causes.contains("`nodes.app.timeout: 1s` (default)"),
-            "{output}"
-        );
+        assert!(causes.contains("`nodes.app.timeout: 1s` (default)"), "{output}");
     }
 }
 
@@ -142,24 +119,15 @@ fn a_health_check_shows_its_detection_time_and_its_default_threshold() {
     );
     let periods = section(&output, "Requests by start time");
     let rows: Vec<_> = periods.lines().skip(1).map(numbers).collect();
-    assert_eq!(
-        rows.iter().map(|row| row[2]).sum::<f64>(),
-        number_after(&output, "19.0 s, with")
-    );
+    assert_eq!(rows.iter().map(|row| row[2]).sum::<f64>(), number_after(&output, "19.0 s, with"));
     // The third failed probe comes 2 to 3 s after the crash.
-    assert!(
-        (6.8..8.0).contains(&rows[1][7]) && rows[2][3] == 0.0,
-        "{output}"
-    );
+    assert!((6.8..8.0).contains(&rows[1][7]) && rows[2][3] == 0.0, "{output}");
     assert!(
         output.contains("Add `fall: 1` to `calls.app->web.health_check`. With that line"),
         "{output}"
     );
     let defaults = line_with(section(&output, "Defaults in effect"), "health_check");
-    assert!(
-        defaults.contains("fall: 3") && !defaults.contains("interval"),
-        "{output}"
-    );
+    assert!(defaults.contains("fall: 3") && !defaults.contains("interval"), "{output}");
 }
 
 #[test]
@@ -178,21 +146,13 @@ fn a_full_connection_pool_is_not_blamed_on_threads() {
 #[test]
 fn the_deciding_setting_of_a_store_is_named() {
     for (replication, target, expected) in [
-        (
-            "quorum, read_all_replicas: false",
-            "app/2",
-            "Add `speculate_after: 10ms`",
-        ),
+        ("quorum, read_all_replicas: false", "app/2", "Add `speculate_after: 10ms`"),
         (
             "multi-paxos, commit_quorum: 1, election_quorum: 3",
             "leader:app",
             "`nodes.app.replication.election_quorum: 3`",
         ),
-        (
-            "raft, heartbeat: 400ms",
-            "app/2",
-            "`heartbeat: 400ms` exceeds `election_timeout: 150ms`",
-        ),
+        ("raft, heartbeat: 400ms", "app/2", "`heartbeat: 400ms` exceeds `election_timeout: 150ms`"),
     ] {
         let output = report(
             &format!("app: {{ kind: store, replication: {{ mode: {replication} }} }}"),
@@ -211,21 +171,14 @@ fn an_orchestrator_says_that_it_deduplicates_retries() {
             "calls: {{ users->app: {{ timeout: 1s, retry: {{ attempts: {attempts} }} }} }}"
         );
         let output = report(TRANSFER_NODES, &(fault("pause", "b") + &calls), &[]);
-        assert_eq!(
-            output.contains("app deduplicates retries"),
-            attempts > 1,
-            "{output}"
-        );
+        assert_eq!(output.contains("app deduplicates retries"), attempts > 1, "{output}");
     }
 }
 
 #[test]
 fn a_step_that_stays_applied_has_its_reason() {
     for (steps, reason) in [
-        (
-            "{ call: pay }, { call: ship }",
-            "because it has no `compensate`",
-        ),
+        ("{ call: pay }, { call: ship }", "because it has no `compensate`"),
         (
             "{ call: pay, compensate: pay }, { call: ship, compensate: ship }",
             "not even for earlier steps",
@@ -253,10 +206,7 @@ fn a_crash_after_the_decision_is_sent_gets_a_time_that_blocks() {
             && section(&output, "Routes").contains("cancelled"),
         "{output}"
     );
-    let time = output
-        .split('`')
-        .find_map(|part| part.strip_prefix("at: "))
-        .expect(&output);
+    let time = output.split('`').find_map(|part| part.strip_prefix("at: ")).expect(&output);
     let output = report(&nodes, faults, &[&format!("faults.0.at={time}")]);
     assert!(
         output.contains("failed  nobody-in-doubt") && !output.contains("not-exercised"),
@@ -314,12 +264,7 @@ fn a_behaviour_is_noted_only_where_it_occurs() {
             "Without `backoff`",
             "calls.users->app.retry.backoff=exponential",
         ),
-        (
-            service.as_str(),
-            String::new(),
-            "unbounded queue",
-            "nodes.app.queue=5",
-        ),
+        (service.as_str(), String::new(), "unbounded queue", "nodes.app.queue=5"),
         (
             service.as_str(),
             "calls: { users->app: {} }".to_owned(),
@@ -345,21 +290,12 @@ fn starved_proposers_are_visible() {
         report(
             &nodes,
             yaml,
-            &[
-                "workload.users.rate=30/s",
-                &format!("nodes.app.replication.proposers={count}"),
-            ],
+            &["workload.users.rate=30/s", &format!("nodes.app.replication.proposers={count}")],
         )
     });
-    for phrase in [
-        "Uneven replicas",
-        "rivals starve",
-        "settings: `nodes.app.replication.proposers",
-    ] {
-        assert!(
-            rivals.contains(phrase) && !single.contains(phrase),
-            "{phrase}: {rivals}"
-        );
+    for phrase in ["Uneven replicas", "rivals starve", "settings: `nodes.app.replication.proposers"]
+    {
+        assert!(rivals.contains(phrase) && !single.contains(phrase), "{phrase}: {rivals}");
     }
 }
 
@@ -381,10 +317,8 @@ fn a_passing_tail_shows_its_retransmission() {
     let output = report(&nodes, yaml, &["network.links.users->app.loss=2%"]);
     assert!(
         (200.0..=201.0).contains(
-            &numbers(line_with(
-                section(&output, "Tail latency"),
-                "ms  waiting for lost packets"
-            ))[0]
+            &numbers(line_with(section(&output, "Tail latency"), "ms  waiting for lost packets"))
+                [0]
         ),
         "{output}"
     );
@@ -414,11 +348,7 @@ fn the_wait_for_a_leader_that_never_comes_is_a_lower_bound() {
             &format!("network: {{ links: {{ app->app: {{ latency: {latency} }} }} }}"),
             &[],
         );
-        assert_eq!(
-            output.contains("Time to first leader (at least)"),
-            is_censored,
-            "{output}"
-        );
+        assert_eq!(output.contains("Time to first leader (at least)"), is_censored, "{output}");
     }
 }
 
@@ -444,29 +374,16 @@ fn stale_reads_are_placed_in_their_partition() {
     let rows = section(&output, "Requests by start time").lines().skip(1);
     let stale: Vec<_> = rows.map(|row| numbers(row)[4]).collect();
     // Of about 50 reads, 4 in 9 are on the other side from the last write.
-    assert!(
-        stale[0] == 0.0 && (12.0..35.0).contains(&stale[1]),
-        "{output}"
-    );
-    assert!(
-        output.contains("during a fault: app/1 partitioned"),
-        "{output}"
-    );
+    assert!(stale[0] == 0.0 && (12.0..35.0).contains(&stale[1]), "{output}");
+    assert!(output.contains("during a fault: app/1 partitioned"), "{output}");
 }
 
 #[test]
 fn a_stalled_call_names_the_setting_that_prolongs_it() {
     let yaml = fault("pause", "db") + "calls: { users->app: { timeout: 1s } }";
     let output = report(&TWO_TIERS.replace("300ms", "3ms"), &yaml, &[]);
-    assert!(
-        output.contains("settings: `calls.app->db.timeout` (not set)"),
-        "{output}"
-    );
-    let output = report(
-        TRANSFER_NODES,
-        &fault("crash", "b"),
-        &["nodes.app.protocol=two-phase"],
-    );
+    assert!(output.contains("settings: `calls.app->db.timeout` (not set)"), "{output}");
+    let output = report(TRANSFER_NODES, &fault("crash", "b"), &["nodes.app.protocol=two-phase"]);
     assert!(output.contains("only after `attempts: 5`"), "{output}");
 }
 

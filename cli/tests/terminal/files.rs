@@ -46,17 +46,11 @@ fn the_input_is_refused_as_an_output_under_any_name() {
             let output = run_shell_script(&format!(
                 "mkdir sub; ln -s in.json soft; ln in.json hard; {command}; echo $?"
             ));
-            assert!(
-                output.ends_with("the input scenario; choose another file\n2\n"),
-                "{output}"
-            );
+            assert!(output.ends_with("the input scenario; choose another file\n2\n"), "{output}");
         }
     }
     let output = run_shell_script("netsplit run in.json --junit out --markdown ./out");
-    assert!(
-        output.contains("overwrite the output of --junit"),
-        "{output}"
-    );
+    assert!(output.contains("overwrite the output of --junit"), "{output}");
 }
 
 #[test]
@@ -66,10 +60,7 @@ fn a_failed_write_keeps_the_earlier_file_and_prints_the_result() {
             "echo earlier > out; trap '' XFSZ; ulimit -f 0; {writer} out; echo $?; cat out; ls -A"
         ));
         assert!(output.ends_with("\n2\nearlier\nin.json\nout\n"), "{output}");
-        assert!(
-            output.contains("p99 <= 1us") && !output.contains("Saved"),
-            "{output}"
-        );
+        assert!(output.contains("p99 <= 1us") && !output.contains("Saved"), "{output}");
     }
 }
 
@@ -103,10 +94,7 @@ fn the_command_that_search_suggests_reproduces_the_failure() {
             "{}=\"{name}\" | sed -n 's/^Saved: //p' | sh; echo $?",
             WRITE_COMMANDS[2]
         ));
-        assert!(
-            output.contains("Small") && output.ends_with("\n1\n"),
-            "{name}: {output}"
-        );
+        assert!(output.contains("Small") && output.ends_with("\n1\n"), "{name}: {output}");
     }
 }
 
@@ -120,10 +108,8 @@ fn a_file_that_cannot_be_replaced_is_overwritten_with_a_note() {
     let out = folder.path().join("out");
     fs::write(&out, "earlier").unwrap();
     // Root ignores permissions, so run the command as another user, with a copy of the binary that this user can access.
-    let copy_status = Command::new("cp")
-        .arg(env!("CARGO_BIN_EXE_netsplit"))
-        .arg(folder.path())
-        .status();
+    let copy_status =
+        Command::new("cp").arg(env!("CARGO_BIN_EXE_netsplit")).arg(folder.path()).status();
     assert!(copy_status.unwrap().success());
     let mut command = Command::new(folder.path().join("netsplit"));
     if fs::metadata(&out).unwrap().uid() == 0 {

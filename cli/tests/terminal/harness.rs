@@ -27,11 +27,7 @@ impl CliOutput {
 /// A command for the binary, with its output streams piped.
 pub(crate) fn netsplit_command(arguments: &[&str]) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_netsplit"));
-    command
-        .args(arguments)
-        .stdin(Stdio::null())
-        .stdout(Stdio::piped())
-        .stderr(Stdio::piped());
+    command.args(arguments).stdin(Stdio::null()).stdout(Stdio::piped()).stderr(Stdio::piped());
     command
 }
 
@@ -42,10 +38,8 @@ pub(crate) fn netsplit(arguments: &[&str]) -> CliOutput {
 
 /// Runs the binary with input on standard input.
 pub(crate) fn run_with_stdin(arguments: &[&str], input: &[u8]) -> CliOutput {
-    let mut child = netsplit_command(arguments)
-        .stdin(Stdio::piped())
-        .spawn()
-        .expect("the binary starts");
+    let mut child =
+        netsplit_command(arguments).stdin(Stdio::piped()).spawn().expect("the binary starts");
     let mut stdin = child.stdin.take().expect("it was asked for");
     // Ignore write errors: the binary may reject the input before reading all of it.
     let _ = stdin.write_all(input);
@@ -86,9 +80,7 @@ pub(crate) fn small_scenario() -> Value {
 /// The small scenario with one value replaced.
 pub(crate) fn scenario_with_value(pointer: &str, value: Value) -> String {
     let mut scenario = small_scenario();
-    *scenario
-        .pointer_mut(pointer)
-        .expect("there is such a place") = value;
+    *scenario.pointer_mut(pointer).expect("there is such a place") = value;
     scenario.to_string()
 }
 

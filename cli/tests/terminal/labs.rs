@@ -33,10 +33,7 @@ fn listed_control_values_are_accepted() {
         for control in lab["controls"].as_array().unwrap() {
             let listed_values = [&control["min"], &control["max"], &control["value"]];
             let options = control["options"].as_array().into_iter().flatten();
-            for value in listed_values
-                .into_iter()
-                .filter(|value| value.is_string())
-                .chain(options)
+            for value in listed_values.into_iter().filter(|value| value.is_string()).chain(options)
             {
                 let name = control["name"].as_str().unwrap();
                 let setting = [(name.to_owned(), value.as_str().unwrap().to_owned())];
@@ -66,10 +63,7 @@ fn labs_are_printed_as_a_table() {
 #[test]
 fn schema_prints_a_json_schema() {
     let schema = netsplit(&["schema"]).json();
-    assert_eq!(
-        schema["$schema"],
-        "https://json-schema.org/draft/2020-12/schema"
-    );
+    assert_eq!(schema["$schema"], "https://json-schema.org/draft/2020-12/schema");
     assert_eq!(schema["title"], "Netsplit scenario");
     assert!(schema["properties"]["nodes"].is_object());
     assert_eq!(schema["additionalProperties"], false);
@@ -78,11 +72,7 @@ fn schema_prints_a_json_schema() {
 #[test]
 fn digest_prints_one_matching_line_per_run() {
     let output = netsplit(&["digest", "start", "--seeds", "3"]);
-    let lines: Vec<Vec<_>> = output
-        .stdout
-        .lines()
-        .map(|line| line.split(' ').collect())
-        .collect();
+    let lines: Vec<Vec<_>> = output.stdout.lines().map(|line| line.split(' ').collect()).collect();
     assert_eq!((output.exit_code, lines.len()), (0, 3), "{}", output.stderr);
     for (index, line) in lines.iter().enumerate() {
         let seed = (index + 1).to_string();
@@ -93,10 +83,7 @@ fn digest_prints_one_matching_line_per_run() {
     assert_ne!(lines[0][2], lines[1][2]);
     let json = netsplit(&["digest", "start", "--seeds", "3", "--json"]).json();
     assert_eq!(json[2]["digest"], lines[2][2]);
-    assert_eq!(
-        (&json[2]["lab"], &json[2]["seed"]),
-        (&"start".into(), &3.into())
-    );
+    assert_eq!((&json[2]["lab"], &json[2]["seed"]), (&"start".into(), &3.into()));
 }
 
 #[test]
@@ -106,34 +93,21 @@ fn digest_defaults_to_all_labs() {
     let line_count = netsplit(&["digest"]).stdout.lines().count();
     assert_eq!(line_count, labs.as_array().unwrap().len());
     let from_stdin = run_with_stdin(&["digest", "-"], small_scenario().to_string().as_bytes());
-    assert!(
-        from_stdin.stdout.starts_with("- 1 "),
-        "{}{}",
-        from_stdin.stdout,
-        from_stdin.stderr
-    );
+    assert!(from_stdin.stdout.starts_with("- 1 "), "{}{}", from_stdin.stdout, from_stdin.stderr);
 }
 
 #[test]
 fn help_has_examples() {
     let output = netsplit(&["--help"]);
     assert_eq!(output.exit_code, 0);
-    assert!(
-        output.stdout.contains("netsplit run start"),
-        "{}",
-        output.stdout
-    );
+    assert!(output.stdout.contains("netsplit run start"), "{}", output.stdout);
     for command in [
         "labs", "run", "claims", "link", "open", "lint", "guide", "new", "export", "latency",
         "validate", "digest",
     ] {
         let output = netsplit(&[command, "--help"]);
         assert_eq!(output.exit_code, 0);
-        assert!(
-            output.stdout.contains("Examples:"),
-            "{command}: {}",
-            output.stdout
-        );
+        assert!(output.stdout.contains("Examples:"), "{command}: {}", output.stdout);
     }
     let without_arguments = netsplit(&[]);
     assert_eq!(without_arguments.exit_code, 2);

@@ -14,16 +14,10 @@ fn lab_json(id: &str) -> Value {
 fn a_lab_link_contains_only_changed_settings() {
     let output = netsplit(&["link", "start", "--set", "rate=300/s", "--seed", "7"]);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
-    assert!(
-        output.stdout.starts_with("?lab=start&rate=300/s&seed=7&e="),
-        "{}",
-        output.stdout
-    );
+    assert!(output.stdout.starts_with("?lab=start&rate=300/s&seed=7&e="), "{}", output.stdout);
     let with_base = netsplit(&["link", "start", "--base", "https://example.org/n/"]);
     assert!(
-        with_base
-            .stdout
-            .starts_with("https://example.org/n/?lab=start&e="),
+        with_base.stdout.starts_with("https://example.org/n/?lab=start&e="),
         "{}",
         with_base.stdout
     );
@@ -36,28 +30,19 @@ fn custom_scenarios_round_trip_through_a_link() {
     assert!(link.contains("#s1="), "{link}");
     assert_eq!(netsplit(&["open", link.trim()]).json(), small_scenario());
     let (_, fragment) = link.trim().split_once('#').unwrap();
-    assert_eq!(
-        netsplit(&["open", &format!("#{fragment}")]).json(),
-        small_scenario()
-    );
+    assert_eq!(netsplit(&["open", &format!("#{fragment}")]).json(), small_scenario());
 }
 
 #[test]
 fn open_applies_the_settings_of_a_link() {
     let mut expected = lab_json("start");
     expected["workload"]["users"]["rate"] = json!("300/s");
-    assert_eq!(
-        netsplit(&["open", "?lab=start&rate=300/s"]).json(),
-        expected
-    );
+    assert_eq!(netsplit(&["open", "?lab=start&rate=300/s"]).json(), expected);
 }
 
 #[test]
 fn broken_links_are_refused_with_every_problem() {
-    let output = netsplit(&[
-        "run",
-        "https://example.org/?lab=start&rate=fast&seed=-3&colour=red",
-    ]);
+    let output = netsplit(&["run", "https://example.org/?lab=start&rate=fast&seed=-3&colour=red"]);
     assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""));
     assert_eq!(output.stderr.lines().count(), 3, "{}", output.stderr);
     for link in [
@@ -71,17 +56,8 @@ fn broken_links_are_refused_with_every_problem() {
     ] {
         for command in ["open", "run", "link"] {
             let output = netsplit(&[command, link]);
-            assert_eq!(
-                (output.exit_code, output.stdout.as_str()),
-                (2, ""),
-                "{command} {link}"
-            );
-            assert_eq!(
-                output.stderr.lines().count(),
-                1,
-                "{command} {link}: {}",
-                output.stderr
-            );
+            assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{command} {link}");
+            assert_eq!(output.stderr.lines().count(), 1, "{command} {link}: {}", output.stderr);
         }
     }
 }
@@ -90,17 +66,9 @@ fn broken_links_are_refused_with_every_problem() {
 fn a_link_that_would_not_open_is_not_printed() {
     let large_scenario = scenario_with_value("/title", json!("x".repeat(1_100_000)));
     let output = run_with_stdin(&["link", "-"], large_scenario.as_bytes());
-    assert_eq!(
-        (output.exit_code, output.stdout.as_str()),
-        (2, ""),
-        "{}",
-        output.stderr
-    );
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{}", output.stderr);
     let invalid_scenario = scenario_with_value("/workload/users/to", json!("nobody"));
-    assert_eq!(
-        run_with_stdin(&["link", "-"], invalid_scenario.as_bytes()).exit_code,
-        2
-    );
+    assert_eq!(run_with_stdin(&["link", "-"], invalid_scenario.as_bytes()).exit_code, 2);
 }
 
 /// Commands that take a scenario, with arguments that make them finish quickly. `LINK` stands for the link.
@@ -142,19 +110,11 @@ fn every_command_runs_a_link_from_an_older_engine_with_a_notice() {
             "{command}: {}",
             old.stderr
         );
-        assert_eq!(
-            (old.exit_code, rest),
-            (new.exit_code, new.stderr.as_str()),
-            "{command}"
-        );
+        assert_eq!((old.exit_code, rest), (new.exit_code, new.stderr.as_str()), "{command}");
         assert_eq!(old.stdout.is_empty(), new.stdout.is_empty(), "{command}");
         exit_codes.push(old.exit_code);
     }
-    assert_eq!(
-        exit_codes[..2],
-        [0, 1],
-        "the objectives decide the exit code"
-    );
+    assert_eq!(exit_codes[..2], [0, 1], "the objectives decide the exit code");
 }
 
 #[test]

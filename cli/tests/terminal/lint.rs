@@ -96,10 +96,7 @@ fn ineffective_policies() -> Vec<NoticeCase> {
             "choose a threshold",
         ),
         (
-            scenario_with(
-                "calls",
-                json!({ "users->app": { "breaker": { "failures": 5 } } }),
-            ),
+            scenario_with("calls", json!({ "users->app": { "breaker": { "failures": 5 } } })),
             "calls.users->app",
             "a circuit breaker but no timeout",
             "add a timeout",
@@ -110,24 +107,15 @@ fn ineffective_policies() -> Vec<NoticeCase> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn ineffective_settings_are_reported_with_path_reason_and_advice() {
-    for (text, path, reason, advice) in ineffective_faults()
-        .into_iter()
-        .chain(ineffective_policies())
+    for (text, path, reason, advice) in
+        ineffective_faults().into_iter().chain(ineffective_policies())
     {
         let output = run_lint(&text);
-        assert_eq!(
-            (output.exit_code, output.stderr.as_str()),
-            (1, ""),
-            "{text}"
-        );
+        assert_eq!((output.exit_code, output.stderr.as_str()), (1, ""), "{text}");
         // Policy advice follows the notices after a blank line.
         let notices = output.stdout.split("\n\n").next().unwrap_or_default();
         assert_eq!(notices.lines().count(), 1, "{}", output.stdout);
-        assert!(
-            output.stdout.starts_with(&format!("{path}: ")),
-            "{}",
-            output.stdout
-        );
+        assert!(output.stdout.starts_with(&format!("{path}: ")), "{}", output.stdout);
         assert!(
             output.stdout.contains(reason) && output.stdout.contains(advice),
             "{}",
@@ -141,37 +129,22 @@ fn notices_appear_in_run_output_and_json() {
     let late_fault = scenario_with("faults", json!([crash_fault("4s", "app")]));
     let run = run_with_stdin(&["run", "-", "--json"], late_fault.as_bytes()).json();
     let notice = run["notices"][0].as_str().expect("a sentence");
-    assert!(
-        notice.starts_with("faults.0: the fault starts at 4s"),
-        "{notice}"
-    );
+    assert!(notice.starts_with("faults.0: the fault starts at 4s"), "{notice}");
     let json = run_with_stdin(&["lint", "-", "--json"], late_fault.as_bytes());
-    assert_eq!(
-        (json.exit_code, json.json()[0]["path"].as_str()),
-        (1, Some("faults.0"))
-    );
-    let clean_output = run_with_stdin(
-        &["lint", "-", "--json"],
-        small_scenario().to_string().as_bytes(),
-    );
+    assert_eq!((json.exit_code, json.json()[0]["path"].as_str()), (1, Some("faults.0")));
+    let clean_output =
+        run_with_stdin(&["lint", "-", "--json"], small_scenario().to_string().as_bytes());
     let listing = clean_output.json();
     let findings = listing.as_array().expect("a list");
     assert_eq!(clean_output.exit_code, 0);
-    assert!(
-        findings.iter().all(|finding| finding["rule"].is_string()),
-        "{listing}"
-    );
+    assert!(findings.iter().all(|finding| finding["rule"].is_string()), "{listing}");
 }
 
 #[test]
 fn a_timeout_or_a_deadline_is_enough_for_a_breaker() {
     for field in ["timeout", "deadline"] {
         let calls = json!({ "users->app": { "breaker": { "failures": 5 }, field: "1s" } });
-        assert_eq!(
-            run_lint(&scenario_with("calls", calls)).exit_code,
-            0,
-            "{field}"
-        );
+        assert_eq!(run_lint(&scenario_with("calls", calls)).exit_code, 0, "{field}");
     }
 }
 
@@ -194,11 +167,7 @@ fn a_duplicate_key_is_refused() {
         );
     }
     let path = write_temp_file("twice.json", br#"{"v": 1, "v": 1}"#);
-    assert!(
-        netsplit(&["lint", &path])
-            .stderr
-            .starts_with("v: expected each key once")
-    );
+    assert!(netsplit(&["lint", &path]).stderr.starts_with("v: expected each key once"));
 }
 
 #[test]
@@ -206,11 +175,7 @@ fn a_duplicate_key_is_refused() {
 fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     let output = netsplit(&["lint", "start", "--seeds", "2"]);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
-    assert!(
-        output.stdout.contains("), but does not pass 1 check."),
-        "{}",
-        output.stdout
-    );
+    assert!(output.stdout.contains("), but does not pass 1 check."), "{}", output.stdout);
     for part in [
         "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
         "Cause: the fault faults.crash (App 2 crashes",
@@ -221,21 +186,9 @@ fn a_failed_slo_comes_first_with_its_cause_and_fix() {
         assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
     let json = netsplit(&["lint", "start", "--seeds", "2", "--json"]).json();
-    assert_eq!(
-        (&json[0]["rule"], &json[0]["holds"]),
-        (&json!("slo-failed"), &json!("no"))
-    );
+    assert_eq!((&json[0]["rule"], &json[0]["holds"]), (&json!("slo-failed"), &json!("no")));
     for entry in json.as_array().expect("a list") {
-        for field in [
-            "rule",
-            "path",
-            "problem",
-            "remedy",
-            "fix",
-            "lab",
-            "source",
-            "differences",
-        ] {
+        for field in ["rule", "path", "problem", "remedy", "fix", "lab", "source", "differences"] {
             assert!(!entry[field].is_null(), "{field}: {entry}");
         }
     }
@@ -252,22 +205,13 @@ fn zero_seeds_skips_checks_and_fixes() {
         output.stdout
     );
     let fix_output = run_with_stdin(&["lint", "-", "--fix", "--seeds", "0"], text.as_bytes());
-    assert_eq!(
-        (fix_output.exit_code, fix_output.json()),
-        (0, small_scenario())
-    );
+    assert_eq!((fix_output.exit_code, fix_output.json()), (0, small_scenario()));
     assert!(
-        fix_output
-            .stderr
-            .contains("Skipped calls.users->app [no-timeout]"),
+        fix_output.stderr.contains("Skipped calls.users->app [no-timeout]"),
         "{}",
         fix_output.stderr
     );
-    assert!(
-        fix_output.stderr.contains("Reason: it was not measured."),
-        "{}",
-        fix_output.stderr
-    );
+    assert!(fix_output.stderr.contains("Reason: it was not measured."), "{}", fix_output.stderr);
 }
 
 #[test]
@@ -283,22 +227,14 @@ fn durations_in_advice_are_rounded() {
 fn shared_data_field_scenarios_get_the_expected_diagnostics() {
     let folder = crate::shared_data::path("field/scenarios");
     for (name, code, message) in [
-        (
-            "duplicate-keys",
-            2,
-            "workload.users.rate: expected each key once, found this key twice",
-        ),
+        ("duplicate-keys", 2, "workload.users.rate: expected each key once, found this key twice"),
         ("fault-after-end", 1, "faults.0: the fault starts at 3600s"),
         (
             "fault-after-end",
             1,
             "faults.1: the fault targets s/7, but the node has no such instance",
         ),
-        (
-            "fault-after-end",
-            1,
-            "faults.2: no link connects the two sides",
-        ),
+        ("fault-after-end", 1, "faults.2: no link connects the two sides"),
         (
             "breaker-without-timeout",
             1,
@@ -340,10 +276,7 @@ fn a_rollout_counts_against_the_connection_limit() {
             &["lint", "-", "--seeds", "0", "--set", &setting],
             text.to_string().as_bytes(),
         );
-        let actual = output
-            .stdout
-            .split_once("db can get ")
-            .map(|(_, rest)| &rest[..2]);
+        let actual = output.stdout.split_once("db can get ").map(|(_, rest)| &rest[..2]);
         assert_eq!((actual, &*output.stderr), (connections, ""), "{rollout}");
     }
 }
@@ -359,11 +292,8 @@ fn findings_of_one_rule_are_grouped_and_assumptions_are_not_findings() {
         let arguments = [&["lint", "-", "--seeds", "1"], flags].concat();
         run_with_stdin(&arguments, scenario.to_string().as_bytes()).stdout
     };
-    let finding_counts = [&[][..], &["--all"], &["--json"]].map(|flags| {
-        lint_output(&scenario, flags)
-            .matches("has no timeout")
-            .count()
-    });
+    let finding_counts = [&[][..], &["--all"], &["--json"]]
+        .map(|flags| lint_output(&scenario, flags).matches("has no timeout").count());
     assert_eq!(finding_counts, [1, 3, 3]);
     scenario["provenance"] = json!({ "nodes.users": "measured", "nodes.app": "measured" });
     let imported_output = lint_output(&scenario, &[]);

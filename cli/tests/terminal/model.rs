@@ -11,11 +11,7 @@ fn run_model(files: &[&str]) -> (String, Value) {
     let path = |file: &&str| crate::shared_data::path(&format!("systems/{file}"));
     let paths: Vec<_> = files.iter().map(path).collect();
     let mut arguments = vec!["model", "--json"];
-    arguments.extend(
-        paths
-            .iter()
-            .map(|path| path.to_str().expect("a UTF-8 path")),
-    );
+    arguments.extend(paths.iter().map(|path| path.to_str().expect("a UTF-8 path")));
     let output = netsplit(&arguments);
     assert_eq!(output.exit_code, 0, "{files:?}: {}", output.stderr);
     let report = serde_json::from_str(&output.stderr).expect("the report is JSON");
@@ -35,29 +31,21 @@ fn object_entries(map: &Value) -> BTreeMap<&str, &Value> {
 }
 
 fn assert_manifest(file: &str, report: &Value, expected: &Value) {
-    assert_eq!(
-        sorted_strings(&report["addresses"]),
-        sorted_strings(&expected["edges"]),
-        "{file}"
-    );
+    assert_eq!(sorted_strings(&report["addresses"]), sorted_strings(&expected["edges"]), "{file}");
     assert_eq!(
         sorted_strings(&report["unknown_addresses"]),
         sorted_strings(&expected["edges_to_unknown"]),
         "{file}"
     );
     assert!(
-        object_entries(&report["edges"])
-            .into_keys()
-            .eq(sorted_strings(&expected["edges"])),
+        object_entries(&report["edges"]).into_keys().eq(sorted_strings(&expected["edges"])),
         "{file}"
     );
     if let Some(services) = expected.get("services") {
         assert_eq!(&report["selectors"], services, "{file}");
     }
-    let (actual, expected_workloads) = (
-        object_entries(&report["workloads"]),
-        object_entries(&expected["workloads"]),
-    );
+    let (actual, expected_workloads) =
+        (object_entries(&report["workloads"]), object_entries(&expected["workloads"]));
     assert!(actual.keys().eq(expected_workloads.keys()), "{file}");
     for (name, workload) in expected_workloads {
         assert_eq!(actual[name]["replicas"], workload["replicas"], "{name}");
@@ -66,20 +54,13 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
         };
         assert_eq!(actual[name]["kind"], workload["kind"], "{name}");
         let millicores = |key: &str| {
-            json!(
-                actual[name][key]
-                    .as_f64()
-                    .map(|cores| (cores * 1000.0).round() as u64)
-            )
+            json!(actual[name][key].as_f64().map(|cores| (cores * 1000.0).round() as u64))
         };
         let matches_cpu = |container: &Value| {
             container["cpu_request_m"] == millicores("cpu_request")
                 && container["cpu_limit_m"] == millicores("cpu_limit")
         };
-        assert!(
-            object_entries(containers).into_values().any(matches_cpu),
-            "{name}"
-        );
+        assert!(object_entries(containers).into_values().any(matches_cpu), "{name}");
     }
 }
 
@@ -107,24 +88,15 @@ fn shared_data_systems_have_the_expected_services_workloads_and_edges() {
 #[ignore = "needs the shared data"]
 fn shared_data_manifests_keep_the_fit_to_the_traces() {
     for files in [
-        &[
-            "bookinfo/traces.jaeger.json.gz",
-            "bookinfo/app.k8s.yaml",
-            "bookinfo/istio.k8s.yaml",
-        ][..],
-        &[
-            "train-ticket/healthy.otlp.jsonl.gz",
-            "train-ticket/app.k8s.yaml",
-        ],
+        &["bookinfo/traces.jaeger.json.gz", "bookinfo/app.k8s.yaml", "bookinfo/istio.k8s.yaml"][..],
+        &["train-ticket/healthy.otlp.jsonl.gz", "train-ticket/app.k8s.yaml"],
     ] {
         let ((_, traces_only), (scenario, with_manifests)) =
             (run_model(&files[..1]), run_model(files));
         assert!(scenario.contains("declared"), "{files:?}");
         for quantile in 0..2 {
             let latency = |report: &Value| {
-                report["entries"][0]["quantiles"][quantile]["simulated"]
-                    .as_f64()
-                    .unwrap()
+                report["entries"][0]["quantiles"][quantile]["simulated"].as_f64().unwrap()
             };
             let ratio = latency(&with_manifests) / latency(&traces_only);
             assert!((0.9..1.1).contains(&ratio), "{files:?}: {ratio}");

@@ -12,10 +12,7 @@ fn run_on_scenario(command: &str, scenario: &Value, flags: &str) -> CliOutput {
 
 /// Builds a scenario with single-threaded replicas whose mean service time is 20 ms.
 fn service_scenario(rate: u32, objectives: &[&str]) -> Value {
-    let objectives: Vec<_> = objectives
-        .iter()
-        .map(|want| json!({ "want": want }))
-        .collect();
+    let objectives: Vec<_> = objectives.iter().map(|want| json!({ "want": want })).collect();
     json!({
         "v": 1,
         "duration": "4s",
@@ -68,46 +65,32 @@ fn assert_matches_exhaustive_search(scenario: &Value, over: &str) -> Vec<bool> {
     let rows: Result<Vec<Value>, _> = sweep.lines().map(serde_json::from_str).collect();
     let rows = rows.expect("every row is JSON");
     let all_pass = |runs: &[Value]| {
-        runs.iter()
-            .all(|run| run["violated"] == false && run["undecided"] == false)
+        runs.iter().all(|run| run["violated"] == false && run["undecided"] == false)
     };
     let cost = |runs: &[Value]| -> f64 {
         let shared_seed_runs = runs[..20].iter();
-        shared_seed_runs
-            .map(|run| run["cost"].as_f64().expect("every run has a cost"))
-            .sum()
+        shared_seed_runs.map(|run| run["cost"].as_f64().expect("every run has a cost")).sum()
     };
     let passing_designs = rows.chunks(40).filter(|runs| all_pass(runs));
-    let expected = passing_designs
-        .min_by(|a, b| cost(a).total_cmp(&cost(b)))
-        .expect("a design passes");
+    let expected =
+        passing_designs.min_by(|a, b| cost(a).total_cmp(&cost(b))).expect("a design passes");
 
     let result = run_on_scenario("optimize", scenario, &format!("{over} --json")).json();
     assert_eq!(result["holds"], "yes");
-    let frontier = result["frontier"]
-        .as_array()
-        .expect("the frontier is a list");
+    let frontier = result["frontier"].as_array().expect("the frontier is a list");
     assert!(frontier.len() > 1);
     for pair in frontier.windows(2) {
         let [cost, latency] =
             ["cost", "latency"].map(|key| (pair[0][key].as_f64(), pair[1][key].as_f64()));
         assert!(cost.0 < cost.1, "{pair:?}");
-        assert!(
-            latency.0 > latency.1 || pair[0]["status"] == "failed",
-            "{pair:?}"
-        );
+        assert!(latency.0 > latency.1 || pair[0]["status"] == "failed", "{pair:?}");
     }
-    for (name, value) in result["winner"]["settings"]
-        .as_object()
-        .expect("there is a winner")
-    {
+    for (name, value) in result["winner"]["settings"].as_object().expect("there is a winner") {
         assert_eq!(expected[0][name], *value, "{name}");
     }
     // An exhaustive search needs only the shared seeds: half of the sweep.
-    let (runs, exhaustive_runs) = (
-        result["runs"]["total"].as_u64().expect("runs are counted"),
-        rows.len() as u64 / 2,
-    );
+    let (runs, exhaustive_runs) =
+        (result["runs"]["total"].as_u64().expect("runs are counted"), rows.len() as u64 / 2);
     assert_eq!(result["runs"]["exhaustive"], exhaustive_runs);
     assert!(runs * 5 <= exhaustive_runs, "{runs} of {exhaustive_runs}");
     rows.chunks(40).map(all_pass).collect()
@@ -155,16 +138,10 @@ fn a_measured_cost_decides_between_autoscalers() {
     scenario["nodes"]["app"]["autoscale"] = json!({ "min": 2, "max": 12, "period": "2s" });
     let flags = "--over nodes.app.autoscale.target=20%,30%,60% --seeds 8 --confirm 2 --json";
     let result = run_on_scenario("optimize", &scenario, flags).json();
-    assert_eq!(
-        result["winner"]["settings"]["nodes.app.autoscale.target"],
-        "60%"
-    );
+    assert_eq!(result["winner"]["settings"]["nodes.app.autoscale.target"], "60%");
     let costly_design = &result["designs"][0];
     assert!(costly_design["cost"].as_f64() > result["winner"]["cost"].as_f64());
-    assert_eq!(
-        costly_design["runs"], 3,
-        "it is dropped after the fewest paired runs"
-    );
+    assert_eq!(costly_design["runs"], 3, "it is dropped after the fewest paired runs");
 }
 
 #[test]
@@ -172,29 +149,19 @@ fn a_failed_confirmation_tries_the_next_design_and_widens_the_bound() {
     let scenario = service_scenario(100, &["p99 <= 200ms"]);
     let flags = "--over nodes.app.replicas=1..12 --seeds 1 --confirm 30";
     let [serial, parallel] = [1, 3].map(|jobs| {
-        run_on_scenario(
-            "optimize",
-            &scenario,
-            &format!("{flags} --json --jobs {jobs}"),
-        )
+        run_on_scenario("optimize", &scenario, &format!("{flags} --json --jobs {jobs}"))
     });
     assert_eq!((serial.exit_code, &serial.stdout), (0, &parallel.stdout));
     let confirmation = &serial.json()["confirmation"];
     let attempts = confirmation["attempts"].as_f64().unwrap();
-    assert!(
-        attempts > 1.0 && confirmation["first_seed"] == 2,
-        "{confirmation}"
-    );
+    assert!(attempts > 1.0 && confirmation["first_seed"] == 2, "{confirmation}");
     // If the true pass rate equals the bound, the probability of 30 passes is this attempt's significance level.
     let min_pass_rate = confirmation["min_pass_rate"].as_f64().unwrap();
     let alpha: f64 = [min_pass_rate; 30].iter().product();
     assert!((alpha * attempts * (attempts + 1.0) - 0.05).abs() < 1e-6);
 
-    let lenient_run = run_on_scenario(
-        "optimize",
-        &scenario,
-        &format!("{flags} --json --pass-rate 50%"),
-    );
+    let lenient_run =
+        run_on_scenario("optimize", &scenario, &format!("{flags} --json --pass-rate 50%"));
     assert!(
         lenient_run.json()["winner"]["cost"].as_f64() < serial.json()["winner"]["cost"].as_f64()
     );
@@ -204,36 +171,22 @@ fn a_failed_confirmation_tries_the_next_design_and_widens_the_bound() {
 fn the_printed_command_and_the_link_run_the_winner() {
     let path = write_temp_file(
         "optimize it.json",
-        service_scenario(100, &["p90 <= 100ms"])
-            .to_string()
-            .as_bytes(),
+        service_scenario(100, &["p90 <= 100ms"]).to_string().as_bytes(),
     );
-    let base_args = [
-        "optimize",
-        &path,
-        "--over",
-        "nodes.app.replicas=1..8",
-        "--set",
-        "global.load=1.2",
-    ];
+    let base_args =
+        ["optimize", &path, "--over", "nodes.app.replicas=1..8", "--set", "global.load=1.2"];
     let svg = write_temp_file("frontier.svg", b"");
     let text = netsplit(&[&base_args[..], &["--svg", &svg]].concat()).stdout;
     let chart = std::fs::read_to_string(svg).unwrap();
     assert!(chart.contains("Frontier of p90"), "{chart}");
-    assert!(
-        text.contains("20 of 20 fresh seeds") && text.contains("* winner"),
-        "{text}"
-    );
+    assert!(text.contains("20 of 20 fresh seeds") && text.contains("* winner"), "{text}");
     let result = netsplit(&[&base_args[..], &["--json"]].concat()).json();
     let command = result["command"].as_str().unwrap();
     assert!(text.contains(command), "{text}");
     let words = shlex::split(command).unwrap();
     let words: Vec<_> = words[1..].iter().map(String::as_str).collect();
     let run = netsplit(&[&words[..], &["--json"]].concat());
-    assert_eq!(
-        (run.exit_code, &run.json()["summary"]["cost"]),
-        (0, &result["winner"]["cost"])
-    );
+    assert_eq!((run.exit_code, &run.json()["summary"]["cost"]), (0, &result["winner"]["cost"]));
     let link_run = netsplit(&["run", result["link"].as_str().unwrap(), "--json"]);
     assert_eq!(link_run.json()["summary"], run.json()["summary"]);
 }
@@ -246,11 +199,9 @@ fn the_closest_design_is_reported_if_no_design_passes() {
         "--over nodes.app.replicas=1,9,2",
     );
     assert_eq!(output.exit_code, 1, "{}", output.stderr);
-    for part in [
-        "No design meets",
-        "Closest design: nodes.app.replicas=9",
-        "p99 <= 1ms failed with",
-    ] {
+    for part in
+        ["No design meets", "Closest design: nodes.app.replicas=9", "p99 <= 1ms failed with"]
+    {
         assert!(output.stdout.contains(part), "{}", output.stdout);
     }
 }
@@ -260,11 +211,7 @@ fn invalid_combinations_are_skipped_and_reported() {
     let over_flags = "--over slots=1,3 --over replicas=2,4 --seeds 2 --confirm 2";
     let output = run_on_scenario("optimize", &crate::harness::small_scenario(), over_flags);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
-    assert!(
-        output.stdout.contains("Skipped 1 invalid combination"),
-        "{}",
-        output.stdout
-    );
+    assert!(output.stdout.contains("Skipped 1 invalid combination"), "{}", output.stdout);
 }
 
 #[test]
@@ -290,16 +237,8 @@ fn invalid_searches_are_refused() {
             &scenario,
             &format!("--over nodes.app.replicas=1..3 {flags}"),
         );
-        assert_eq!(
-            (output.exit_code, output.stdout.as_str()),
-            (2, ""),
-            "{flags}"
-        );
-        assert!(
-            output.stderr.contains(message),
-            "{flags}: {}",
-            output.stderr
-        );
+        assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{flags}");
+        assert!(output.stderr.contains(message), "{flags}: {}", output.stderr);
     }
 }
 
@@ -329,27 +268,16 @@ fn the_closest_design_has_the_smallest_gap_to_a_bound_of_100_percent() {
     let mut scenario = service_scenario(150, &["availability >= 100%"]);
     scenario["faults"] =
         json!([{ "fault": "crash", "at": "2s", "lasts": "100ms", "target": "app" }]);
-    let result = run_on_scenario(
-        "optimize",
-        &scenario,
-        "--over nodes.app.replicas=1,8 --json",
-    )
-    .json();
+    let result =
+        run_on_scenario("optimize", &scenario, "--over nodes.app.replicas=1,8 --json").json();
     assert_eq!(result["closest"]["cost"], 400.0);
 }
 
 #[test]
 fn the_frontier_refuses_a_metric_for_which_higher_is_better() {
     let scenario = service_scenario(50, &["p99 <= 1s"]);
-    let result = run_on_scenario(
-        "optimize",
-        &scenario,
-        "--over nodes.app.replicas=1,2 --latency goodput",
-    );
+    let result =
+        run_on_scenario("optimize", &scenario, "--over nodes.app.replicas=1,2 --latency goodput");
     assert_eq!(result.exit_code, 2);
-    assert!(
-        result.stderr.contains("lower values are better"),
-        "{}",
-        result.stderr
-    );
+    assert!(result.stderr.contains("lower values are better"), "{}", result.stderr);
 }

@@ -30,25 +30,10 @@ fn no_command_passes_a_truncated_run() {
             3,
             "is inconclusive at every swept value",
         ),
-        (
-            "sweep",
-            &["--over", "replicas=4", "--output", "json"],
-            3,
-            "\"undecided\":true",
-        ),
-        (
-            "optimize",
-            &["--over", "replicas=4,5"],
-            3,
-            "2 inconclusive designs",
-        ),
+        ("sweep", &["--over", "replicas=4", "--output", "json"], 3, "\"undecided\":true"),
+        ("optimize", &["--over", "replicas=4,5"], 3, "2 inconclusive designs"),
         ("record", &["--as", "csv"], 3, "--max-events"),
-        (
-            "report",
-            &["--fixes", "0", "--fail-on-harm"],
-            2,
-            "truncated",
-        ),
+        ("report", &["--fixes", "0", "--fail-on-harm"], 2, "truncated"),
     ] {
         let output = run_truncated(command, flags);
         let all_output = output.stdout + &output.stderr;
@@ -69,21 +54,11 @@ fn every_command_that_simulates_takes_limits() {
     let commands = "run why record compare sweep optimize search inevitable claims lint report digest validate";
     for command in commands.split(' ') {
         let help = netsplit(&[command, "--help"]).stdout;
-        assert!(
-            help.contains("--max-memory") && help.contains("--max-events"),
-            "{command}"
-        );
+        assert!(help.contains("--max-memory") && help.contains("--max-events"), "{command}");
     }
-    assert_eq!(
-        netsplit(&["link", "start", "--max-memory", "1GB"]).exit_code,
-        2
-    );
+    assert_eq!(netsplit(&["link", "start", "--max-memory", "1GB"]).exit_code, 2);
     let output = netsplit(&["run", "start", "--max-memory", "lots"]);
-    assert!(
-        output.stderr.contains("expected a size"),
-        "{}",
-        output.stderr
-    );
+    assert!(output.stderr.contains("expected a size"), "{}", output.stderr);
 }
 
 #[test]
@@ -124,18 +99,8 @@ fn junit_failures_agree_with_the_exit_code() {
             "<skipped message=\"Failed, but this verdict is reported as a skipped test because it is not listed in `slos`.",
         ),
         (with_slo.to_string(), &[], 1, "<failure"),
-        (
-            scenario_with_value("/objectives", json!([{ "want": "recovers" }])),
-            &[],
-            1,
-            "<error",
-        ),
-        (
-            scenario_with_value("/objectives", json!([])),
-            &["--max-events", "100"],
-            1,
-            "<error",
-        ),
+        (scenario_with_value("/objectives", json!([{ "want": "recovers" }])), &[], 1, "<error"),
+        (scenario_with_value("/objectives", json!([])), &["--max-events", "100"], 1, "<error"),
     ] {
         let arguments = [&["run", "-", "--junit", &junit_path], flags].concat();
         let output = run_with_stdin(&arguments, input.as_bytes());

@@ -17,23 +17,10 @@ const JSON_SCENARIO: &str = r#"{
 
 /// Asserts that the input was refused with one error, at this path and with this ending.
 fn assert_error(output: &CliOutput, path: &str, ending: &str) {
-    assert_eq!(
-        (output.exit_code, output.stdout.as_str()),
-        (2, ""),
-        "{}",
-        output.stderr
-    );
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{}", output.stderr);
     assert_eq!(output.stderr.lines().count(), 1, "{}", output.stderr);
-    assert!(
-        output.stderr.starts_with(&format!("{path}: ")),
-        "{}",
-        output.stderr
-    );
-    assert!(
-        output.stderr.trim_end().ends_with(ending),
-        "{}",
-        output.stderr
-    );
+    assert!(output.stderr.starts_with(&format!("{path}: ")), "{}", output.stderr);
+    assert!(output.stderr.trim_end().ends_with(ending), "{}", output.stderr);
 }
 
 #[test]
@@ -62,11 +49,7 @@ fn an_error_in_a_file_has_the_position_of_its_key() {
         let scenario_path = write_temp_file("positions.json", text.as_bytes());
         for command in ["run", "lint"] {
             assert_error(&netsplit(&[command, &scenario_path]), path, ending);
-            assert_error(
-                &run_with_stdin(&[command, "-"], text.as_bytes()),
-                path,
-                ending,
-            );
+            assert_error(&run_with_stdin(&[command, "-"], text.as_bytes()), path, ending);
         }
     }
 }
@@ -77,11 +60,7 @@ fn an_error_caused_by_set_has_no_position() {
     assert_eq!(netsplit(&["run", &scenario_path]).exit_code, 0);
     for (path, value, hint) in [
         ("nodes.app.replicas", "two", ""),
-        (
-            "workload.users.to",
-            "nowhere",
-            "; expected one of app, users",
-        ),
+        ("workload.users.to", "nowhere", "; expected one of app, users"),
     ] {
         let output = netsplit(&["run", &scenario_path, "--set", &format!("{path}={value}")]);
         assert_error(&output, path, &format!("\"{value}\"{hint}"));
@@ -93,11 +72,7 @@ fn an_overridden_value_has_no_file_position() {
     let text = JSON_SCENARIO.replace(r#""to": "app""#, r#""to": "nowhere""#);
     let arguments = ["run", "-", "--set", "workload.users.to=elsewhere"];
     let output = run_with_stdin(&arguments, text.as_bytes());
-    assert_error(
-        &output,
-        "workload.users.to",
-        "\"elsewhere\"; expected one of app, users",
-    );
+    assert_error(&output, "workload.users.to", "\"elsewhere\"; expected one of app, users");
 }
 
 const YAML_SCENARIO: &str = "\
@@ -117,15 +92,9 @@ fn every_format_and_encoding_gives_the_same_run() {
     let with_comment = JSON_SCENARIO.replace("2 }", "2, }, // two instances");
     for text in [YAML_SCENARIO, &with_comment] {
         let windows_text = format!("\u{feff}{}", text.replace('\n', "\r\n"));
-        let utf16: Vec<u8> = windows_text
-            .encode_utf16()
-            .flat_map(u16::to_le_bytes)
-            .collect();
+        let utf16: Vec<u8> = windows_text.encode_utf16().flat_map(u16::to_le_bytes).collect();
         for bytes in [text.as_bytes(), windows_text.as_bytes(), &utf16] {
-            assert_eq!(
-                run_with_stdin(&["digest", "-"], bytes).stdout,
-                expected.stdout
-            );
+            assert_eq!(run_with_stdin(&["digest", "-"], bytes).stdout, expected.stdout);
         }
     }
 }

@@ -27,15 +27,9 @@ fn long_running_commands(name: &str) -> Vec<(Vec<String>, &'static str)> {
         ("record PASSING --as mermaid", "exporting"),
         ("compare PASSING --with replicas=3 --seeds 2", "/4 runs"),
         ("sweep PASSING --over replicas=2,3 --seeds 3", "/6 runs"),
-        (
-            "optimize PASSING --over replicas=2,3 --seeds 2 --confirm 2",
-            "optimizing",
-        ),
+        ("optimize PASSING --over replicas=2,3 --seeds 2 --confirm 2", "optimizing"),
         ("search PASSING --runs 2", "searching"),
-        (
-            "inevitable FAILING --moments 2 --lucks 2",
-            "/2 branch points",
-        ),
+        ("inevitable FAILING --moments 2 --lucks 2", "/2 branch points"),
         ("claims PASSING", "/3 runs"),
         ("lint PASSING --seeds 2", "measuring advice"),
         ("digest PASSING --seeds 2 --json", "/2 runs"),

@@ -8,62 +8,32 @@ use crate::harness::{
 };
 
 fn assert_refused(output: &CliOutput, message: &str) {
-    assert_eq!(
-        (output.exit_code, output.stdout.as_str()),
-        (2, ""),
-        "{}",
-        output.stderr
-    );
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{}", output.stderr);
     assert_eq!(output.stderr.lines().count(), 1, "{}", output.stderr);
-    assert!(
-        output.stderr.contains(message),
-        "{message}: {}",
-        output.stderr
-    );
+    assert!(output.stderr.contains(message), "{message}: {}", output.stderr);
     assert!(!output.stderr.contains("panicked"), "{}", output.stderr);
 }
 
 #[test]
 fn invalid_arguments_are_refused() {
     for (arguments, message) in [
-        (
-            &["run", "nowhere"][..],
-            "no lab or file with this name exists",
-        ),
-        (
-            &["run", "no/such/file.json"],
-            "no lab or file with this name exists",
-        ),
+        (&["run", "nowhere"][..], "no lab or file with this name exists"),
+        (&["run", "no/such/file.json"], "no lab or file with this name exists"),
         (&["run", ""], "no lab or file with this name exists"),
-        (
-            &["claims", "nowhere"],
-            "no lab or file with this name exists",
-        ),
-        (
-            &["digest", "nowhere"],
-            "no lab or file with this name exists",
-        ),
+        (&["claims", "nowhere"], "no lab or file with this name exists"),
+        (&["digest", "nowhere"], "no lab or file with this name exists"),
         (&["run", env!("CARGO_MANIFEST_DIR")], "directory"),
         (&["run"], "LAB"),
         (&["run", "start", "start"], "unexpected argument"),
         (&["runn", "start"], "run"),
         (&["run", "start", "--sed", "1"], "--seed"),
         (&["run", "start", "--seed", "-1"], "whole number from 0"),
-        (
-            &["run", "start", "--seed", "4294967296"],
-            "whole number from 0",
-        ),
+        (&["run", "start", "--seed", "4294967296"], "whole number from 0"),
         (&["run", "start", "--seed", "1.5"], "whole number from 0"),
-        (
-            &["run", "start", "--max-seconds", "0"],
-            "seconds, at least 1",
-        ),
+        (&["run", "start", "--max-seconds", "0"], "seconds, at least 1"),
         (&["claims", "start", "--seeds", "0"], "1 to 10000"),
         (&["digest", "start", "--seeds", "-5"], "1 to 10000"),
-        (
-            &["link", "start", "--base", "https://example.org/?a=b"],
-            "without ? or #",
-        ),
+        (&["link", "start", "--base", "https://example.org/?a=b"], "without ? or #"),
     ] {
         assert_refused(&netsplit(arguments), message);
     }
@@ -74,18 +44,9 @@ fn invalid_settings_are_refused() {
     for (setting, message) in [
         ("rate", "NAME=VALUE"),
         ("=5", "NAME=VALUE"),
-        (
-            "colour=red",
-            "colour: found the unknown control or path \"colour\"; expected rate, ",
-        ),
-        (
-            "rate=9999999/s",
-            "rate: expected 0.001/s to 1000000/s, found 9999999/s",
-        ),
-        (
-            "rate=-5/s",
-            "rate: expected a rate such as 100/s, 6/min or 3600/h, found \"-5/s\"",
-        ),
+        ("colour=red", "colour: found the unknown control or path \"colour\"; expected rate, "),
+        ("rate=9999999/s", "rate: expected 0.001/s to 1000000/s, found 9999999/s"),
+        ("rate=-5/s", "rate: expected a rate such as 100/s, 6/min or 3600/h, found \"-5/s\""),
         ("rate=5ms", "a rate such as"),
         ("rate=", "a rate such as"),
         ("rate=NaN/s", "a rate such as"),
@@ -96,12 +57,7 @@ fn invalid_settings_are_refused() {
         assert_refused(&netsplit(&["run", "start", "--set", setting]), message);
     }
     let output = netsplit(&["run", "start", "--set", "rate=1ms", "--set", "colour=red"]);
-    assert_eq!(
-        (output.exit_code, output.stderr.lines().count()),
-        (2, 2),
-        "{}",
-        output.stderr
-    );
+    assert_eq!((output.exit_code, output.stderr.lines().count()), (2, 2), "{}", output.stderr);
 }
 
 #[test]
@@ -131,9 +87,7 @@ fn non_scenario_files_are_refused() {
 /// Returns the small scenario with the key `name` added to the object at `pointer`.
 fn scenario_with(pointer: &str, name: &str, value: Value) -> String {
     let mut scenario = small_scenario();
-    scenario
-        .pointer_mut(pointer)
-        .expect("there is such a place")[name] = value;
+    scenario.pointer_mut(pointer).expect("there is such a place")[name] = value;
     scenario.to_string()
 }
 
@@ -144,16 +98,12 @@ fn invalid_scenarios_are_refused() {
         |callee: &str| json!({ "kind": "service", "handlers": { "any": [{ "call": callee }] } });
     let store = json!({ "kind": "store" });
     let quorum = json!({ "kind": "store", "replication": { "mode": "quorum", "replicas": 3, "write": 5, "read": 1 } });
-    let many_nodes: serde_json::Map<_, _> = (0..30_000)
-        .map(|index| (format!("n{index}"), store.clone()))
-        .collect();
+    let many_nodes: serde_json::Map<_, _> =
+        (0..30_000).map(|index| (format!("n{index}"), store.clone())).collect();
     let cycle =
         json!({ "users": { "kind": "client" }, "app": caller_of("b"), "b": caller_of("app") });
     for (text, part) in [
-        (
-            scenario_with("", "colour", json!("red")),
-            "found the unknown key \"colour\"",
-        ),
+        (scenario_with("", "colour", json!("red")), "found the unknown key \"colour\""),
         (
             scenario_with_value("/nodes/app/concurrency", json!("5ms")),
             "nodes.app.concurrency: expected a whole number, found \"5ms\"",
@@ -182,10 +132,7 @@ fn invalid_scenarios_are_refused() {
             scenario_with("/nodes", "kv", quorum),
             "nodes.kv.replication.write: expected a value from 1 to 3 (the number of replicas), found 5",
         ),
-        (
-            scenario_with("/nodes", "<b>\u{1b}[2J", store.clone()),
-            "1 to 40 characters from a-z",
-        ),
+        (scenario_with("/nodes", "<b>\u{1b}[2J", store.clone()), "1 to 40 characters from a-z"),
         (
             scenario_with(
                 "",
@@ -202,18 +149,9 @@ fn invalid_scenarios_are_refused() {
 /// Asserts that `lint` refuses a scenario with an error that contains `part` and no terminal escapes.
 fn assert_lint_refuses(text: &str, part: &str) {
     let output = run_with_stdin(&["lint", "-"], text.as_bytes());
-    assert_eq!(
-        (output.exit_code, output.stdout.as_str()),
-        (2, ""),
-        "{}",
-        output.stderr
-    );
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{}", output.stderr);
     assert!(output.stderr.contains(part), "{part}: {}", output.stderr);
-    assert!(
-        !output.stderr.contains(['\u{1b}', '\u{7}']),
-        "{}",
-        output.stderr
-    );
+    assert!(!output.stderr.contains(['\u{1b}', '\u{7}']), "{}", output.stderr);
 }
 
 #[test]
@@ -222,25 +160,13 @@ fn damaged_links_are_refused() {
     let payload = pack(&small_scenario());
     let compression_bomb = pack(&json!("a".repeat(20_000_000)));
     for (link, message) in [
-        (
-            format!("#s1={}", &payload[..payload.len() / 2]),
-            "damaged or truncated",
-        ),
-        (
-            format!("#s1={compression_bomb}"),
-            "a link that decompresses to at most",
-        ),
-        (
-            format!("#s1={}", pack(&json!({ "v": 99 }))),
-            "needs a newer Netsplit",
-        ),
+        (format!("#s1={}", &payload[..payload.len() / 2]), "damaged or truncated"),
+        (format!("#s1={compression_bomb}"), "a link that decompresses to at most"),
+        (format!("#s1={}", pack(&json!({ "v": 99 }))), "needs a newer Netsplit"),
         ("#s1=%%%".to_owned(), "damaged or truncated"),
         ("?lab=start&e=999".to_owned(), "a newer Netsplit"),
         ("?lab=start&x=AAAA".to_owned(), "damaged or truncated"),
-        (
-            "?lab=nowhere".to_owned(),
-            "lab: found the unknown lab \"nowhere\"; expected start, ",
-        ),
+        ("?lab=nowhere".to_owned(), "lab: found the unknown lab \"nowhere\"; expected start, "),
     ] {
         assert_refused(&netsplit(&["run", &link]), message);
     }
@@ -261,11 +187,7 @@ fn unusual_but_valid_input_runs() {
         scenario_with("/nodes/app", "label", json!("<b>\u{1b}[2J")),
     ] {
         let output = run_with_stdin(&["run", "-"], text.as_bytes());
-        assert!(
-            matches!(output.exit_code, 0 | 1) && output.stderr.is_empty(),
-            "{}",
-            output.stderr
-        );
+        assert!(matches!(output.exit_code, 0 | 1) && output.stderr.is_empty(), "{}", output.stderr);
         assert!(!output.stdout.contains('\u{1b}'), "{}", output.stdout);
     }
 }
@@ -278,10 +200,7 @@ fn a_run_beyond_its_limits_is_truncated() {
         &["run", "-", "--json", "--max-memory", "64MB"],
         overloaded_scenario.as_bytes(),
     );
-    let reason = output.json()["truncated"]
-        .as_str()
-        .expect("it is cut short")
-        .to_owned();
+    let reason = output.json()["truncated"].as_str().expect("it is cut short").to_owned();
     assert!(reason.contains("64 MB of memory"), "{reason}");
     assert_eq!(output.exit_code, 1);
 }
@@ -290,19 +209,13 @@ fn a_run_beyond_its_limits_is_truncated() {
 fn an_oversized_scenario_is_refused_early() {
     let oversized_input = vec![b' '; 3_000_000];
     let path = write_temp_file("large.json", &oversized_input);
-    assert_refused(
-        &netsplit(&["run", &path]),
-        "too large: at most 2000000 bytes",
-    );
+    assert_refused(&netsplit(&["run", &path]), "too large: at most 2000000 bytes");
     assert_refused(
         &run_with_stdin(&["run", "-"], &oversized_input),
         "too large: at most 2000000 bytes",
     );
     if cfg!(target_os = "linux") {
-        assert_refused(
-            &netsplit(&["run", "/dev/zero"]),
-            "too large: at most 2000000 bytes",
-        );
+        assert_refused(&netsplit(&["run", "/dev/zero"]), "too large: at most 2000000 bytes");
     }
 }
 
@@ -311,10 +224,7 @@ fn an_oversized_scenario_is_refused_early() {
 fn non_utf8_arguments_are_refused() {
     use std::os::unix::ffi::OsStrExt as _;
     let name = std::ffi::OsStr::from_bytes(b"\xff.json");
-    let output = crate::harness::netsplit_command(&["run"])
-        .arg(name)
-        .output()
-        .unwrap();
+    let output = crate::harness::netsplit_command(&["run"]).arg(name).output().unwrap();
     assert_eq!(output.status.code(), Some(2));
     assert!(output.stdout.is_empty());
 }

@@ -7,15 +7,9 @@ type Commands = &'static [(&'static str, &'static str)];
 
 const RELEASE_4C37C88: Commands = &[
     ("labs", "--verbose -v --json"),
-    (
-        "run start",
-        "--set=rate=400/s --seed=7 --max-seconds=60 --verbose -v --json",
-    ),
+    ("run start", "--set=rate=400/s --seed=7 --max-seconds=60 --verbose -v --json"),
     ("claims start", "--seeds=20 --json"),
-    (
-        "link start",
-        "--set=rate=400/s --seed=7 --base=https://example.org/",
-    ),
+    ("link start", "--set=rate=400/s --seed=7 --base=https://example.org/"),
     ("open start", ""),
     ("lint start", ""),
     ("schema", ""),
@@ -29,15 +23,9 @@ const RELEASE_4C37C88: Commands = &[
 
 /// The commands and flags that this release added.
 const RELEASE_9019ED6: Commands = &[
-    (
-        "run start",
-        "--sample=1000 --junit=report.xml --markdown=report.md",
-    ),
+    ("run start", "--sample=1000 --junit=report.xml --markdown=report.md"),
     ("why start", "--set=rate=400/s --seed=7 --request=12 --json"),
-    (
-        "record start",
-        "--set=rate=400/s --seed=7 --as=edn|jsonl|csv|perfetto|mermaid",
-    ),
+    ("record start", "--set=rate=400/s --seed=7 --as=edn|jsonl|csv|perfetto|mermaid"),
     (
         "compare start quorum",
         "--set=rate=400/s --seed=7 --with=rate=50/s --seeds=20 --jobs=2 --json",
@@ -59,10 +47,7 @@ const RELEASE_9019ED6: Commands = &[
     ("guide question=answer", "--json"),
     ("new web-app", ""),
     ("export start", "--as=envoy|istio|grpc|resilience4j|polly"),
-    (
-        "import -",
-        "--as=envoy|istio|grpc|resilience4j|polly --into=start --call=lb->app",
-    ),
+    ("import -", "--as=envoy|istio|grpc|resilience4j|polly --into=start --call=lb->app"),
     ("products envoy", ""),
     ("latency -", "--unit=1s --verbose -v"),
     (
@@ -101,14 +86,8 @@ const RELEASE_4C48DD4: Commands = &[
         "report start",
         "--set=rate=400/s --seed=7 --fixes=3 --base=https://example.org/ --markdown --json",
     ),
-    (
-        "guide",
-        "--need=availability|latency|throughput|consistency|fault-tolerance",
-    ),
-    (
-        "import -",
-        "--as=nginx|haproxy --route=api --method=shop.Cart/Add --profile=prod,eu",
-    ),
+    ("guide", "--need=availability|latency|throughput|consistency|fault-tolerance"),
+    ("import -", "--as=nginx|haproxy --route=api --method=shop.Cart/Add --profile=prod,eu"),
     ("model traces.json manifests", "--sampling=10% --json"),
     ("latency -", "--column=duration|2 --series=checkout"),
     ("check -", "--max-steps=1000"),
@@ -141,20 +120,13 @@ const RELEASE_CAB91DC: Commands = &[
 fn parse_command_line(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
     let output = netsplit(&line.split_whitespace().collect::<Vec<_>>());
-    if output.exit_code == 0 {
-        Ok(())
-    } else {
-        Err(output.stderr)
-    }
+    if output.exit_code == 0 { Ok(()) } else { Err(output.stderr) }
 }
 
 /// Expands `--flag=a|b` into one argument per value.
 fn expand_values(flag: &str) -> Vec<String> {
     match flag.split_once('=') {
-        Some((name, values)) => values
-            .split('|')
-            .map(|value| format!("{name}={value}"))
-            .collect(),
+        Some((name, values)) => values.split('|').map(|value| format!("{name}={value}")).collect(),
         None => vec![flag.to_owned()],
     }
 }
@@ -162,21 +134,12 @@ fn expand_values(flag: &str) -> Vec<String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn released_commands_and_flags_are_accepted() {
-    for (command, flags) in [
-        RELEASE_4C37C88,
-        RELEASE_9019ED6,
-        RELEASE_4C48DD4,
-        RELEASE_2787C05,
-        RELEASE_CAB91DC,
-    ]
-    .concat()
+    for (command, flags) in
+        [RELEASE_4C37C88, RELEASE_9019ED6, RELEASE_4C48DD4, RELEASE_2787C05, RELEASE_CAB91DC]
+            .concat()
     {
         for flag in flags.split(' ').flat_map(expand_values) {
-            assert_eq!(
-                parse_command_line(command, &flag),
-                Ok(()),
-                "netsplit {command} {flag}"
-            );
+            assert_eq!(parse_command_line(command, &flag), Ok(()), "netsplit {command} {flag}");
         }
     }
     for flag in ["--version", "-V", "--help", "-h"] {
@@ -193,9 +156,6 @@ fn parsing_alone_refuses_unknown_commands_flags_and_values() {
         ("record start", "--as=xml"),
         ("check -", "--model=stack"),
     ] {
-        assert!(
-            parse_command_line(command, flag).is_err(),
-            "netsplit {command} {flag}"
-        );
+        assert!(parse_command_line(command, flag).is_err(), "netsplit {command} {flag}");
     }
 }

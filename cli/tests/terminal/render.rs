@@ -14,26 +14,18 @@ fn render(arguments: &[&str]) -> String {
 fn every_kind_of_picture_is_self_contained_and_keeps_text_as_text() {
     let app =
         json!({ "kind": "service", "label": "<a>&", "handlers": { "any": [{ "work": "5ms" }] } });
-    let scenario_path = write_temp_file(
-        "render-kinds.json",
-        scenario_with_value("/nodes/app", app).as_bytes(),
-    );
+    let scenario_path =
+        write_temp_file("render-kinds.json", scenario_with_value("/nodes/app", app).as_bytes());
     assert!(render(&[&scenario_path]).contains("&lt;a&gt;&amp;</text>"));
     for subject in ["--figure=diagram", "--figure=queue", "--chart=latency"] {
         for mode in ["--at=1s", "--animate"] {
             let svg = render(&[&scenario_path, subject, mode, "--width=500"]);
             let root = svg.lines().next().unwrap_or_default();
-            assert!(
-                root.starts_with("<svg ") && root.contains(" width=\"500\""),
-                "{root}"
-            );
+            assert!(root.starts_with("<svg ") && root.contains(" width=\"500\""), "{root}");
             assert_eq!(svg.contains("@keyframes"), mode == "--animate");
             assert_eq!(svg.matches("<g").count(), svg.matches("</g>").count());
             for forbidden_text in ["<a>", "<script", "href", "url("] {
-                assert!(
-                    !svg.contains(forbidden_text),
-                    "{subject} {mode}: {forbidden_text}"
-                );
+                assert!(!svg.contains(forbidden_text), "{subject} {mode}: {forbidden_text}");
             }
         }
     }
@@ -41,13 +33,8 @@ fn every_kind_of_picture_is_self_contained_and_keeps_text_as_text() {
 
 #[test]
 fn a_link_draws_the_same_picture_as_flags() {
-    let svg_from_flags = render(&[
-        "start",
-        "--set=attempts=2",
-        "--figure=diagram",
-        "--at=14s",
-        "--theme=dark",
-    ]);
+    let svg_from_flags =
+        render(&["start", "--set=attempts=2", "--figure=diagram", "--at=14s", "--theme=dark"]);
     assert!(svg_from_flags == render(&["?lab=start&attempts=2&view=diagram&t=14s&theme=dark"]));
     assert!(svg_from_flags == render(&["?lab=start&step=1&figure=diagram&t=14s&theme=dark"]));
     assert!(svg_from_flags != render(&["?lab=start&figure=diagram&t=14s&theme=dark"]));
@@ -57,33 +44,20 @@ fn a_link_draws_the_same_picture_as_flags() {
 fn an_animation_covers_its_range_and_has_one_still_frame() {
     let scenario_path =
         write_temp_file("render-range.json", small_scenario().to_string().as_bytes());
-    let svg = render(&[
-        &scenario_path,
-        "--animate",
-        "--from=1s",
-        "--to=2s",
-        "--at=1.5s",
-    ]);
+    let svg = render(&[&scenario_path, "--animate", "--from=1s", "--to=2s", "--at=1.5s"]);
     let is_hidden = |time: &str| {
-        let (before, _) = svg
-            .split_once(&format!(">{time} s<"))
-            .expect("it has this frame");
+        let (before, _) = svg.split_once(&format!(">{time} s<")).expect("it has this frame");
         let (_, frame_group) = before.rsplit_once("<g style").expect("the time changes");
         frame_group.contains(" opacity=\"0\"")
     };
-    assert_eq!(
-        ["1.000", "1.500", "2.000"].map(is_hidden),
-        [true, false, true]
-    );
+    assert_eq!(["1.000", "1.500", "2.000"].map(is_hidden), [true, false, true]);
     assert_eq!(svg.matches(">users</text>").count(), 1);
 }
 
 #[test]
 fn a_file_is_written_only_on_success() {
-    let scenario_path = write_temp_file(
-        "render-refused.json",
-        small_scenario().to_string().as_bytes(),
-    );
+    let scenario_path =
+        write_temp_file("render-refused.json", small_scenario().to_string().as_bytes());
     let output_path = write_temp_file("render-refused.svg", b"earlier");
     let file_contents = || std::fs::read_to_string(&output_path).expect("the file exists");
     for (flags, code, message) in [
@@ -106,10 +80,7 @@ fn a_file_is_written_only_on_success() {
         );
         assert_eq!(file_contents(), "earlier");
     }
-    assert_eq!(
-        netsplit(&["render", &scenario_path, "-o", &scenario_path]).exit_code,
-        2
-    );
+    assert_eq!(netsplit(&["render", &scenario_path, "-o", &scenario_path]).exit_code, 2);
     assert_eq!(render(&[&scenario_path, "-o", &output_path]), "");
     assert!(file_contents() == render(&[&scenario_path]));
 }

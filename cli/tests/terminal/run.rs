@@ -17,25 +17,13 @@ fn run(scenario: &str, flags: &[&str]) -> crate::harness::CliOutput {
 #[test]
 fn objectives_decide_the_exit_code() {
     let passing_run = run(&small_scenario().to_string(), &[]);
-    assert_eq!(
-        passing_run.exit_code, 0,
-        "{}{}",
-        passing_run.stdout, passing_run.stderr
-    );
-    assert!(
-        passing_run.stdout.contains("passed  availability >= 99%"),
-        "{}",
-        passing_run.stdout
-    );
+    assert_eq!(passing_run.exit_code, 0, "{}{}", passing_run.stdout, passing_run.stderr);
+    assert!(passing_run.stdout.contains("passed  availability >= 99%"), "{}", passing_run.stdout);
 
     let failing_design = scenario_with_value("/objectives", json!([{ "want": "p50 <= 1us" }]));
     let failing_run = run(&failing_design, &[]);
     assert_eq!(failing_run.exit_code, 1);
-    assert!(
-        failing_run.stdout.contains("failed  p50 <= 1us"),
-        "{}",
-        failing_run.stdout
-    );
+    assert!(failing_run.stdout.contains("failed  p50 <= 1us"), "{}", failing_run.stdout);
 
     let without_slos = scenario_with_value("/objectives", json!([]));
     assert_eq!(run(&without_slos, &[]).exit_code, 0);
@@ -77,11 +65,7 @@ fn text_output_has_every_section() {
     assert!(output.stdout.contains("users->app"));
     assert!(output.stdout.contains("seed 1, engine "));
     let verbose = run(&small_scenario().to_string(), &["--verbose"]);
-    assert!(
-        verbose.stdout.contains("Percentage of requests"),
-        "{}",
-        verbose.stdout
-    );
+    assert!(verbose.stdout.contains("Percentage of requests"), "{}", verbose.stdout);
 }
 
 #[test]
@@ -133,10 +117,7 @@ fn json_output_has_named_fields() {
     assert_eq!(json["routes"][0]["route"], "users->app");
     assert!(json["routes"][0]["outcomes"]["success"].as_u64().unwrap() > 100);
     let verdict = &json["verdicts"][0];
-    assert_eq!(
-        (&verdict["id"], &verdict["holds"]),
-        (&"conservation".into(), &"yes".into())
-    );
+    assert_eq!((&verdict["id"], &verdict["holds"]), (&"conservation".into(), &"yes".into()));
     assert!(verdict.as_object().unwrap().contains_key("evidence"));
     assert_eq!(json["objectives"][0]["holds"], "yes");
 }
@@ -150,53 +131,29 @@ fn every_scenario_source_gives_the_same_run() {
     };
     let lab_digest = digest(&["start", "--set", "rate=300/s", "--seed", "7"]);
     assert_eq!(lab_digest, digest(&["?lab=start&rate=300/s&seed=7"]));
-    assert_eq!(
-        lab_digest,
-        digest(&["https://example.org/a/?lab=start&rate=300/s&seed=7"])
-    );
+    assert_eq!(lab_digest, digest(&["https://example.org/a/?lab=start&rate=300/s&seed=7"]));
     let open_output = netsplit(&["open", "?lab=start&rate=300/s&seed=7"]);
-    assert!(
-        open_output.stderr.contains("--seed 7"),
-        "{}",
-        open_output.stderr
-    );
+    assert!(open_output.stderr.contains("--seed 7"), "{}", open_output.stderr);
     let path = write_temp_file("opened.json", open_output.stdout.as_bytes());
     assert_eq!(lab_digest, digest(&[&path, "--seed", "7"]));
-    assert_ne!(
-        lab_digest,
-        digest(&["?lab=start&rate=300/s&seed=7", "--seed", "8"])
-    );
+    assert_ne!(lab_digest, digest(&["?lab=start&rate=300/s&seed=7", "--seed", "8"]));
 }
 
 #[test]
 fn settings_are_controls_or_paths() {
     let summary = |flags: &[&str]| {
-        let output = run(
-            &small_scenario().to_string(),
-            &[flags, &["--json"]].concat(),
-        );
+        let output = run(&small_scenario().to_string(), &[flags, &["--json"]].concat());
         output.json()["summary"].clone()
     };
-    let by_path = summary(&[
-        "--set",
-        "nodes.app.replicas=1",
-        "--set",
-        "nodes.app.concurrency=1",
-    ]);
-    assert_eq!(
-        by_path,
-        summary(&["--set", "slots=1", "--set", "replicas=1"])
-    );
+    let by_path = summary(&["--set", "nodes.app.replicas=1", "--set", "nodes.app.concurrency=1"]);
+    assert_eq!(by_path, summary(&["--set", "slots=1", "--set", "replicas=1"]));
     assert_ne!(by_path, summary(&[]));
 }
 
 #[test]
 fn dependent_settings_apply_in_any_order() {
     let scenario = scenario_with_value("/nodes/app/concurrency", json!(1));
-    let output = run(
-        &scenario,
-        &["--set", "slots=5", "--set", "replicas=6", "--json"],
-    );
+    let output = run(&scenario, &["--set", "slots=5", "--set", "replicas=6", "--json"]);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
     let invalid_run = run(&scenario, &["--set", "slots=5"]);
     assert_eq!(
@@ -235,22 +192,12 @@ fn lint_reports_whether_a_scenario_is_valid() {
         headline,
         "This scenario is valid and passes its checks: 2 nodes, 1 call, 0 faults."
     );
-    assert!(
-        advice.contains("calls.users->app [no-timeout]: "),
-        "{advice}"
-    );
-    let strict_lint = run_with_stdin(
-        &["lint", "-", "--strict"],
-        small_scenario().to_string().as_bytes(),
-    );
-    assert_eq!(
-        (strict_lint.exit_code, strict_lint.stdout),
-        (1, valid_lint.stdout.clone())
-    );
-    let fix_output = run_with_stdin(
-        &["lint", "-", "--fix"],
-        small_scenario().to_string().as_bytes(),
-    );
+    assert!(advice.contains("calls.users->app [no-timeout]: "), "{advice}");
+    let strict_lint =
+        run_with_stdin(&["lint", "-", "--strict"], small_scenario().to_string().as_bytes());
+    assert_eq!((strict_lint.exit_code, strict_lint.stdout), (1, valid_lint.stdout.clone()));
+    let fix_output =
+        run_with_stdin(&["lint", "-", "--fix"], small_scenario().to_string().as_bytes());
     let lint_after_fix = run_with_stdin(&["lint", "-", "--strict"], fix_output.stdout.as_bytes());
     assert_eq!(
         (lint_after_fix.exit_code, lint_after_fix.stdout.as_str()),
@@ -262,22 +209,11 @@ fn lint_reports_whether_a_scenario_is_valid() {
     invalid_design["colour"] = json!("red");
     let output = run_with_stdin(&["lint", "-"], invalid_design.to_string().as_bytes());
     assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""));
-    for path in [
-        "nodes.app.concurrency: ",
-        "workload.users.rate: ",
-        "colour: ",
-    ] {
-        assert!(
-            output.stderr.lines().any(|line| line.starts_with(path)),
-            "{}",
-            output.stderr
-        );
+    for path in ["nodes.app.concurrency: ", "workload.users.rate: ", "colour: "] {
+        assert!(output.stderr.lines().any(|line| line.starts_with(path)), "{}", output.stderr);
     }
     let unknown_target = scenario_with_value("/workload/users/to", json!("nobody"));
-    assert_eq!(
-        run_with_stdin(&["lint", "-"], unknown_target.as_bytes()).exit_code,
-        2
-    );
+    assert_eq!(run_with_stdin(&["lint", "-"], unknown_target.as_bytes()).exit_code, 2);
 }
 
 #[test]
@@ -297,14 +233,8 @@ fn run_writes_junit_and_markdown_reports() {
     assert_eq!(output.exit_code, 1, "{}", output.stderr);
     let read = |file| std::fs::read_to_string(file).expect("it is written");
     let (xml, text) = (read(&junit), read(&markdown));
-    assert!(
-        xml.contains(r#"<testsuite name="Shop | &lt;b&gt;: objectives" tests="2""#),
-        "{xml}"
-    );
-    assert!(
-        xml.contains("failures=\"1\"") && xml.contains("p99 latency is"),
-        "{xml}"
-    );
+    assert!(xml.contains(r#"<testsuite name="Shop | &lt;b&gt;: objectives" tests="2""#), "{xml}");
+    assert!(xml.contains("failures=\"1\"") && xml.contains("p99 latency is"), "{xml}");
     assert!(text.starts_with("## Shop \\| \\<b>\n"), "{text}");
     assert!(text.contains("| **failed** | p99 \\<= 1us |"), "{text}");
     std::fs::remove_dir_all(&folder).expect("it is ours");
@@ -321,9 +251,7 @@ fn imported_latencies_are_a_valid_scenario_distribution() {
     let expected = "quantiles(0%: 10ms, 50%: 20ms, 90%: 45ms, 99%: 180ms, 100%: 315ms)\n";
     assert_eq!((output.exit_code, output.stdout.as_str()), (0, expected));
     assert!(
-        output
-            .stderr
-            .contains("The highest percentile in the data is 99 %"),
+        output.stderr.contains("The highest percentile in the data is 99 %"),
         "{}",
         output.stderr
     );
@@ -344,11 +272,7 @@ fn why_breaks_down_the_latency_of_slow_requests() {
         |flags: &[&str]| run_with_stdin(&[&["why", "-"], flags].concat(), text.as_bytes());
     let output = run_why(&[]);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
-    for part in [
-        "slow requests take",
-        "processing at app",
-        "\nSlowest request\n",
-    ] {
+    for part in ["slow requests take", "processing at app", "\nSlowest request\n"] {
         assert!(
             output.stdout.to_lowercase().contains(&part.to_lowercase()),
             "{part}: {}",
@@ -358,10 +282,7 @@ fn why_breaks_down_the_latency_of_slow_requests() {
     let overview = run_why(&["--json"]).json();
     let request = overview["shown"][0]["request"].to_string();
     let single_trace = run_why(&["--request", &request, "--json"]).json();
-    assert_eq!(
-        single_trace, overview["shown"][0],
-        "a request is followed the same way alone"
-    );
+    assert_eq!(single_trace, overview["shown"][0], "a request is followed the same way alone");
     let unknown_request = run_why(&["--request", "4000000000"]);
     assert_eq!(unknown_request.exit_code, 2);
     assert!(
@@ -375,10 +296,8 @@ fn why_breaks_down_the_latency_of_slow_requests() {
 
 #[test]
 fn a_recorded_history_gets_the_same_verdict_as_its_run() {
-    let history = netsplit(&[
-        "record", "quorum", "--set", "w=1", "--set", "r=1", "--as", "edn",
-    ])
-    .stdout;
+    let history =
+        netsplit(&["record", "quorum", "--set", "w=1", "--set", "r=1", "--as", "edn"]).stdout;
     let check_output = run_with_stdin(&["check", "-"], history.as_bytes());
     assert_eq!(check_output.exit_code, 1);
     assert!(check_output.stdout.contains("ot linearizable"));
@@ -391,12 +310,6 @@ fn the_step_of_a_link_applies_its_settings() {
     let run_output = |arguments: &[&str]| netsplit(&[&["run"], arguments].concat()).stdout;
     let step_output = run_output(&["?lab=timeouts-and-deadlines&step=3"]);
     let setting = "timeouts=shorter, with a fallback";
-    assert_eq!(
-        step_output,
-        run_output(&["timeouts-and-deadlines", "--set", setting])
-    );
-    assert!(
-        step_output.contains("Fallbacks count as successes"),
-        "{step_output}"
-    );
+    assert_eq!(step_output, run_output(&["timeouts-and-deadlines", "--set", setting]));
+    assert!(step_output.contains("Fallbacks count as successes"), "{step_output}");
 }

@@ -14,9 +14,7 @@ fn fragile_scenario() -> String {
 #[test]
 fn a_failure_is_found_explained_and_saved() {
     let path = write_temp_file("found.json", b"");
-    let arguments = [
-        "search", "-", "--runs", "200", "--faults", "1..2", "--save", &path,
-    ];
+    let arguments = ["search", "-", "--runs", "200", "--faults", "1..2", "--save", &path];
     let output = run_with_stdin(&arguments, fragile_scenario().as_bytes());
     assert_eq!(output.exit_code, 1, "{}{}", output.stdout, output.stderr);
     for part in [
@@ -28,19 +26,8 @@ fn a_failure_is_found_explained_and_saved() {
     ] {
         assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
-    let seed = output
-        .stdout
-        .split("on seed ")
-        .nth(1)
-        .unwrap()
-        .lines()
-        .next()
-        .unwrap();
-    assert_eq!(
-        netsplit(&["run", &path, "--seed", seed]).exit_code,
-        1,
-        "it fails again"
-    );
+    let seed = output.stdout.split("on seed ").nth(1).unwrap().lines().next().unwrap();
+    assert_eq!(netsplit(&["run", &path, "--seed", seed]).exit_code, 1, "it fails again");
 }
 
 #[test]
@@ -60,9 +47,7 @@ fn a_clean_search_bounds_the_failure_probability() {
     let output = run_with_stdin(&arguments, small_scenario().to_string().as_bytes());
     assert_eq!(output.exit_code, 0, "{}", output.stdout);
     assert!(
-        output
-            .stdout
-            .contains("0 of 60 runs: below 4.9 % with 95 % confidence"),
+        output.stdout.contains("0 of 60 runs: below 4.9 % with 95 % confidence"),
         "{}",
         output.stdout
     );
@@ -86,15 +71,9 @@ fn a_failure_by_design_was_inevitable_from_the_start() {
 fn invalid_searches_are_refused() {
     for (arguments, message) in [
         (["search", "--faults", "3..1"], "an ascending range"),
-        (
-            ["search", "--for", "happiness"],
-            "found the unknown verdict \"happiness\"",
-        ),
+        (["search", "--for", "happiness"], "found the unknown verdict \"happiness\""),
         (["search", "--runs", "0"], "from 1 to"),
-        (
-            ["inevitable", "--for", "conservation"],
-            "conservation passes on seed 1",
-        ),
+        (["inevitable", "--for", "conservation"], "conservation passes on seed 1"),
         (["inevitable", "--moments", "1"], "from 2 to"),
     ] {
         let [command, option, value] = arguments;
@@ -107,26 +86,17 @@ fn invalid_searches_are_refused() {
 #[test]
 fn a_clean_search_lists_the_faults_tested() {
     let search = |flags: &[&str]| {
-        let arguments = [
-            &["search", "-", "--runs", "8", "--for", "conservation"],
-            flags,
-        ]
-        .concat();
+        let arguments = [&["search", "-", "--runs", "8", "--for", "conservation"], flags].concat();
         run_with_stdin(&arguments, small_scenario().to_string().as_bytes())
     };
     let text = search(&[]).stdout;
-    for part in [
-        "No failure was found",
-        "at most one per run: app/1, app/2",
-        "Zone loss: not tried",
-    ] {
+    for part in
+        ["No failure was found", "at most one per run: app/1, app/2", "Zone loss: not tried"]
+    {
         assert!(text.contains(part), "{part}: {text}");
     }
     let json = search(&["--json"]).json();
-    assert_eq!(
-        (&json["holds"], &json["passed"]),
-        (&json!("yes"), &json!(8))
-    );
+    assert_eq!((&json["holds"], &json["passed"]), (&json!("yes"), &json!(8)));
     assert_eq!(json["space"]["permanent"], json!(["app/1", "app/2"]));
 }
 
@@ -136,32 +106,18 @@ fn an_undecided_objective_is_inconclusive() {
     let run = |arguments: &[&str]| run_with_stdin(arguments, design.as_bytes());
     let output = run(&["search", "-", "--runs", "4"]);
     assert_eq!(output.exit_code, 3, "{}{}", output.stdout, output.stderr);
-    assert!(
-        output.stdout.contains("do not count as passing: 4 of 4"),
-        "{}",
-        output.stdout
-    );
+    assert!(output.stdout.contains("do not count as passing: 4 of 4"), "{}", output.stdout);
     assert!(
         !output.stdout.contains("No failure was found") && !output.stdout.contains("95 %"),
         "{}",
         output.stdout
     );
     let json = run(&["search", "-", "--runs", "4", "--json"]).json();
-    assert_eq!(
-        (&json["holds"], &json["at_most"]),
-        (&json!("undecided"), &json!(null))
-    );
-    assert_eq!(
-        json["inconclusive"]["reasons"][0]["first"]["want"],
-        "event_p99 <= 1s"
-    );
+    assert_eq!((&json["holds"], &json["at_most"]), (&json!("undecided"), &json!(null)));
+    assert_eq!(json["inconclusive"]["reasons"][0]["first"]["want"], "event_p99 <= 1s");
     let output = run(&["inevitable", "-"]);
     assert_eq!(output.exit_code, 2);
-    assert!(
-        output.stderr.contains("the run on seed 1 is inconclusive"),
-        "{}",
-        output.stderr
-    );
+    assert!(output.stderr.contains("the run on seed 1 is inconclusive"), "{}", output.stderr);
 }
 
 #[test]
@@ -169,24 +125,15 @@ fn an_objective_that_fails_without_faults_fails_the_search() {
     let impossible_slo = scenario_with_value("/objectives/0/want", json!("p99 <= 1us"));
     let output = run_with_stdin(&["search", "-", "--runs", "2"], impossible_slo.as_bytes());
     assert_eq!(output.exit_code, 1, "{}{}", output.stdout, output.stderr);
-    assert!(
-        !output.stdout.contains("No failure was found"),
-        "{}",
-        output.stdout
-    );
+    assert!(!output.stdout.contains("No failure was found"), "{}", output.stdout);
 }
 
 #[test]
 fn why_explains_failed_requests_and_late_events() {
-    let failing_design = scenario_with_value(
-        "/nodes/app/handlers/any/0",
-        json!({ "fail": { "503": "50%" } }),
-    );
+    let failing_design =
+        scenario_with_value("/nodes/app/handlers/any/0", json!({ "fail": { "503": "50%" } }));
     let text = run_with_stdin(&["why", "-"], failing_design.as_bytes()).stdout;
-    assert!(
-        text.contains("Main cause: service unavailable at app."),
-        "{text}"
-    );
+    assert!(text.contains("Main cause: service unavailable at app."), "{text}");
     let json = run_with_stdin(&["why", "-", "--json"], failing_design.as_bytes()).json();
     assert_eq!(
         (&json["failures"]["causes"][0]["at"], &json["events"]),

@@ -10,20 +10,9 @@ fn run_on_scenario(arguments: &[&str]) -> crate::harness::CliOutput {
 
 #[test]
 fn compare_separates_real_differences_from_noise() {
-    let output = run_on_scenario(&[
-        "compare",
-        "-",
-        "--with",
-        "rate=100/s",
-        "--seeds",
-        "5",
-        "--json",
-    ]);
-    assert_eq!(
-        output.exit_code, 2,
-        "there is no such control: {}",
-        output.stdout
-    );
+    let output =
+        run_on_scenario(&["compare", "-", "--with", "rate=100/s", "--seeds", "5", "--json"]);
+    assert_eq!(output.exit_code, 2, "there is no such control: {}", output.stdout);
     let change = "workload.users.rate=100/s";
     let output = run_on_scenario(&["compare", "-", "--with", change, "--seeds", "5", "--json"]);
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
@@ -35,11 +24,7 @@ fn compare_separates_real_differences_from_noise() {
     assert_eq!(row("offered")["differs"], true);
     assert!(row("offered")["difference"]["mean"].as_f64().unwrap() > 30.0);
     assert_eq!(row("availability")["differs"], false);
-    assert_eq!(
-        run_on_scenario(&["compare", "-"]).exit_code,
-        2,
-        "there is nothing to compare with"
-    );
+    assert_eq!(run_on_scenario(&["compare", "-"]).exit_code, 2, "there is nothing to compare with");
 }
 
 #[test]
@@ -57,11 +42,7 @@ fn a_sweep_shows_each_value() {
     assert_eq!(output.exit_code, 0, "{}", output.stderr);
     let lines: Vec<_> = output.stdout.lines().collect();
     assert_eq!(lines.len(), 4, "{}", output.stdout);
-    assert!(
-        lines[0].contains("p99") && lines[3].ends_with("of 3"),
-        "{}",
-        output.stdout
-    );
+    assert!(lines[0].contains("p99") && lines[3].ends_with("of 3"), "{}", output.stdout);
 }
 
 #[test]
@@ -75,12 +56,7 @@ fn a_sweep_reports_the_tipping_point_of_an_slo() {
         "2",
     ]);
     let tipping_point = "On average, availability >= 99% passes at 5ms but fails at 2s.";
-    assert!(
-        output.stdout.contains(tipping_point),
-        "{}{}",
-        output.stdout,
-        output.stderr
-    );
+    assert!(output.stdout.contains(tipping_point), "{}{}", output.stdout, output.stderr);
 }
 
 #[test]
@@ -134,10 +110,8 @@ fn the_interval_of_a_ratio_ends_at_100_percent() {
     let error_rate = "global.errors=2%";
     let sweep = run_on_scenario(&["sweep", "-", "--over", error_rate, "--seeds", "2"]).stdout;
     assert!(sweep.contains(" to 100 %)"), "{sweep}");
-    let rows = run_on_scenario(&[
-        "compare", "-", "--with", error_rate, "--seeds", "2", "--json",
-    ])
-    .json();
+    let rows =
+        run_on_scenario(&["compare", "-", "--with", error_rate, "--seeds", "2", "--json"]).json();
     assert_eq!(rows[0]["metric"], "availability");
     assert_eq!(rows[0]["b"]["interval"][1], 1.0);
 }

@@ -25,15 +25,9 @@ fn a_design_cannot_win_if_its_fault_target_never_started() {
     let mut scenario = scenario_with_crash("app/3");
     scenario["nodes"]["app"]["autoscale"] = json!({ "min": 2, "max": 4 });
     let no_target_notice = "no target of the fault existed";
+    assert!(run_on_scenario("run -", &scenario).stdout.contains(no_target_notice));
     assert!(
-        run_on_scenario("run -", &scenario)
-            .stdout
-            .contains(no_target_notice)
-    );
-    assert!(
-        !run_on_scenario("run - --set replicas=3", &scenario)
-            .stdout
-            .contains(no_target_notice)
+        !run_on_scenario("run - --set replicas=3", &scenario).stdout.contains(no_target_notice)
     );
 
     let line = format!("optimize - --over replicas=2,3 {FEW_SEEDS} --json");
@@ -42,18 +36,12 @@ fn a_design_cannot_win_if_its_fault_target_never_started() {
     let result = result.json();
     assert_eq!(result["winner"]["passed"], 4);
     assert_eq!(
-        result["inconclusive"][0]["reason"]
-            .as_str()
-            .map(|reason| reason.contains("no target")),
+        result["inconclusive"][0]["reason"].as_str().map(|reason| reason.contains("no target")),
         Some(true)
     );
 
     let sweep = run_on_scenario("sweep - --over replicas=2,3 --seeds 2", &scenario);
-    assert!(
-        sweep.stderr.contains("In 2 of 4 runs, no target"),
-        "{}",
-        sweep.stderr
-    );
+    assert!(sweep.stderr.contains("In 2 of 4 runs, no target"), "{}", sweep.stderr);
 }
 
 #[test]
@@ -76,10 +64,7 @@ fn studies_print_the_notices_of_their_designs() {
             "sweep - --over replicas=1..3 --seeds 1",
             "Notice for replicas=1 and 1 more: faults.c: the fault targets app/3",
         ),
-        (
-            "compare - --with replicas=3 --seeds 2",
-            "Notice for A: faults.c",
-        ),
+        ("compare - --with replicas=3 --seeds 2", "Notice for A: faults.c"),
         (
             "optimize - --set replicas=3 --over faults.c.at=9s --seeds 2 --confirm 2",
             "Notice: faults.c: the fault starts at 9s",
@@ -96,10 +81,7 @@ fn an_unused_seed_is_reported() {
         let err = run_on_scenario(&format!("{line} --seeds 2 --seed 7"), &small_scenario()).stderr;
         assert!(err.contains("Seed 7 is ignored"), "{line}: {err}");
         let command_with_price = format!("{line} --seeds 2 --set nodes.app.price=$70");
-        assert_eq!(
-            run_on_scenario(&command_with_price, &small_scenario()).stderr,
-            ""
-        );
+        assert_eq!(run_on_scenario(&command_with_price, &small_scenario()).stderr, "");
     }
 }
 
@@ -109,10 +91,6 @@ fn a_control_and_its_path_cannot_both_vary() {
         let line = format!("{command} - --over replicas=1,2 --over nodes.app.replicas=3,4");
         let result = run_on_scenario(&line, &small_scenario());
         assert_eq!(result.exit_code, 2);
-        assert!(
-            result.stderr.contains("both set nodes.app.replicas"),
-            "{}",
-            result.stderr
-        );
+        assert!(result.stderr.contains("both set nodes.app.replicas"), "{}", result.stderr);
     }
 }

@@ -40,25 +40,15 @@ fn json_output_is_an_array_of_rows() {
         names.len() == fields.len() && fields.iter().all(|name| row.contains_key(*name)),
         "{row:?}"
     );
-    assert_eq!(
-        (rows.as_array().map(Vec::len), &row["expected"]),
-        (Some(1), &0.25.into())
-    );
+    assert_eq!((rows.as_array().map(Vec::len), &row["expected"]), (Some(1), &0.25.into()));
 }
 
 #[test]
 fn a_filter_without_matches_is_refused() {
     let output = netsplit(&["validate", "--only", "nonsense"]);
-    assert_eq!(
-        (output.exit_code, output.stdout.as_str()),
-        (2, ""),
-        "{}",
-        output.stderr
-    );
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{}", output.stderr);
     assert!(
-        output
-            .stderr
-            .starts_with("--only: no validation row has \"nonsense\"")
+        output.stderr.starts_with("--only: no validation row has \"nonsense\"")
             && output.stderr.contains("the topics are "),
         "{}",
         output.stderr

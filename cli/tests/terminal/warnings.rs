@@ -24,35 +24,20 @@ fn a_warning_follows_its_slo_and_does_not_change_the_exit_code() {
     let mut lines = text.stdout.lines();
     lines.find(|line| line.contains("passed  availability >= 99%"));
     let next_line = lines.next().expect("a line follows").trim_start();
-    assert!(
-        next_line.starts_with(&format!("warning: {SAMPLE_WARNING}")),
-        "{}",
-        text.stdout
-    );
+    assert!(next_line.starts_with(&format!("warning: {SAMPLE_WARNING}")), "{}", text.stdout);
 
     let slo = &run_small_sample(&["run", "-", "--json"]).json()["objectives"][0];
     assert_eq!(slo["holds"], "yes");
-    assert!(
-        slo["warnings"][0]
-            .as_str()
-            .unwrap()
-            .starts_with(SAMPLE_WARNING)
-    );
+    assert!(slo["warnings"][0].as_str().unwrap().starts_with(SAMPLE_WARNING));
 
     let junit = fs::read_to_string(junit).unwrap();
-    assert!(
-        junit.contains(&format!("<system-out>Warning: {SAMPLE_WARNING}")),
-        "{junit}"
-    );
+    assert!(junit.contains(&format!("<system-out>Warning: {SAMPLE_WARNING}")), "{junit}");
     assert!(!junit.contains("<failure") && !junit.contains("<error"));
 
     let markdown = fs::read_to_string(markdown).unwrap();
     let mut rows = markdown.lines();
     let row = rows.find(|row| row.starts_with("| passed, with a **warning** | availability"));
-    assert!(
-        row.is_some_and(|row| row.contains("too small")),
-        "{markdown}"
-    );
+    assert!(row.is_some_and(|row| row.contains("too small")), "{markdown}");
 }
 
 #[test]
@@ -69,10 +54,7 @@ fn claims_pool_their_seeds() {
 fn report_gives_the_cost_of_each_finding() {
     let scenario = scenario_with_value("/duration", json!("10s"));
     let report = |flags: &[&str]| {
-        run_with_stdin(
-            &[&["report", "-", "--fixes", "0"], flags].concat(),
-            scenario.as_bytes(),
-        )
+        run_with_stdin(&[&["report", "-", "--fixes", "0"], flags].concat(), scenario.as_bytes())
     };
     let json = report(&["--json"]).json();
     let findings = json["findings"].as_array().unwrap();
@@ -93,12 +75,7 @@ fn the_scenarios_of_the_manual_get_no_warning() {
     for page in pages() {
         for (_, text) in page.blocks.iter().filter(|block| block.0 == "json") {
             let output = run_with_stdin(&["run", "-"], text.as_bytes());
-            assert!(
-                !output.stdout.contains("warning:"),
-                "{}: {}",
-                page.path,
-                output.stdout
-            );
+            assert!(!output.stdout.contains("warning:"), "{}: {}", page.path, output.stdout);
         }
     }
 }
@@ -109,9 +86,7 @@ fn the_full_size_design_gives_the_documented_counts() {
     let pages = pages();
     let page = pages.iter().find(|page| page.path == "docs/limits.md");
     let mut blocks = page.unwrap().blocks.iter();
-    let design = blocks
-        .find(|block| block.1.contains("rate: 50000/s"))
-        .unwrap();
+    let design = blocks.find(|block| block.1.contains("rate: 50000/s")).unwrap();
     let path = write_temp_file("full-size.yaml", design.1.as_bytes());
     let mut arguments = vec!["run", &path, "--sample", "1000"];
     let is_full = std::env::var_os("NETSPLIT_FULL").is_some();

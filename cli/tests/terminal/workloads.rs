@@ -14,22 +14,13 @@ const WRITE_SKEW: &str = r#"
 #[test]
 fn transactions_are_checked_at_the_requested_isolation_level() {
     let check = |level: &str| {
-        let arguments = [
-            "check",
-            "-",
-            "--model",
-            "list-append",
-            "--consistency",
-            level,
-        ];
+        let arguments = ["check", "-", "--model", "list-append", "--consistency", level];
         run_with_stdin(&arguments, WRITE_SKEW.as_bytes())
     };
     let output = check("serializable");
     assert_eq!(output.exit_code, 1, "{}", output.stderr);
     assert!(
-        output
-            .stdout
-            .contains("Write skew (G2-item): The transaction on line 2 read key"),
+        output.stdout.contains("Write skew (G2-item): The transaction on line 2 read key"),
         "{}",
         output.stdout
     );
@@ -42,9 +33,7 @@ fn a_history_of_another_workload_is_refused_with_its_line() {
     let output = run_with_stdin(&["check", "-", "--model", "bank"], WRITE_SKEW.as_bytes());
     assert_eq!(output.exit_code, 2, "{}", output.stdout);
     assert!(
-        output
-            .stderr
-            .contains("line 2: expected read or transfer, found operation txn"),
+        output.stderr.contains("line 2: expected read or transfer, found operation txn"),
         "{}",
         output.stderr
     );
@@ -93,19 +82,14 @@ fn weaker_consistency_models_can_be_selected() {
 #[test]
 fn json_names_the_level_and_the_anomalies() {
     let level = "strong-session-snapshot-isolation";
-    let passing_check = run_with_stdin(
-        &["check", "-", "--json", "--consistency", level],
-        WRITE_SKEW.as_bytes(),
-    );
+    let passing_check =
+        run_with_stdin(&["check", "-", "--json", "--consistency", level], WRITE_SKEW.as_bytes());
     assert_eq!(passing_check.exit_code, 0, "{}", passing_check.stderr);
     assert_eq!(passing_check.json()["consistency"], level);
     let arguments = ["check", "-", "--json", "--consistency", "repeatable-read"];
     let failing_check = run_with_stdin(&arguments, WRITE_SKEW.as_bytes()).json();
     assert_eq!(failing_check["holds"], false);
-    assert_eq!(
-        failing_check["says"],
-        "3 transactions: not repeatable-read."
-    );
+    assert_eq!(failing_check["says"], "3 transactions: not repeatable-read.");
     assert_eq!(failing_check["anomalies"], serde_json::json!(["G2-item"]));
 }
 

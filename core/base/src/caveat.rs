@@ -41,11 +41,7 @@ pub enum CaveatCode {
 impl CaveatCode {
     /// A caveat of this kind on a whole run.
     pub fn with(self, text: String) -> Caveat {
-        Caveat {
-            code: self,
-            slo: None,
-            text,
-        }
+        Caveat { code: self, slo: None, text }
     }
 }
 

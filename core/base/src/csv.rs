@@ -2,11 +2,7 @@
 
 /// A CSV cell, quoted where needed (RFC 4180). Text that a spreadsheet would evaluate as a formula gets a leading apostrophe.
 pub fn csv_cell(text: &str) -> String {
-    let is_number = || {
-        text.bytes()
-            .skip(1)
-            .all(|byte| byte.is_ascii_digit() || byte == b'.')
-    };
+    let is_number = || text.bytes().skip(1).all(|byte| byte.is_ascii_digit() || byte == b'.');
     let is_formula = match text.trim_start_matches(' ').bytes().next() {
         Some(b'+' | b'-') => !is_number(),
         first => matches!(first, Some(b'=' | b'@' | b'\t' | b'\r' | b'\n')),

@@ -44,10 +44,6 @@ pub enum Output<M, P, T, R, V> {
 impl<M, P, T, R, V> Output<M, P, T, R, V> {
     /// Starts or restarts a timer with a fixed duration.
     pub fn timer(timer: T, span: Span) -> Self {
-        Self::SetTimer {
-            timer,
-            min: span,
-            max: span,
-        }
+        Self::SetTimer { timer, min: span, max: span }
     }
 }

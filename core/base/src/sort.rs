@@ -17,9 +17,8 @@ pub fn by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
 
 /// Sorts by a comparison; equal items keep their order.
 pub fn by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
-    let mut permutation = sorting_permutation(items.len(), &|left, right| {
-        compare(&items[left], &items[right])
-    });
+    let mut permutation =
+        sorting_permutation(items.len(), &|left, right| compare(&items[left], &items[right]));
     // Applies the permutation cycle by cycle. A finished index maps to itself.
     for start in 0..items.len() {
         let mut index = start;

@@ -260,10 +260,7 @@ pub struct FaultSpan {
 impl Line {
     /// Creates a time series from its legend name and values.
     pub fn new(name: impl Into<String>, values: Vec<f64>) -> Self {
-        Self {
-            name: name.into(),
-            values,
-        }
+        Self { name: name.into(), values }
     }
 }
 
@@ -287,26 +284,16 @@ impl Summary {
     /// The combined outcome of all objectives (SLOs). A run that stopped early is at best inconclusive.
     pub fn outcome(&self) -> Holds {
         let truncation_outcome = self.truncated.as_ref().map(|_| Holds::Undecided);
-        Holds::all(
-            self.objectives
-                .iter()
-                .map(|slo| slo.holds)
-                .chain(truncation_outcome),
-        )
+        Holds::all(self.objectives.iter().map(|slo| slo.holds).chain(truncation_outcome))
     }
 
     /// The expressions of the failed objectives (SLOs), followed by the IDs of the failed checks that are not also objectives.
     pub fn violated(&self) -> impl Iterator<Item = &str> {
         let failed_slos = self.objectives.iter().filter(|slo| slo.holds == Holds::No);
         let is_slo = |id: &str| {
-            self.objectives
-                .iter()
-                .any(|slo| crate::internal::names_verdict(&slo.want, id))
+            self.objectives.iter().any(|slo| crate::internal::names_verdict(&slo.want, id))
         };
-        let failed_verdicts = self
-            .verdicts
-            .iter()
-            .filter(|verdict| verdict.holds == Holds::No);
+        let failed_verdicts = self.verdicts.iter().filter(|verdict| verdict.holds == Holds::No);
         let non_slo_verdicts = failed_verdicts.filter(move |verdict| !is_slo(&verdict.id));
         let verdict_ids = non_slo_verdicts.map(|verdict| verdict.id.as_str());
         failed_slos.map(|slo| slo.want.as_str()).chain(verdict_ids)
@@ -348,14 +335,8 @@ impl Summary {
     /// The chart and line that plot `metric` over time, if any.
     pub fn line_of(&self, metric: &Metric) -> Option<(&Chart, &Line)> {
         let (chart, line) = metric.line.as_ref()?;
-        let chart = self
-            .charts
-            .iter()
-            .find(|candidate| candidate.id == *chart)?;
-        let line = chart
-            .lines
-            .iter()
-            .find(|candidate| candidate.name == *line)?;
+        let chart = self.charts.iter().find(|candidate| candidate.id == *chart)?;
+        let line = chart.lines.iter().find(|candidate| candidate.name == *line)?;
         Some((chart, line))
     }
 
@@ -371,10 +352,8 @@ mod tests {
 
     #[test]
     fn chart_values_round_trip_through_detach_and_attach() {
-        let line = |name: &str, values: &[f64]| Line {
-            name: name.to_owned(),
-            values: values.to_vec(),
-        };
+        let line =
+            |name: &str, values: &[f64]| Line { name: name.to_owned(), values: values.to_vec() };
         let chart = |id: &str, lines| Chart {
             id: id.to_owned(),
             title: String::new(),
@@ -387,10 +366,7 @@ mod tests {
             chart("a", vec![line("x", &[1.0, 2.0]), line("y", &[])]),
             chart("b", vec![line("z", &[3.0])]),
         ];
-        let original = Summary {
-            charts,
-            ..Summary::default()
-        };
+        let original = Summary { charts, ..Summary::default() };
         let mut round_tripped = original.clone();
         let flat_values = round_tripped.detach();
         assert!(round_tripped.charts[0].lines[0].values.is_empty());

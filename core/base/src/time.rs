@@ -216,11 +216,7 @@ impl fmt::Display for Span {
         let (unit, size) = DISPLAY_UNITS
             .into_iter()
             .find(|(_, size)| self.0 >= *size && self.0.is_multiple_of((*size / 1000).max(1)))
-            .or_else(|| {
-                DISPLAY_UNITS
-                    .into_iter()
-                    .find(|(_, size)| self.0.is_multiple_of(*size))
-            })
+            .or_else(|| DISPLAY_UNITS.into_iter().find(|(_, size)| self.0.is_multiple_of(*size)))
             .unwrap_or(("ns", 1));
         let (whole_units, remainder) = (self.0 / size, self.0 % size);
         if remainder == 0 {
@@ -243,10 +239,7 @@ impl FromStr for Span {
     /// Reads `250ms`, `1.5 s`, `6m`, `2 minutes` or `1h30m`; a unit is required.
     fn from_str(text: &str) -> Result<Self, String> {
         parse_nanos(text.trim()).map(Self).ok_or_else(|| {
-            format!(
-                "expected a time such as 250ms, 1.5s, 2min or 1h, found \"{}\"",
-                shorten(text)
-            )
+            format!("expected a time such as 250ms, 1.5s, 2min or 1h, found \"{}\"", shorten(text))
         })
     }
 }
@@ -276,11 +269,7 @@ fn scale_decimal(number: &str, size: u64) -> Option<u64> {
     }
     let whole: u128 = whole.parse().ok()?;
     let scale = 10_u128.pow(fraction.len() as u32);
-    let fraction: u128 = if fraction.is_empty() {
-        0
-    } else {
-        fraction.parse().ok()?
-    };
+    let fraction: u128 = if fraction.is_empty() { 0 } else { fraction.parse().ok()? };
     let size = u128::from(size);
     let total = whole.checked_mul(size)? + (fraction * size + scale / 2) / scale;
     u64::try_from(total).ok()

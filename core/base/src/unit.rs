@@ -24,11 +24,7 @@ impl Unit {
     /// Prints a value with its unit: `99.8 %`, `412 ms`, `486 /s`.
     pub fn print(self, value: f64) -> String {
         let (number, unit) = self.parts(value);
-        if unit.is_empty() {
-            number
-        } else {
-            format!("{number} {unit}")
-        }
+        if unit.is_empty() { number } else { format!("{number} {unit}") }
     }
 
     /// Formats a value and returns the number and unit symbol separately, such as `("412", "ms")`.
@@ -46,10 +42,7 @@ impl Unit {
             Self::Dollars => {
                 let sign = if value < 0.0 { "-" } else { "" };
                 let decimals = if value.abs() < 100.0 { 2 } else { 0 };
-                (
-                    format!("{sign}${}", format_fixed(value.abs(), decimals)),
-                    "",
-                )
+                (format!("{sign}${}", format_fixed(value.abs(), decimals)), "")
             }
         }
     }
@@ -82,9 +75,7 @@ fn format_significant(value: f64) -> String {
 fn format_fixed(value: f64, decimals: usize) -> String {
     let text = format!("{value:.decimals$}");
     let (whole, fraction) = text.split_once('.').unwrap_or((&text, ""));
-    let (sign, whole) = whole
-        .strip_prefix('-')
-        .map_or(("", whole), |rest| ("-", rest));
+    let (sign, whole) = whole.strip_prefix('-').map_or(("", whole), |rest| ("-", rest));
     let mut grouped_digits = String::new();
     for (index, digit) in whole.chars().enumerate() {
         if index > 0 && (whole.len() - index).is_multiple_of(3) {

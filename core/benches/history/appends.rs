@@ -14,15 +14,12 @@ const MAX_OPERATIONS: u32 = 4;
 /// Generates a history in which each client runs its transactions sequentially.
 pub(crate) fn text(transactions: u64, clients: usize) -> Vec<u8> {
     let mut free = vec![0.0; clients];
-    let mut timings: Vec<_> = (0..transactions)
-        .map(|ordinal| (Timing::next(ordinal, &mut free), ordinal))
-        .collect();
+    let mut timings: Vec<_> =
+        (0..transactions).map(|ordinal| (Timing::next(ordinal, &mut free), ordinal)).collect();
     timings.sort_by(|(left, _), (right, _)| left.effect.total_cmp(&right.effect));
     let mut lists = Lists::new();
-    let mut lines: Vec<_> = timings
-        .iter()
-        .flat_map(|(timing, ordinal)| lists.execute(timing, *ordinal))
-        .collect();
+    let mut lines: Vec<_> =
+        timings.iter().flat_map(|(timing, ordinal)| lists.execute(timing, *ordinal)).collect();
     lines.sort_by(|(left, _), (right, _)| left.total_cmp(right));
     let lines: Vec<_> = lines.into_iter().map(|(_, line)| line).collect();
     lines.concat().into_bytes()
@@ -38,11 +35,7 @@ struct Lists {
 impl Lists {
     fn new() -> Self {
         let open = (0..KEYS).map(|key| (key, Vec::new())).collect();
-        Self {
-            open,
-            keys: KEYS,
-            elements: 0,
-        }
+        Self { open, keys: KEYS, elements: 0 }
     }
 
     /// Executes a transaction, and returns its invocation and completion lines with their times.
@@ -57,10 +50,7 @@ impl Lists {
                 "{{\"process\": {client}, \"type\": \"{kind}\", \"f\": \"txn\", \"value\": [{steps}]}}\n"
             )
         };
-        [
-            (timing.invoked, line("invoke", &invoked)),
-            (timing.completed, line("ok", &completed)),
-        ]
+        [(timing.invoked, line("invoke", &invoked)), (timing.completed, line("ok", &completed))]
     }
 
     /// Executes a read or an append, and returns its text in the invocation and in the completion.
@@ -68,10 +58,7 @@ impl Lists {
         let open = draw(Purpose::Key, index).below(KEYS) as usize;
         let (key, list) = &mut self.open[open];
         if draw(Purpose::Work, index).chance(0.5) {
-            return (
-                format!("[\"r\", {key}, null]"),
-                format!("[\"r\", {key}, {list:?}]"),
-            );
+            return (format!("[\"r\", {key}, null]"), format!("[\"r\", {key}, {list:?}]"));
         }
         self.elements += 1;
         list.push(self.elements);

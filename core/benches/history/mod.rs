@@ -24,9 +24,8 @@ struct Operation {
 /// Generates a history. Each client is sequential, and the clients mostly overlap.
 pub(crate) fn text(operations: u64, clients: usize) -> Vec<u8> {
     let mut free = vec![0.0; clients];
-    let mut history: Vec<_> = (0..operations)
-        .map(|ordinal| operation(ordinal, &mut free))
-        .collect();
+    let mut history: Vec<_> =
+        (0..operations).map(|ordinal| operation(ordinal, &mut free)).collect();
     history.sort_by(|left, right| left.timing.effect.total_cmp(&right.timing.effect));
     let mut value_after = None;
     for operation in &mut history {
@@ -73,11 +72,7 @@ fn operation(ordinal: u64, free: &mut [f64]) -> Operation {
 impl Operation {
     fn lines(&self) -> [(f64, String); 2] {
         let client = self.timing.client;
-        let function = if self.written.is_some() {
-            "write"
-        } else {
-            "read"
-        };
+        let function = if self.written.is_some() { "write" } else { "read" };
         let line = |kind: &str, value: Option<u32>| {
             let value = value.map_or("null".to_owned(), |value| value.to_string());
             format!(

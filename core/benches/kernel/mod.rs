@@ -10,12 +10,8 @@ use netsplit_core::traffic::{Admission, Gaps, Next, Order, Pool, PoolSettings};
 const SERVERS: Entity = Entity::named("servers");
 
 /// Eight servers with an unbounded queue.
-const EIGHT_SERVERS: PoolSettings = PoolSettings {
-    slots: Some(8),
-    queue: None,
-    order: Order::Fifo,
-    codel: None,
-};
+const EIGHT_SERVERS: PoolSettings =
+    PoolSettings { slots: Some(8), queue: None, order: Order::Fifo, codel: None };
 
 /// Mean time between two arrivals.
 const MEAN_INTERARRIVAL: Span = Span::from_millis(1);
@@ -54,11 +50,7 @@ impl Kernel {
     fn schedule_departure(&mut self, ordinal: u32) {
         let key = DrawKey::ordinal(u64::from(ordinal));
         let draw = self.luck.draw(SERVERS, Purpose::Work, key);
-        let event = Event::Thought {
-            client: 0,
-            user: 0,
-            ordinal,
-        };
+        let event = Event::Thought { client: 0, user: 0, ordinal };
         let at = self.now + self.work.sample(draw);
         self.queue.schedule(at, Class::Normal, event);
     }

@@ -26,12 +26,7 @@ impl<C: Clone, S: StateMachine<C>> Group<C, S> {
             |me| Raft::recover(me, members, parameters, Durable::default(), &mut effects);
         let replicas = (0..count).map(&mut replica).collect();
         effects.clear();
-        let mut group = Self {
-            replicas,
-            mail: VecDeque::new(),
-            effects,
-            answered: 0,
-        };
+        let mut group = Self { replicas, mail: VecDeque::new(), effects, answered: 0 };
         group.step(0, Input::Timer(Timer::Election));
         group.deliver();
         assert_eq!(group.replicas[0].role(), Role::Leader);

@@ -50,10 +50,7 @@ pub struct Notes<T> {
 
 impl<T> Default for Notes<T> {
     fn default() -> Self {
-        Self {
-            slots: Vec::new(),
-            free_tickets: Vec::new(),
-        }
+        Self { slots: Vec::new(), free_tickets: Vec::new() }
     }
 }
 

@@ -66,10 +66,8 @@ impl Letters {
     /// Stores a message and returns the handle to send.
     pub fn post<M: Clone + 'static>(&mut self, message: M) -> Letter {
         let message_type = TypeId::of::<M>();
-        let existing_table = self
-            .tables
-            .iter()
-            .position(|(table_type, _)| *table_type == message_type);
+        let existing_table =
+            self.tables.iter().position(|(table_type, _)| *table_type == message_type);
         let table = existing_table.unwrap_or_else(|| {
             let table = SlotMap::<MessageKey, M>::with_key();
             self.tables.push((message_type, Box::new(table)));
@@ -77,10 +75,7 @@ impl Letters {
         });
         let messages = self.tables[table].1.as_any().downcast_mut();
         let key = messages.map(|messages: &mut SlotMap<MessageKey, M>| messages.insert(message));
-        Letter {
-            key: key.unwrap_or_default(),
-            table_index: table as u8,
-        }
+        Letter { key: key.unwrap_or_default(), table_index: table as u8 }
     }
 
     /// Removes and returns a message; `None` if the handle is stale or the message has another type.

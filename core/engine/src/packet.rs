@@ -119,10 +119,7 @@ impl Order {
 
     /// The inverse of [`Self::value`].
     pub fn of(value: u32) -> Self {
-        Self {
-            transaction: value & 0xff,
-            token: value >> 8,
-        }
+        Self { transaction: value & 0xff, token: value >> 8 }
     }
 }
 
@@ -313,11 +310,7 @@ impl Request {
 
     /// The response packet for this request. `seen` is the log position that later reads of the session must include.
     pub fn answer(&self, outcome: Outcome, value: u32, seen: u32) -> Packet {
-        let kind = if outcome.is_success() {
-            MessageKind::Success
-        } else {
-            MessageKind::Failure
-        };
+        let kind = if outcome.is_success() { MessageKind::Success } else { MessageKind::Failure };
         Packet {
             fortune: self.fortune,
             // The two directions of a link have adjacent numbers, see `RoutePlan::link`.
@@ -346,9 +339,7 @@ impl Request {
 
     /// The id of the event that this request carries; `None` if it carries no event, or no broker has assigned an event number yet.
     pub fn event(&self) -> Option<EventId> {
-        (self.verb == Verb::Event)
-            .then(|| self.event_id())
-            .filter(|event| event.number() > 0)
+        (self.verb == Verb::Event).then(|| self.event_id()).filter(|event| event.number() > 0)
     }
 
     /// The value that a compare-and-set expects; `None` if it expects the key to be absent.
@@ -417,29 +408,14 @@ mod tests {
     #[test]
     fn a_response_carries_positions_of_three_bytes() {
         let round_trip = |position| Seen::new(position).position();
-        assert_eq!(
-            [0, 7, 70_000, 1 << 24].map(round_trip),
-            [0, 7, 70_000, Seen::MAX_POSITION]
-        );
+        assert_eq!([0, 7, 70_000, 1 << 24].map(round_trip), [0, 7, 70_000, Seen::MAX_POSITION]);
     }
 
     #[test]
     fn time_left_is_rounded_down_by_less_than_a_thousandth() {
         assert_eq!(TimeLeft::new(None).span(), None);
-        for nanos in [
-            0,
-            1,
-            999,
-            2047,
-            2048,
-            123_456_789,
-            5_000_000_000,
-            3_600_000_000_000,
-        ] {
-            let decoded_nanos = TimeLeft::new(Some(Span(nanos)))
-                .span()
-                .expect("it is said")
-                .0;
+        for nanos in [0, 1, 999, 2047, 2048, 123_456_789, 5_000_000_000, 3_600_000_000_000] {
+            let decoded_nanos = TimeLeft::new(Some(Span(nanos))).span().expect("it is said").0;
             assert!(
                 decoded_nanos <= nanos && decoded_nanos >= nanos - nanos / 1000,
                 "{nanos}: {decoded_nanos}"
@@ -449,9 +425,7 @@ mod tests {
 
     #[test]
     fn an_oversized_duration_saturates() {
-        let max_encoded = TimeLeft::new(Some(Span(u64::MAX)))
-            .span()
-            .expect("it is said");
+        let max_encoded = TimeLeft::new(Some(Span(u64::MAX))).span().expect("it is said");
         assert!(max_encoded > Span::from_secs(3600.0));
     }
 }

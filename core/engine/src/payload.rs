@@ -104,11 +104,7 @@ impl PayloadTag {
     /// The index of a compare-and-set among its client request's writes to one store; 0 for any other payload.
     #[inline]
     pub(crate) fn cas_ordinal(self) -> u8 {
-        if let Tag::Expected(ordinal) = self.0 {
-            ordinal
-        } else {
-            0
-        }
+        if let Tag::Expected(ordinal) = self.0 { ordinal } else { 0 }
     }
 
     #[inline]
@@ -153,10 +149,9 @@ impl Payload {
             }
             Self::Leave => (Tag::Leave, 0),
             Self::Unlock(token) => (Tag::Unlock, token),
-            Self::ReadOnly {
-                transaction,
-                position,
-            } => (Tag::ReadOnly(transaction as u8), position),
+            Self::ReadOnly { transaction, position } => {
+                (Tag::ReadOnly(transaction as u8), position)
+            }
             Self::Heartbeat(restarts) => (Tag::Heartbeat, restarts),
             Self::Encoded(value) => (Tag::Encoded, value),
         };
@@ -180,10 +175,9 @@ impl Payload {
             }
             Tag::Leave => Self::Leave,
             Tag::Unlock => Self::Unlock(value),
-            Tag::ReadOnly(transaction) => Self::ReadOnly {
-                transaction: transaction.into(),
-                position: value,
-            },
+            Tag::ReadOnly(transaction) => {
+                Self::ReadOnly { transaction: transaction.into(), position: value }
+            }
             Tag::Heartbeat => Self::Heartbeat(value),
         }
     }
@@ -270,11 +264,7 @@ impl Request {
     /// The id of the event that the request publishes or delivers; `EventId(0)` if there is none. The id's event number is 0 until a
     /// broker assigns one.
     pub fn event_id(&self) -> EventId {
-        EventId(if self.tag.0 == Tag::Event {
-            self.value
-        } else {
-            0
-        })
+        EventId(if self.tag.0 == Tag::Event { self.value } else { 0 })
     }
 
     /// The payload that stores this request's write in a cache.
@@ -313,10 +303,7 @@ mod tests {
 
     #[test]
     fn every_payload_round_trips_through_a_packet() {
-        let transaction_call = Order {
-            transaction: 255,
-            token: u32::MAX,
-        };
+        let transaction_call = Order { transaction: 255, token: u32::MAX };
         for payload in [
             Payload::Value(u32::MAX),
             Payload::Loaded(u32::MAX),
@@ -326,10 +313,7 @@ mod tests {
             Payload::Event(EventId(u32::MAX)),
             Payload::Transaction(transaction_call),
             Payload::Unlock(u32::MAX),
-            Payload::ReadOnly {
-                transaction: 255,
-                position: u32::MAX,
-            },
+            Payload::ReadOnly { transaction: 255, position: u32::MAX },
             Payload::Heartbeat(2),
             Payload::Encoded(u32::MAX),
         ] {

@@ -22,9 +22,7 @@ pub(crate) const fn can_encode_ordinal(request: u32) -> bool {
 
 /// The client request that wrote a value; `None` for the initial value.
 pub fn writer_of(value: u32) -> Option<u32> {
-    value
-        .checked_sub(written_by(0))
-        .map(|rest| rest % ORDINAL_STRIDE)
+    value.checked_sub(written_by(0)).map(|rest| rest % ORDINAL_STRIDE)
 }
 
 /// The ordinal of the write that wrote a value, from 0.
@@ -60,10 +58,7 @@ mod tests {
             for ordinal in [0, 1, MAX_ORDINAL] {
                 let value = write_value(request, ordinal);
                 assert!(can_encode_ordinal(request) && value != DROP);
-                assert_eq!(
-                    (writer_of(value), ordinal_of(value)),
-                    (Some(request), ordinal.into())
-                );
+                assert_eq!((writer_of(value), ordinal_of(value)), (Some(request), ordinal.into()));
             }
         }
         assert_eq!((writer_of(0), first_value(0)), (None, 0));

@@ -146,9 +146,7 @@ impl Policy {
         let mut names = self.part.split('.');
         let full_policy = names.try_fold(&full_call, |parent, name| parent.get(name));
         let full_policy = full_policy.unwrap_or(&self.value);
-        full_policy
-            .as_str()
-            .map_or_else(|| full_policy.to_string(), str::to_owned)
+        full_policy.as_str().map_or_else(|| full_policy.to_string(), str::to_owned)
     }
 }
 
@@ -178,10 +176,7 @@ mod tests {
         for default in parse_json_list::<NodeDefault>(NODE_DEFAULTS).unwrap() {
             let mut document = Document::from_value(scenario.clone()).unwrap();
             let node = format!("nodes.{}", default.kind);
-            let path = format!(
-                "{node}.{}",
-                default.paths(&scenario["nodes"][&default.kind])[0]
-            );
+            let path = format!("{node}.{}", default.paths(&scenario["nodes"][&default.kind])[0]);
             let text = default.value.as_str().map(str::to_owned);
             let text = text.unwrap_or_else(|| default.value.to_string());
             let mut merged_document = document.clone();
@@ -190,10 +185,7 @@ mod tests {
             assert_eq!(merged_document.scenario(), document.scenario(), "{path}");
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{path}: {issues}"));
             let parameter_states = parameters(&document, &document, &node);
-            let parameter = parameter_states
-                .into_iter()
-                .find(|state| state.name == path)
-                .unwrap();
+            let parameter = parameter_states.into_iter().find(|state| state.name == path).unwrap();
             let Some(fields) = default.value.as_object() else {
                 assert_eq!(parameter.text, text, "{path}");
                 continue;
@@ -219,9 +211,7 @@ mod tests {
                 .unwrap_or_else(|issue| panic!("{name}: {issue}"));
             runner::run(&document, 1).unwrap_or_else(|issues| panic!("{name}: {issues}"));
             let parameter_states = parameters(&document, &document, "calls.lb->app");
-            let parameter = parameter_states
-                .into_iter()
-                .find(|state| state.name == path);
+            let parameter = parameter_states.into_iter().find(|state| state.name == path);
             assert_eq!(
                 parameter.map(|state| state.text),
                 Some(policy.text()),

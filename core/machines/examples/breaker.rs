@@ -22,10 +22,7 @@ const CALL_TIMEOUT: Duration = Duration::from_millis(800);
 const PROBE_TIMEOUT: Duration = Duration::from_secs(1);
 const OPEN_DURATION: Duration = Duration::from_millis(200);
 const FAILING_REQUESTS: usize = 5;
-const GET: CallKind = CallKind {
-    method: Method::Get,
-    keyed: false,
-};
+const GET: CallKind = CallKind { method: Method::Get, keyed: false };
 
 struct Client {
     server: SocketAddr,
@@ -54,10 +51,7 @@ impl Client {
             println!("  attempt {attempt}: {failure}");
             let key = DrawKey::ordinal(u64::from(attempt));
             let jitter = rng.draw(Entity::named("client"), Purpose::Jitter, key);
-            delay = self
-                .retry
-                .next(attempt, delay, failure, GET, jitter)
-                .ok_or(failure)?;
+            delay = self.retry.next(attempt, delay, failure, GET, jitter).ok_or(failure)?;
             thread::sleep(delay.into());
         }
     }
@@ -83,11 +77,8 @@ fn start_server() -> io::Result<SocketAddr> {
         for (request_index, mut stream) in listener.incoming().flatten().enumerate() {
             let lines = BufReader::new(&stream).lines().map_while(Result::ok);
             lines.take_while(|line| !line.is_empty()).for_each(drop);
-            let status = if request_index < FAILING_REQUESTS {
-                "503 Service Unavailable"
-            } else {
-                "200 OK"
-            };
+            let status =
+                if request_index < FAILING_REQUESTS { "503 Service Unavailable" } else { "200 OK" };
             let _ = write!(stream, "HTTP/1.0 {status}\r\n\r\n");
         }
     });

@@ -57,10 +57,7 @@ fn recover(folder: &Path, replica_id: u32) -> Result<(Wal, Quorum<Caller>)> {
         }
     }
     wal.append(&LogRecord::Started)?;
-    Ok((
-        wal,
-        Quorum::recover(settings, replica_id, incarnation, &records),
-    ))
+    Ok((wal, Quorum::recover(settings, replica_id, incarnation, &records)))
 }
 
 /// Runs the event loop of one replica.
@@ -87,12 +84,7 @@ fn serve(folder: &Path, replica_id: u32) -> Result {
             Event::Timer(timer) => Input::Timer(timer),
             Event::Message((packet, request)) => match packet {
                 Packet::Peer(from, message) => Input::Received { from, message },
-                Packet::Write { key, value } => Input::Write {
-                    request,
-                    key,
-                    value,
-                    seen,
-                },
+                Packet::Write { key, value } => Input::Write { request, key, value, seen },
                 Packet::Read { key } => Input::Read { request, key, seen },
                 Packet::ReadLocal { key } => {
                     request.reply(&quorum.copy(key));

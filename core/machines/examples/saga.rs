@@ -90,11 +90,7 @@ fn drive(
 
 fn transfer_and_crash(folder: &Path, payee: u32, mut records_left: u32) -> Result {
     let steps = transfer((0, ACCOUNT), (1, payee), 30);
-    let begin_input = Input::Begin {
-        request: (),
-        saga: SAGA_ID,
-        steps,
-    };
+    let begin_input = Input::Begin { request: (), saga: SAGA_ID, steps };
     drive(folder, Some(begin_input), || {
         records_left -= 1;
         if records_left == 0 {

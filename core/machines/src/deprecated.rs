@@ -54,10 +54,7 @@ impl<T> Pool<T> {
     #[deprecated = "use `next`"]
     pub fn start_next(&mut self, slots: Option<u32>) -> Option<T> {
         // A FIFO queue without CoDel ignores the time and sheds nothing.
-        let fifo = PoolSettings {
-            slots,
-            ..PoolSettings::default()
-        };
+        let fifo = PoolSettings { slots, ..PoolSettings::default() };
         match self.next(Instant::ZERO, &fifo)? {
             Next::Starts(request) => Some(request),
             Next::Shed(_) => None,

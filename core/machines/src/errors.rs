@@ -89,10 +89,7 @@ mod tests {
             (&Failure::Unavailable, "call failed with HTTP status 503"),
             (&Failure::Refused, "connection refused"),
             (&Failure::Timeout, "call timed out"),
-            (
-                &Stop::Aborted(Abort::Deadlock),
-                "transaction aborted: deadlock",
-            ),
+            (&Stop::Aborted(Abort::Deadlock), "transaction aborted: deadlock"),
         ];
         for (error, message) in errors {
             assert_eq!(error.to_string(), message);

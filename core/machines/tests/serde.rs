@@ -34,18 +34,8 @@ const _: &[()] = &[
 
 #[test]
 fn a_decoded_snapshot_is_equal_and_still_deduplicates_retries() {
-    let stamp = |session| {
-        Some(Stamp {
-            session,
-            sequence: 1,
-            unanswered: 1,
-        })
-    };
-    let create_command = Command::CompareAndSet {
-        key: 1,
-        expected: None,
-        value: 5,
-    };
+    let stamp = |session| Some(Stamp { session, sequence: 1, unanswered: 1 });
+    let create_command = Command::CompareAndSet { key: 1, expected: None, value: 5 };
     let mut state = Sessions::default();
     for session in [u64::MAX, 0, 1, 4, 1 << 63] {
         state.apply(stamp(session), &create_command);
@@ -68,13 +58,7 @@ fn a_decoded_snapshot_is_equal_and_still_deduplicates_retries() {
     for copy in decoded {
         assert_eq!(copy, durable);
         let mut state = copy.snapshot.unwrap().state.clone();
-        assert_eq!(
-            state.apply(stamp(u64::MAX), &create_command),
-            Some(CommandResult::Written)
-        );
-        assert_eq!(
-            state.apply(stamp(2), &create_command),
-            Some(CommandResult::Differs(Some(5)))
-        );
+        assert_eq!(state.apply(stamp(u64::MAX), &create_command), Some(CommandResult::Written));
+        assert_eq!(state.apply(stamp(2), &create_command), Some(CommandResult::Differs(Some(5))));
     }
 }

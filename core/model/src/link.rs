@@ -70,15 +70,9 @@ impl Link {
     ) -> Self {
         let mut problems = Vec::new();
         let pairs: Vec<(String, String)> =
-            form_urlencoded::parse(query.trim_start_matches('?').as_bytes())
-                .into_owned()
-                .collect();
-        let value_of = |name: &str| {
-            pairs
-                .iter()
-                .find(|(key, _)| key == name)
-                .map(|(_, value)| value.as_str())
-        };
+            form_urlencoded::parse(query.trim_start_matches('?').as_bytes()).into_owned().collect();
+        let value_of =
+            |name: &str| pairs.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str());
         let (lab, original) = load_base_scenario(
             value_of("lab"),
             fragment.trim_start_matches('#'),
@@ -156,18 +150,10 @@ impl Link {
         if !has_lab && !fragment.starts_with("s1=") {
             let problem =
                 "expected a link with ?lab=... or #s1=..., found no scenario in this link";
-            return Err(Issue {
-                path: shorten(text),
-                problem: problem.to_owned(),
-            }
-            .into());
+            return Err(Issue { path: shorten(text), problem: problem.to_owned() }.into());
         }
         let link = open(query, fragment);
-        if link.problems.is_empty() {
-            Ok(link)
-        } else {
-            Err(Issues(link.problems))
-        }
+        if link.problems.is_empty() { Ok(link) } else { Err(Issues(link.problems)) }
     }
 
     /// Splits a URL into its query and fragment, without `?` and `#`.
@@ -188,10 +174,7 @@ impl Link {
     /// Reads the parameters of a query in order.
     fn apply_parameters(mut self, pairs: &[(String, String)]) -> Self {
         for (index, (name, value)) in pairs.iter().enumerate() {
-            if pairs[..index]
-                .iter()
-                .any(|(earlier_name, _)| earlier_name == name)
-            {
+            if pairs[..index].iter().any(|(earlier_name, _)| earlier_name == name) {
                 self.problems.push(duplicate_parameter_issue(name));
             } else {
                 self.apply_parameter(name, value);
@@ -245,10 +228,7 @@ impl Link {
         if let Err(problems) = self.try_inject_faults(packed) {
             self.document = backup;
             let path = || "x".to_owned();
-            let issues = problems.into_iter().map(|problem| Issue {
-                path: path(),
-                problem,
-            });
+            let issues = problems.into_iter().map(|problem| Issue { path: path(), problem });
             self.problems.extend(issues);
         }
     }
@@ -364,10 +344,7 @@ fn load_base_scenario(
     }
     if !fragment.is_empty() {
         let problem = "expected the link's fragment to start with #s1=, found an unknown format; the link may come from a newer Netsplit";
-        problems.push(Issue {
-            path: "#".to_owned(),
-            problem: problem.to_owned(),
-        });
+        problems.push(Issue { path: "#".to_owned(), problem: problem.to_owned() });
     }
     let Some(id) = lab else { return fallback() };
     match find(id) {
@@ -409,9 +386,8 @@ mod tests {
     fn every_preset_parses_and_has_a_short_link() {
         for preset in presets::all() {
             let document = preset.document();
-            let scenario = document
-                .scenario()
-                .unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
+            let scenario =
+                document.scenario().unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
             assert_eq!(scenario.id.as_deref(), Some(preset.id));
             assert_eq!(scenario.family, preset.family);
             let link = Link::open(&format!("lab={}", preset.id), "");
@@ -422,10 +398,7 @@ mod tests {
 
     #[test]
     fn labs_can_be_loaded_from_a_custom_source() {
-        assert_eq!(
-            Link::lab_of("?rate=5/s&lab=a%20b", ""),
-            Some("a b".to_owned())
-        );
+        assert_eq!(Link::lab_of("?rate=5/s&lab=a%20b", ""), Some("a b".to_owned()));
         assert_eq!(Link::lab_of("lab=start", "#s1=AAAA"), None);
         assert_eq!(Link::lab_of("rate=5/s", ""), None);
         let find_custom_lab = |id: &str| {
@@ -457,11 +430,7 @@ mod tests {
         let decoded_link = round_trip(&link);
         assert_eq!(decoded_link.document.scenario(), link.document.scenario());
         assert_eq!(
-            (
-                decoded_link.seed,
-                decoded_link.at,
-                decoded_link.problems.len()
-            ),
+            (decoded_link.seed, decoded_link.at, decoded_link.problems.len()),
             (7, Some(12.43), 0)
         );
     }
@@ -472,14 +441,8 @@ mod tests {
         link.document
             .intervene(serde_json::json!({ "fault": "crash", "at": "3s", "target": "db" }));
         let address = link.address();
-        assert!(
-            address.contains("lab=start") && address.contains("x="),
-            "{address}"
-        );
-        assert_eq!(
-            round_trip(&link).document.scenario(),
-            link.document.scenario()
-        );
+        assert!(address.contains("lab=start") && address.contains("x="), "{address}");
+        assert_eq!(round_trip(&link).document.scenario(), link.document.scenario());
     }
 
     #[test]
@@ -489,10 +452,7 @@ mod tests {
         apply(&mut link.document, "calls.app->db.breaker.open", "2s").unwrap();
         let settings = "nodes.db.concurrency=2&calls.app-%3Edb.breaker=default&calls.app-%3Edb.breaker.open=2s";
         assert_eq!(link.address(), format!("?lab=start&{settings}&e={ENGINE}"));
-        assert_eq!(
-            round_trip(&link).document.scenario(),
-            link.document.scenario()
-        );
+        assert_eq!(round_trip(&link).document.scenario(), link.document.scenario());
     }
 
     #[test]
@@ -502,10 +462,7 @@ mod tests {
         link.document.set("story.try", Value::Null).unwrap();
         assert!(link.address().contains("#s1="));
         let decoded_link = round_trip(&link);
-        assert_eq!(
-            (decoded_link.lab, decoded_link.document),
-            (None, link.document)
-        );
+        assert_eq!((decoded_link.lab, decoded_link.document), (None, link.document));
     }
 
     #[test]
@@ -513,11 +470,7 @@ mod tests {
         for (query, fragment, expected_text) in [
             ("lab=nowhere", "", "unknown lab \"nowhere\"; expected start"),
             ("lab=start&rate=fast", "", "expected a rate"),
-            (
-                "lab=start&rate=9999999/s",
-                "",
-                "expected 0.001/s to 1000000/s",
-            ),
+            ("lab=start&rate=9999999/s", "", "expected 0.001/s to 1000000/s"),
             ("lab=start&colour=red", "", "\"colour\"; expected rate"),
             ("lab=start&seed=-1", "", "whole number"),
             ("lab=start&t=soon", "", "a time such as"),
@@ -541,13 +494,9 @@ mod tests {
 
     #[test]
     fn links_are_distinguished_from_file_paths() {
-        for link in [
-            "?lab=start",
-            "#s1=abc",
-            "https://example.org/",
-            "page.html?lab=start",
-            "?e=1#s1=abc",
-        ] {
+        for link in
+            ["?lab=start", "#s1=abc", "https://example.org/", "page.html?lab=start", "?e=1#s1=abc"]
+        {
             assert!(Link::is_meant(link), "{link}");
         }
         for file in ["mine.json", "./start", "a?b.json", "C:\\x.json"] {

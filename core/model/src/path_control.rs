@@ -17,20 +17,12 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
     let mut control =
         siblings.find(|sibling| sibling.name == canonical && sibling.editor != Editor::Part)?;
     path.clone_into(&mut control.name);
-    if let Editor::Slider {
-        kind,
-        min,
-        max,
-        logarithmic,
-        ..
-    } = &mut control.editor
+    if let Editor::Slider { kind, min, max, logarithmic, .. } = &mut control.editor
         && let Ok(value) = kind.parse(&control.original)
         && value > 0.0
     {
-        (*min, *max) = (
-            min.max(value / SLIDER_RANGE_FACTOR),
-            max.min(value * SLIDER_RANGE_FACTOR).max(value),
-        );
+        (*min, *max) =
+            (min.max(value / SLIDER_RANGE_FACTOR), max.min(value * SLIDER_RANGE_FACTOR).max(value));
         if *kind == Kind::Count {
             (*min, *max) = (min.ceil(), largest_valid(original, path, value, *max));
             *logarithmic &= *max > *min * SLIDER_RANGE_FACTOR;
@@ -72,17 +64,7 @@ mod tests {
         })).unwrap();
         let control = |path| path_control(&document, &document, path);
         let editor = control("nodes.db.replication.read").unwrap().editor;
-        assert!(
-            matches!(
-                editor,
-                Editor::Slider {
-                    min: 1.0,
-                    max: 5.0,
-                    ..
-                }
-            ),
-            "{editor:?}"
-        );
+        assert!(matches!(editor, Editor::Slider { min: 1.0, max: 5.0, .. }), "{editor:?}");
         assert_eq!(control("nodes.db.colour"), None);
         assert_eq!(control("nodes.cache.concurrency"), None);
     }

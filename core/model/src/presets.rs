@@ -161,11 +161,7 @@ pub fn first() -> Preset {
 /// The built-in lab or challenge with this id, if there is one.
 pub fn find(id: &str) -> Option<Preset> {
     let lab = PRESETS.iter().copied().find(|preset| preset.id == id);
-    if cfg!(feature = "presets") {
-        lab.or_else(|| challenge(id))
-    } else {
-        lab
-    }
+    if cfg!(feature = "presets") { lab.or_else(|| challenge(id)) } else { lab }
 }
 
 /// Like [`find`], but returns an error for an unknown id.
@@ -195,10 +191,6 @@ impl Preset {
 
     /// The scenario's title, or its id if it has none.
     pub fn title(&self) -> String {
-        self.document()
-            .get("title")
-            .and_then(|title| title.as_str())
-            .unwrap_or(self.id)
-            .to_owned()
+        self.document().get("title").and_then(|title| title.as_str()).unwrap_or(self.id).to_owned()
     }
 }

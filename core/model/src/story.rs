@@ -34,10 +34,7 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     };
     let (story, path) = (&scenario.story, Path::root().child("story"));
     if let Some(expected) = figure_list_if_unknown(&story.figure, &plan) {
-        issues.add(
-            &path.child("figure"),
-            mismatch_message(&expected, &story.figure),
-        );
+        issues.add(&path.child("figure"), mismatch_message(&expected, &story.figure));
     }
     for (index, step) in story.tries.0.iter().enumerate() {
         if let Some(id) = &step.figure
@@ -55,17 +52,10 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
             issues.add(&path.child("tiles"), problem);
         } else if catalogue.unit_of(id).is_none() {
             let metrics = catalogue.metrics.iter().map(|(id, _)| *id);
-            issues.add(
-                &path.child("tiles"),
-                NameSource::Metrics.unknown("metric", id, metrics),
-            );
+            issues.add(&path.child("tiles"), NameSource::Metrics.unknown("metric", id, metrics));
         }
     }
-    let states = [
-        controls(document, document),
-        global_controls(document, document),
-    ]
-    .concat();
+    let states = [controls(document, document), global_controls(document, document)].concat();
     check_control_names(
         &story.embed_controls,
         ("control", MAX_EMBED_CONTROLS),
@@ -110,16 +100,10 @@ fn check_control_names(
 ) {
     if names.len() > max {
         let count = names.len();
-        issues.add(
-            path,
-            format!("expected at most {max} {noun}s, found {count}"),
-        );
+        issues.add(path, format!("expected at most {max} {noun}s, found {count}"));
     }
     let known_names = || states.iter().map(|state| state.name.as_str());
-    for name in names
-        .iter()
-        .filter(|name| known_names().all(|known_name| known_name != *name))
-    {
+    for name in names.iter().filter(|name| known_names().all(|known_name| known_name != *name)) {
         issues.add(path, unknown(noun, name, known_names()));
     }
 }

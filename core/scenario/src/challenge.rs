@@ -41,10 +41,7 @@ impl Locks {
     /// The locked (read-only) settings of a challenge; `None` if the scenario is not a challenge.
     pub fn of(document: &Document) -> Option<Self> {
         let challenge = document.challenge()?;
-        let mut locks = Self {
-            in_workspace: challenge.workspace,
-            ..Self::default()
-        };
+        let mut locks = Self { in_workspace: challenge.workspace, ..Self::default() };
         for rule in challenge.editable {
             if rule.values.is_empty() {
                 locks.groups.push(rule.path.clone());
@@ -63,14 +60,8 @@ impl Locks {
 
     /// True if a solution may not change `name`, which is a control's name or a setting's dotted path.
     pub fn is_locked(&self, name: &str) -> bool {
-        !self
-            .settings
-            .iter()
-            .any(|pattern| matches_path(pattern, name))
-            && !self
-                .groups
-                .iter()
-                .any(|pattern| matches_ancestor(pattern, name))
+        !self.settings.iter().any(|pattern| matches_path(pattern, name))
+            && !self.groups.iter().any(|pattern| matches_ancestor(pattern, name))
     }
 }
 
@@ -106,11 +97,7 @@ fn locked_part(
     issues: Option<&mut Issues>,
 ) -> Result<Value, Issues> {
     let scenario = &*document.scenario()?;
-    let mask = EditableMask {
-        document,
-        scenario,
-        rules,
-    };
+    let mask = EditableMask { document, scenario, rules };
     let (mut full, default_call) = (scenario.write(), WholeCall::default().write());
     // A call without an entry has the default policies, which must be within the limits too.
     for (name, node) in &scenario.nodes {
@@ -152,10 +139,7 @@ impl EditableMask<'_> {
                 }
             }
         }
-        for (_, key) in removed_keys
-            .iter()
-            .filter(|(parent, _)| matches_path(parent, path))
-        {
+        for (_, key) in removed_keys.iter().filter(|(parent, _)| matches_path(parent, path)) {
             map.remove(*key);
         }
     }
@@ -197,23 +181,13 @@ impl EditableMask<'_> {
         if values.contains(found) || values.iter().any(is_found) {
             return Ok(());
         }
-        if values
-            .iter()
-            .any(|value| value.is_object() || value.is_array())
-        {
-            return Err(format!(
-                "this challenge does not allow this change to {}",
-                rule.path
-            ));
+        if values.iter().any(|value| value.is_object() || value.is_array()) {
+            return Err(format!("this challenge does not allow this change to {}", rule.path));
         }
         let texts: Vec<_> = values.iter().map(input_text).collect();
-        let (allowed, found) = (
-            listed(texts.iter().map(String::as_str)),
-            shorten(&input_text(found)),
-        );
-        Err(format!(
-            "expected one of {allowed} in this challenge, found {found}"
-        ))
+        let (allowed, found) =
+            (listed(texts.iter().map(String::as_str)), shorten(&input_text(found)));
+        Err(format!("expected one of {allowed} in this challenge, found {found}"))
     }
 
     /// A listed value with its defaults, and without the settings inside it that are editable themselves.
@@ -228,11 +202,7 @@ impl EditableMask<'_> {
 }
 
 fn join_path(path: &str, key: &str) -> String {
-    if path.is_empty() {
-        key.to_owned()
-    } else {
-        format!("{path}.{key}")
-    }
+    if path.is_empty() { key.to_owned() } else { format!("{path}.{key}") }
 }
 
 /// Reports each path at which two locked parts differ.

@@ -13,11 +13,7 @@ use crate::scenario::{Call, Document, Node, Place, Replication, Scenario, Step};
 use crate::{node_kinds, planner, runner, stores};
 
 fn coordinator_count(auxiliaries: &Auxiliaries) -> u32 {
-    if auxiliaries.role == "coordinator" {
-        auxiliaries.count
-    } else {
-        0
-    }
+    if auxiliaries.role == "coordinator" { auxiliaries.count } else { 0 }
 }
 
 #[doc(hidden)]

@@ -39,10 +39,8 @@ pub fn apply(document: &mut Document, name: &str, text: &str) -> Result<(), Issu
 /// # Errors
 /// Returns the scenario's validation errors if it is invalid, and otherwise an error for each rejected setting.
 pub fn changed(document: &Document, set: &BTreeMap<String, Value>) -> Result<Document, Issues> {
-    let settings: Vec<_> = set
-        .iter()
-        .map(|(name, value)| (name.clone(), input_text(value)))
-        .collect();
+    let settings: Vec<_> =
+        set.iter().map(|(name, value)| (name.clone(), input_text(value))).collect();
     let mut changed = document.clone();
     change(&mut changed, &settings)?;
     Ok(changed)

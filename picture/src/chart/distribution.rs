@@ -26,11 +26,7 @@ pub fn histogram(
 ) -> Scene {
     let area = PlotArea::new([Some(data), other], width, height, marks);
     let baseline_counts = other.iter().flat_map(|other| &other.counts);
-    let counts = data
-        .counts
-        .iter()
-        .chain(baseline_counts)
-        .map(|count| *count as f64);
+    let counts = data.counts.iter().chain(baseline_counts).map(|count| *count as f64);
     let scale = YScale::covering(Unit::Count, counts, false, area.y_range());
     let mut scene = area.scene_with_axes("Histogram of latencies", &scale);
     scene.interactive = true;
@@ -78,10 +74,7 @@ fn column_button(column: Element, index: usize, title: String, is_tab_stop: bool
 
 /// The line of the baseline run.
 fn baseline_line(points: Vec<Point>) -> Element {
-    Element::path(
-        "p-trace p-baseline p-stroke-1",
-        trace::polyline_path(&[points]),
-    )
+    Element::path("p-trace p-baseline p-stroke-1", trace::polyline_path(&[points]))
 }
 
 /// Draws a latency CDF on a logarithmic axis, optionally with a second run for comparison. `marks` are `(label, seconds)` markers, such as p99.
@@ -99,10 +92,7 @@ pub fn cdf(
         scene.push(baseline_line(points));
     }
     if let Some(points) = area.cdf_points(data, &scale) {
-        scene.push(Element::path(
-            "p-trace p-stroke-1",
-            trace::polyline_path(&[points]),
-        ));
+        scene.push(Element::path("p-trace p-stroke-1", trace::polyline_path(&[points])));
     }
     scene.elements.extend(area.draw_marks(marks));
     scene
@@ -112,11 +102,7 @@ pub fn cdf(
 pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     let x_values: Vec<f64> = data.points.iter().map(|point| point.0).collect();
     let area = PlotArea::covering(data.x, &x_values, width, height);
-    let fixed_bounds: &[f64] = if data.unit == Unit::Share {
-        &[0.0, 1.0]
-    } else {
-        &[]
-    };
+    let fixed_bounds: &[f64] = if data.unit == Unit::Share { &[0.0, 1.0] } else { &[] };
     let expected = data.expected.as_ref();
     let expected = expected.map_or(&[][..], |model| &model.values[..]);
     let values = data.points.iter().map(|point| point.1);
@@ -131,21 +117,14 @@ pub fn curve(data: &Curve, width: f64, height: f64) -> Scene {
     let mut draw = |class: &'static str, values: &mut dyn Iterator<Item = f64>| {
         let points = x_values.iter().copied().zip(values);
         let finite_points = points.filter(|(at, value)| at.is_finite() && value.is_finite());
-        let polyline: Vec<Point> = finite_points
-            .map(|(at, value)| Point::new(area.x(at), scale.y(value)))
-            .collect();
+        let polyline: Vec<Point> =
+            finite_points.map(|(at, value)| Point::new(area.x(at), scale.y(value))).collect();
         if !polyline.is_empty() {
             scene.push(Element::path(class, trace::polyline_path(&[polyline])));
         }
     };
-    draw(
-        "p-trace p-baseline p-stroke-1",
-        &mut expected.iter().copied(),
-    );
-    draw(
-        "p-trace p-stroke-1",
-        &mut data.points.iter().map(|point| point.1),
-    );
+    draw("p-trace p-baseline p-stroke-1", &mut expected.iter().copied());
+    draw("p-trace p-stroke-1", &mut data.points.iter().map(|point| point.1));
     scene
 }
 
@@ -171,8 +150,7 @@ impl PlotArea {
             |data: &Histogram, bin: usize| data.counts.get(bin).is_some_and(|count| *count > 0);
         let bounds = data.into_iter().flatten().flat_map(|data| {
             let bins = data.bounds.windows(2).enumerate();
-            bins.filter(move |(bin, _)| has_samples(data, *bin))
-                .flat_map(|(_, bounds)| bounds)
+            bins.filter(move |(bin, _)| has_samples(data, *bin)).flat_map(|(_, bounds)| bounds)
         });
         let mark_values = marks.iter().map(|mark| mark.1);
         let values: Vec<f64> = bounds.copied().chain(mark_values).collect();
@@ -181,12 +159,8 @@ impl PlotArea {
 
     /// A plot whose axis covers all the values.
     pub(super) fn covering(unit: Unit, values: &[f64], width: f64, height: f64) -> Self {
-        let positive_values = || {
-            values
-                .iter()
-                .copied()
-                .filter(|value| value.is_finite() && *value > 0.0)
-        };
+        let positive_values =
+            || values.iter().copied().filter(|value| value.is_finite() && *value > 0.0);
         let lower = positive_values().fold(f64::INFINITY, f64::min);
         let upper = positive_values().fold(0.0, f64::max);
         let (lower, upper) = if lower.is_finite() {
@@ -288,10 +262,8 @@ impl PlotArea {
         let mut elements = Vec::new();
         for (text, seconds) in marks.iter().filter(|mark| mark.1.is_finite()) {
             let x = self.x(*seconds);
-            let (top, bottom) = (
-                Point::new(x, TOP_MARGIN - 4.0),
-                Point::new(x, self.plot.bottom()),
-            );
+            let (top, bottom) =
+                (Point::new(x, TOP_MARGIN - 4.0), Point::new(x, self.plot.bottom()));
             let title = format!("{}: {}", name(text), Unit::Seconds.print(*seconds));
             elements.push(Element::line("p-mark", top, bottom).titled(title));
             positioned_labels.push((x, name(text)));
@@ -324,10 +296,7 @@ fn merge_labels(marks: Vec<(f64, String)>) -> Vec<(f64, String)> {
 
 /// True if labels centred on these positions would overlap.
 fn labels_overlap((left_x, left_text): (f64, &str), (right_x, right_text): (f64, &str)) -> bool {
-    let min_distance = f64::midpoint(
-        Face::Notice.width(left_text),
-        Face::Notice.width(right_text),
-    );
+    let min_distance = f64::midpoint(Face::Notice.width(left_text), Face::Notice.width(right_text));
     right_x - left_x < min_distance + 9.0
 }
 

@@ -28,9 +28,7 @@ pub fn frontier(outcome: &Outcome, width: f64, height: f64) -> Scene {
     let (costs, latencies): (Vec<_>, Vec<_>) = points.unzip();
     let area = PlotArea::covering(*cost_unit, &costs, width, height);
     let min_latency = latencies.iter().copied().fold(f64::INFINITY, f64::min);
-    let is_log = latencies
-        .iter()
-        .any(|latency| *latency > LOG_SCALE_THRESHOLD * min_latency);
+    let is_log = latencies.iter().any(|latency| *latency > LOG_SCALE_THRESHOLD * min_latency);
     let scale = YScale::covering(*unit, latencies.into_iter(), is_log, area.y_range());
     let label = format!("Frontier of {} against {}", name(latency), name(cost));
     let mut scene = area.scene_with_axes(&label, &scale);

@@ -37,11 +37,8 @@ pub(super) fn draw_header(chart: &Chart, options: &ChartOptions<'_>) -> (Vec<Ele
 /// The index and label of each visible series.
 fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
     let values = options.cursor.map(|cursor| values_at(chart, cursor));
-    let value = |index: usize| {
-        values
-            .as_ref()
-            .and_then(|values| values.get(index).copied().flatten())
-    };
+    let value =
+        |index: usize| values.as_ref().and_then(|values| values.get(index).copied().flatten());
     let labelled_series = |(index, line): (usize, &Line)| {
         let name = lettering::name(&line.name);
         let label = match value(index) {
@@ -51,10 +48,7 @@ fn entries(chart: &Chart, options: &ChartOptions<'_>) -> Vec<(usize, String)> {
         (index, label)
     };
     let series = chart.lines.iter().enumerate();
-    series
-        .filter(|(index, _)| !options.hidden.contains(index))
-        .map(labelled_series)
-        .collect()
+    series.filter(|(index, _)| !options.hidden.contains(index)).map(labelled_series).collect()
 }
 
 pub(super) fn draw_entry(index: usize, color: usize, at: Point, label: String) -> [Element; 3] {

@@ -46,10 +46,7 @@ pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
     );
     let corner = |column: usize, row: usize| {
         let rows_above = (rows - 1 - row) as f64;
-        Point::new(
-            LEFT_MARGIN + column as f64 * cell_size.0,
-            rows_above * cell_size.1,
-        )
+        Point::new(LEFT_MARGIN + column as f64 * cell_size.0, rows_above * cell_size.1)
     };
     scene.elements.extend(axis_labels(data, cell_size, corner));
     let darkness = shade_scale(data);
@@ -79,10 +76,7 @@ fn axis_labels(
         label(label_position, Anchor::Middle, value, cell_size.0 - 4.0)
     });
     let row_labels = data.up.iter().enumerate().map(|(row, value)| {
-        let at = Point::new(
-            LEFT_MARGIN - 8.0,
-            corner(0, row).y + cell_size.1 / 2.0 + 4.0,
-        );
+        let at = Point::new(LEFT_MARGIN - 8.0, corner(0, row).y + cell_size.1 / 2.0 + 4.0);
         label(at, Anchor::End, value, LEFT_MARGIN - 10.0)
     });
     column_labels.chain(row_labels).collect()
@@ -96,11 +90,7 @@ fn shade_scale(data: &Map<'_>) -> impl Fn(f64) -> u8 + use<> {
     });
     move |mean| {
         let range = max - min;
-        let fraction = if range > 0.0 {
-            (mean - min) / range
-        } else {
-            0.0
-        };
+        let fraction = if range > 0.0 { (mean - min) / range } else { 0.0 };
         (fraction * SHADES).round() as u8
     }
 }
@@ -120,50 +110,28 @@ fn cell_button(
     let verdict = if fails_slo { ", an SLO failed" } else { "" };
     let description = format!("{column_value} and {row_value}: {mean_text}{verdict}");
     let is_current = data.here == (Some(column as f64), Some(row as f64));
-    let mut children = vec![Element::rect(
-        format!("p-heat-{}", level.unwrap_or(0)),
-        bounds,
-        3.0,
-    )];
+    let mut children = vec![Element::rect(format!("p-heat-{}", level.unwrap_or(0)), bounds, 3.0)];
     if fails_slo {
-        let (from, to) = (
-            Point::new(bounds.x, bounds.bottom()),
-            Point::new(bounds.right(), bounds.y),
-        );
+        let (from, to) =
+            (Point::new(bounds.x, bounds.bottom()), Point::new(bounds.right(), bounds.y));
         children.push(Element::line("p-mark", from, to));
     }
     if let Some(mean) = mean {
-        let text = Face::Small
-            .fit(&print(mean), bounds.width - 4.0)
-            .into_owned();
-        let middle = Point::new(
-            bounds.x + bounds.width / 2.0,
-            bounds.y + bounds.height / 2.0 + 4.0,
-        );
-        children.push(Element::words(
-            "p-over",
-            Face::Small,
-            middle,
-            Anchor::Middle,
-            text,
-        ));
+        let text = Face::Small.fit(&print(mean), bounds.width - 4.0).into_owned();
+        let middle =
+            Point::new(bounds.x + bounds.width / 2.0, bounds.y + bounds.height / 2.0 + 4.0);
+        children.push(Element::words("p-over", Face::Small, middle, Anchor::Middle, text));
     }
     children.push(Element::rect("p-touch", bounds, 3.0));
     let group = Group {
         data: Some(("data-value", format!("{column_value}|{row_value}"))),
         role: Some("button"),
         label: Some(description.clone()),
-        tabindex: Some(if is_current || column + row == 0 {
-            0
-        } else {
-            -1
-        }),
+        tabindex: Some(if is_current || column + row == 0 { 0 } else { -1 }),
         pressed: Some(is_current),
         children,
         ..Group::default()
     };
     let key = format!("{column}|{row}");
-    Element::group("p-press", group)
-        .keyed(&key)
-        .titled(description)
+    Element::group("p-press", group).keyed(&key).titled(description)
 }

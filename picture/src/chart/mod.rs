@@ -101,10 +101,7 @@ pub fn draw(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
 /// Draws a standalone chart with its title and legend. The scene is taller than `options.height`, to make room for them.
 pub fn figure(chart: &Chart, options: &ChartOptions<'_>) -> Scene {
     let (head, height) = legend::draw_header(chart, options);
-    let enlarged_options = ChartOptions {
-        height: options.height + height,
-        ..*options
-    };
+    let enlarged_options = ChartOptions { height: options.height + height, ..*options };
     let mut scene = draw_plot(chart, &enlarged_options, TOP_MARGIN + height);
     scene.elements.extend(head);
     scene
@@ -115,16 +112,11 @@ fn draw_plot(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
     let bottom = (options.height - BOTTOM_MARGIN).max(top + 10.0);
     let plot = Rect::new(axis.left, top, axis.right - axis.left, bottom - top);
     let traces = trace::visible_traces(chart, options);
-    let baseline_traces = options
-        .baseline
-        .map(|chart| trace::visible_traces(chart, options));
+    let baseline_traces = options.baseline.map(|chart| trace::visible_traces(chart, options));
     let baseline_traces = baseline_traces.unwrap_or_default();
     let scale = YScale::covering(
         chart.unit,
-        traces
-            .iter()
-            .chain(&baseline_traces)
-            .flat_map(trace::Trace::value_range),
+        traces.iter().chain(&baseline_traces).flat_map(trace::Trace::value_range),
         options.log && options.style != Style::Stacked,
         (plot.y, plot.bottom()),
     );
@@ -136,13 +128,9 @@ fn draw_plot(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
         scene.elements.extend(trace.draw_as_baseline(&axis, &scale));
     }
     for trace in &traces {
-        scene
-            .elements
-            .extend(trace.draw(&axis, &scale, options.style));
+        scene.elements.extend(trace.draw(&axis, &scale, options.style));
     }
-    scene
-        .elements
-        .extend(draw_cursor(&axis, plot, &scale, &traces, chart, options));
+    scene.elements.extend(draw_cursor(&axis, plot, &scale, &traces, chart, options));
     scene
 }
 
@@ -150,11 +138,7 @@ fn draw_plot(chart: &Chart, options: &ChartOptions<'_>, top: f64) -> Scene {
 pub fn values_at(chart: &Chart, seconds: f64) -> Vec<Option<f64>> {
     let bin = chart.place(seconds);
     let value = |values: &Vec<f64>| values.get(bin?).copied();
-    chart
-        .lines
-        .iter()
-        .map(|line| value(&line.values).filter(|value| value.is_finite()))
-        .collect()
+    chart.lines.iter().map(|line| value(&line.values).filter(|value| value.is_finite())).collect()
 }
 
 /// The palette index `N` of the series `line`, as in the CSS classes `p-stroke-N` and `p-fill-N`. Green and red are reserved
@@ -181,10 +165,7 @@ fn accessible_label(chart: &Chart, options: &ChartOptions<'_>) -> String {
 fn draw_background(axis: &TimeAxis, plot: Rect, options: &ChartOptions<'_>) -> Vec<Element> {
     let mut elements =
         spans::draw_fault_shading("p-span", axis, options.faults, plot.y, plot.bottom());
-    let (start, end) = (
-        axis.x(options.window.0),
-        axis.x(options.window.1.min(axis.duration)),
-    );
+    let (start, end) = (axis.x(options.window.0), axis.x(options.window.1.min(axis.duration)));
     let warm_up = Rect::new(plot.x, plot.y, start - plot.x, plot.height);
     let cool_down = Rect::new(end, plot.y, plot.right() - end, plot.height);
     for unmeasured_area in [warm_up, cool_down] {
@@ -233,20 +214,10 @@ fn draw_y_axis(plot: Rect, scale: &YScale) -> Vec<Element> {
         let (from, to) = (Point::new(plot.x, y), Point::new(plot.right(), y));
         elements.push(Element::line("p-grid", from, to));
         let at = Point::new(plot.x - 7.0, y + 3.8);
-        elements.push(Element::words(
-            "p-faint",
-            Face::Small,
-            at,
-            Anchor::End,
-            text.clone(),
-        ));
+        elements.push(Element::words("p-faint", Face::Small, at, Anchor::End, text.clone()));
     }
     let corner = Point::new(plot.x, plot.bottom());
-    elements.push(Element::line(
-        "p-axis",
-        corner,
-        Point::new(plot.right(), plot.bottom()),
-    ));
+    elements.push(Element::line("p-axis", corner, Point::new(plot.right(), plot.bottom())));
     elements
 }
 

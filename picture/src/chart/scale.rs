@@ -32,10 +32,7 @@ impl YScale {
         let max_ticks = ((bottom - top) / TICK_HEIGHT).floor().clamp(1.0, 5.0);
         let positive = finite_values.iter().copied().filter(|value| *value > 0.0);
         let min_positive = positive.fold(f64::INFINITY, f64::min);
-        let max_value = finite_values
-            .iter()
-            .copied()
-            .fold(f64::NEG_INFINITY, f64::max);
+        let max_value = finite_values.iter().copied().fold(f64::NEG_INFINITY, f64::max);
         let (lower, upper, tick_values) = if log && min_positive.is_finite() {
             logarithmic_axis(min_positive, max_value, max_ticks)
         } else {
@@ -67,11 +64,7 @@ impl YScale {
         } else {
             (value - self.min_value) / (self.max_value - self.min_value)
         };
-        let fraction = if fraction.is_finite() {
-            fraction.clamp(0.0, 1.0)
-        } else {
-            0.0
-        };
+        let fraction = if fraction.is_finite() { fraction.clamp(0.0, 1.0) } else { 0.0 };
         self.bottom - (self.bottom - self.top) * fraction
     }
 
@@ -91,9 +84,8 @@ fn linear_axis(unit: Unit, min_value: f64, max_value: f64, max_ticks: f64) -> (f
     let first_multiple = (min_value / step + 1e-9).floor();
     let last_multiple = (max_value / step - 1e-9).ceil().max(first_multiple + 1.0);
     let count = (last_multiple - first_multiple) as u32;
-    let tick_values: Vec<f64> = (0..=count)
-        .map(|i| (first_multiple + f64::from(i)) * step)
-        .collect();
+    let tick_values: Vec<f64> =
+        (0..=count).map(|i| (first_multiple + f64::from(i)) * step).collect();
     (first_multiple * step, last_multiple * step, tick_values)
 }
 
@@ -115,20 +107,13 @@ fn logarithmic_axis(min_value: f64, max_value: f64, max_ticks: f64) -> (f64, f64
     let mut tick_values = Vec::new();
     for decade in (0..=decades).step_by(decades_per_tick as usize) {
         let power = libm::pow(10.0, min_exponent + f64::from(decade));
-        let factors: &[f64] = if f64::from(decades * 3) <= max_ticks {
-            &[1.0, 2.0, 5.0]
-        } else {
-            &[1.0]
-        };
+        let factors: &[f64] =
+            if f64::from(decades * 3) <= max_ticks { &[1.0, 2.0, 5.0] } else { &[1.0] };
         let upper = libm::pow(10.0, max_exponent) * (1.0 + 1e-9);
         let multiples = factors.iter().map(|factor| factor * power);
         tick_values.extend(multiples.filter(|mark| *mark <= upper));
     }
-    (
-        libm::pow(10.0, min_exponent),
-        libm::pow(10.0, max_exponent),
-        tick_values,
-    )
+    (libm::pow(10.0, min_exponent), libm::pow(10.0, max_exponent), tick_values)
 }
 
 /// Labels the ticks. A linear axis shows its unit only on the top tick.
@@ -155,11 +140,7 @@ pub(crate) fn format_with_unit(unit: Unit, value: f64) -> String {
 }
 
 fn with_suffix(number: &str, suffix: &str) -> String {
-    if suffix.is_empty() {
-        number.to_owned()
-    } else {
-        format!("{number} {suffix}")
-    }
+    if suffix.is_empty() { number.to_owned() } else { format!("{number} {suffix}") }
 }
 
 /// Formats a tick of a linear axis. The largest tick determines the unit, and the step determines the precision.
@@ -209,10 +190,7 @@ mod tests {
             labels_for(Unit::Seconds, &[0.1, 0.41], false),
             ["0", "100", "200", "300", "400", "500 ms"]
         );
-        assert_eq!(
-            labels_for(Unit::PerSecond, &[12_000.0], false),
-            ["0", "5k", "10k", "15k /s"]
-        );
+        assert_eq!(labels_for(Unit::PerSecond, &[12_000.0], false), ["0", "5k", "10k", "15k /s"]);
         assert_eq!(labels_for(Unit::Count, &[2.0], false), ["0", "1", "2"]);
     }
 

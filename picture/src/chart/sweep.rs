@@ -66,10 +66,7 @@ impl<'a> PlotArea<'a> {
         let bottom = (height - BOTTOM_MARGIN).max(TOP_MARGIN + 10.0);
         let plot = Rect::new(LEFT, TOP_MARGIN, right - LEFT, bottom - TOP_MARGIN);
         let means = data.means.iter().flatten();
-        let positive_means = means
-            .clone()
-            .map(|mean| mean.mean)
-            .filter(|mean| *mean > 0.0);
+        let positive_means = means.clone().map(|mean| mean.mean).filter(|mean| *mean > 0.0);
         let min = positive_means.clone().fold(f64::INFINITY, f64::min);
         let max = positive_means.fold(0.0, f64::max);
         let plotted_values =
@@ -123,13 +120,7 @@ impl<'a> PlotArea<'a> {
             let (x, half_width) = (self.x(index as f64), Face::Small.width(&text) / 2.0);
             if x - half_width >= next_free_x && x + half_width <= self.plot.right() + RIGHT {
                 let at = Point::new(x, self.plot.bottom() + 15.0);
-                elements.push(Element::words(
-                    "p-faint",
-                    Face::Small,
-                    at,
-                    Anchor::Middle,
-                    text,
-                ));
+                elements.push(Element::words("p-faint", Face::Small, at, Anchor::Middle, text));
                 next_free_x = x + half_width + 8.0;
             }
         }
@@ -143,9 +134,7 @@ impl<'a> PlotArea<'a> {
             self.line_segments(|mean| (mean.mean - margin_of_error(mean)).max(mean.mean.min(0.0)));
         let bands = upper.into_iter().zip(lower);
         let bands = bands.map(|(upper, lower)| trace::band_path(&[upper], &[lower]));
-        bands
-            .map(|data| Element::path("p-area p-fill-1", data))
-            .collect()
+        bands.map(|data| Element::path("p-area p-fill-1", data)).collect()
     }
 
     fn draw_slo_thresholds(&self) -> Vec<Element> {
@@ -176,22 +165,14 @@ impl<'a> PlotArea<'a> {
     fn crossing_markers(&self) -> Vec<Element> {
         let draw_crossing = |limit: &Limit, (before, after): (usize, usize)| {
             let means = self.data.means;
-            let (from, to) = (
-                self.point(before, means[before]?.mean),
-                self.point(after, means[after]?.mean),
-            );
+            let (from, to) =
+                (self.point(before, means[before]?.mean), self.point(after, means[after]?.mean));
             let y = self.scale.y(limit.bound);
-            let fraction = if from.y == to.y {
-                0.5
-            } else {
-                (y - from.y) / (to.y - from.y)
-            };
+            let fraction = if from.y == to.y { 0.5 } else { (y - from.y) / (to.y - from.y) };
             let center = from.towards(to, fraction.clamp(0.0, 1.0));
             let values = (&self.data.values[before], &self.data.values[after]);
-            let tooltip = format!(
-                "{} changes outcome between {} and {}",
-                limit.want, values.0, values.1
-            );
+            let tooltip =
+                format!("{} changes outcome between {} and {}", limit.want, values.0, values.1);
             Some(Element::circle("p-proof", center, 5.0).titled(tooltip))
         };
         let limits = self.data.limits.iter();
@@ -208,12 +189,8 @@ impl<'a> PlotArea<'a> {
         let half_width = (self.x(1.0) - self.x(0.0)) / 2.0;
         let button = |(index, value): (usize, &String)| {
             let x = self.x(index as f64);
-            let hit_area = Rect::new(
-                x - half_width,
-                self.plot.y,
-                2.0 * half_width,
-                self.plot.height,
-            );
+            let hit_area =
+                Rect::new(x - half_width, self.plot.y, 2.0 * half_width, self.plot.height);
             let mean = self.data.means.get(index).copied().flatten();
             let marker = mean.map(|mean| trace::marker(0, 1, self.point(index, mean.mean)));
             let description = format!("{value}: {}", self.describe_mean(mean));
@@ -221,11 +198,7 @@ impl<'a> PlotArea<'a> {
                 data: Some(("data-value", value.clone())),
                 role: Some("button"),
                 label: Some(description.clone()),
-                tabindex: Some(if current_index.round() == index as f64 {
-                    0
-                } else {
-                    -1
-                }),
+                tabindex: Some(if current_index.round() == index as f64 { 0 } else { -1 }),
                 pressed: Some(current_index == index as f64),
                 children: [Element::rect("p-touch", hit_area, 0.0)]
                     .into_iter()
@@ -233,9 +206,7 @@ impl<'a> PlotArea<'a> {
                     .collect(),
                 ..Group::default()
             };
-            Element::group("p-press", group)
-                .keyed(value)
-                .titled(description)
+            Element::group("p-press", group).keyed(value).titled(description)
         };
         self.data.values.iter().enumerate().map(button).collect()
     }
@@ -250,11 +221,7 @@ impl<'a> PlotArea<'a> {
             let (mean, low, high) = (print(mean.mean), print(low), print(high));
             return format!("{metric} {mean} ({low} to {high})");
         }
-        format!(
-            "{metric} {} \u{b1} {}",
-            print(mean.mean),
-            print(margin_of_error(&mean))
-        )
+        format!("{metric} {} \u{b1} {}", print(mean.mean), print(margin_of_error(&mean)))
     }
 }
 

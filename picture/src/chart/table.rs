@@ -27,11 +27,8 @@ pub fn csv(chart: &Chart) -> String {
     let unit = unit_name(chart.unit);
     let names = chart.lines.iter();
     let names = names.map(|line| cell(&format!("{} ({unit})", line.name)));
-    let mut text = ["at (s)".to_owned()]
-        .into_iter()
-        .chain(names)
-        .collect::<Vec<String>>()
-        .join(",");
+    let mut text =
+        ["at (s)".to_owned()].into_iter().chain(names).collect::<Vec<String>>().join(",");
     text.push_str("\r\n");
     for bin in 0..bin_count(chart) {
         let start = format!("{:.6}", bin as f64 * chart.bin);
@@ -68,10 +65,8 @@ mod tests {
     use netsplit_base::summary::Line;
 
     fn chart() -> Chart {
-        let line = |name: &str, values: &[f64]| Line {
-            name: name.to_owned(),
-            values: values.to_vec(),
-        };
+        let line =
+            |name: &str, values: &[f64]| Line { name: name.to_owned(), values: values.to_vec() };
         Chart {
             id: "latency".to_owned(),
             title: "Latency".to_owned(),

@@ -67,12 +67,7 @@ fn stack(traces: &mut [Trace]) {
 impl Trace {
     /// The minimum and maximum of the series.
     pub(super) fn value_range(&self) -> [f64; 2] {
-        let finite_values = || {
-            self.values
-                .iter()
-                .copied()
-                .filter(|value| value.is_finite())
-        };
+        let finite_values = || self.values.iter().copied().filter(|value| value.is_finite());
         [
             finite_values().fold(f64::INFINITY, f64::min),
             finite_values().fold(f64::NEG_INFINITY, f64::max),
@@ -89,10 +84,7 @@ impl Trace {
     pub(super) fn draw(&self, axis: &TimeAxis, scale: &YScale, style: Style) -> Vec<Element> {
         let segments = self.line_segments(axis, scale, &self.values);
         let color = self.color;
-        let line = Element::path(
-            format!("p-trace p-stroke-{color}"),
-            polyline_path(&segments),
-        );
+        let line = Element::path(format!("p-trace p-stroke-{color}"), polyline_path(&segments));
         let area = match style {
             Style::Line => None,
             Style::Area => Some(("p-area", area_path(&segments, scale.baseline_y()))),
@@ -150,9 +142,7 @@ fn downsampled_segments(
 fn downsample(values: &[f64], max_points: usize) -> Vec<Option<(usize, f64)>> {
     if values.len() <= max_points {
         let samples = values.iter().copied().enumerate();
-        return samples
-            .map(|(bin, value)| value.is_finite().then_some((bin, value)))
-            .collect();
+        return samples.map(|(bin, value)| value.is_finite().then_some((bin, value))).collect();
     }
     let bucket_size = values.len().div_ceil((max_points / 2).max(1));
     values
@@ -173,11 +163,7 @@ fn bucket_extremes(first_bin: usize, bucket: &[f64]) -> Vec<Option<(usize, f64)>
     let (Some(low), Some(high)) = (low, high) else {
         return vec![None];
     };
-    let (earlier, later) = if low.0 <= high.0 {
-        (low, high)
-    } else {
-        (high, low)
-    };
+    let (earlier, later) = if low.0 <= high.0 { (low, high) } else { (high, low) };
     let mut extremes = vec![Some((first_bin + earlier.0, earlier.1))];
     if later.0 != earlier.0 {
         extremes.push(Some((first_bin + later.0, later.1)));

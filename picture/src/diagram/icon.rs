@@ -11,11 +11,8 @@ const CLIENT: &[Stroke] = &[
     (-2.6, -2.7, "a2.6 2.6 0 1 1 5.2 0a2.6 2.6 0 1 1 -5.2 0"),
     (-5.0, 5.6, "c0 -4.6 10 -4.6 10 0"),
 ];
-const BALANCER: &[Stroke] = &[
-    (-5.5, 0.0, "h11"),
-    (-1.5, 0.0, "l6.5 -4.6"),
-    (-1.5, 0.0, "l6.5 4.6"),
-];
+const BALANCER: &[Stroke] =
+    &[(-5.5, 0.0, "h11"), (-1.5, 0.0, "l6.5 -4.6"), (-1.5, 0.0, "l6.5 4.6")];
 const ROUTER: &[Stroke] = &[
     (-5.4, 0.0, "a5.4 5.4 0 1 1 10.8 0a5.4 5.4 0 1 1 -10.8 0"),
     (0.0, -5.4, "v5.4l4.7 2.7"),
@@ -27,11 +24,8 @@ const STORE: &[Stroke] = &[
     (-4.8, -3.4, "a4.8 2 0 1 1 9.6 0a4.8 2 0 1 1 -9.6 0"),
 ];
 const CACHE: &[Stroke] = &[(1.0, -5.8, "l-5 6.6h3.6l-0.8 5l5 -6.6h-3.6z")];
-const BROKER: &[Stroke] = &[
-    (-5.8, -3.2, "h11.6v6.4h-11.6z"),
-    (-1.9, -3.2, "v6.4"),
-    (1.9, -3.2, "v6.4"),
-];
+const BROKER: &[Stroke] =
+    &[(-5.8, -3.2, "h11.6v6.4h-11.6z"), (-1.9, -3.2, "v6.4"), (1.9, -3.2, "v6.4")];
 const ORCHESTRATOR: &[Stroke] = &[
     (-5.0, -3.2, "h7.4l-2 -2"),
     (2.4, -3.2, "l-2 2"),
@@ -51,11 +45,8 @@ const DATABASE: &[Stroke] = &[
     (-4.8, -3.4, "a4.8 2 0 1 1 9.6 0a4.8 2 0 1 1 -9.6 0"),
     (-2.2, 1.4, "l1.8 1.7l3 -3.2"),
 ];
-const TABLE: &[Stroke] = &[
-    (-5.4, -4.8, "h10.8v9.6h-10.8z"),
-    (-5.4, -1.6, "h10.8"),
-    (-1.8, -1.6, "v6.4"),
-];
+const TABLE: &[Stroke] =
+    &[(-5.4, -4.8, "h10.8v9.6h-10.8z"), (-5.4, -1.6, "h10.8"), (-1.8, -1.6, "v6.4")];
 const EVENT_STORE: &[Stroke] = &[
     (-5.2, -4.0, "h10.4"),
     (-5.2, 0.0, "h10.4"),
@@ -64,26 +55,13 @@ const EVENT_STORE: &[Stroke] = &[
     (1.2, 4.0, "h4"),
 ];
 const PROJECTION: &[Stroke] = &[
-    (
-        -5.8,
-        0.0,
-        "c2.6 -4.8 9 -4.8 11.6 0c-2.6 4.8 -9 4.8 -11.6 0z",
-    ),
+    (-5.8, 0.0, "c2.6 -4.8 9 -4.8 11.6 0c-2.6 4.8 -9 4.8 -11.6 0z"),
     (-1.6, 0.0, "a1.6 1.6 0 1 1 3.2 0a1.6 1.6 0 1 1 -3.2 0"),
 ];
-const LEDGER: &[Stroke] = &[
-    (-4.6, -5.2, "h9.2v10.4h-9.2z"),
-    (-2.0, -5.2, "v10.4"),
-    (0.4, -2.2, "h2"),
-];
-const LIMITER: &[Stroke] = &[
-    (-5.4, 3.4, "a5.4 5.4 0 1 1 10.8 0"),
-    (0.0, 3.0, "l2.6 -4.4"),
-];
-const LOCKS: &[Stroke] = &[
-    (-4.2, -0.8, "h8.4v6h-8.4z"),
-    (-2.6, -0.8, "v-2a2.6 2.6 0 0 1 5.2 0v2"),
-];
+const LEDGER: &[Stroke] =
+    &[(-4.6, -5.2, "h9.2v10.4h-9.2z"), (-2.0, -5.2, "v10.4"), (0.4, -2.2, "h2")];
+const LIMITER: &[Stroke] = &[(-5.4, 3.4, "a5.4 5.4 0 1 1 10.8 0"), (0.0, 3.0, "l2.6 -4.4")];
+const LOCKS: &[Stroke] = &[(-4.2, -0.8, "h8.4v6h-8.4z"), (-2.6, -0.8, "v-2a2.6 2.6 0 0 1 5.2 0v2")];
 const CLUSTER: &[Stroke] = &[
     (-1.7, -3.8, "a1.7 1.7 0 1 1 3.4 0a1.7 1.7 0 1 1 -3.4 0"),
     (-5.7, 3.4, "a1.7 1.7 0 1 1 3.4 0a1.7 1.7 0 1 1 -3.4 0"),
@@ -113,16 +91,12 @@ pub fn outline(kind: &str, middle: Point) -> Option<String> {
 
 /// Scales relative path data. An arc's rotation and flags are not lengths, so they stay unchanged.
 fn scale_path_data(data: &str, scale: f64) -> String {
-    let commands = data
-        .matches(char::is_alphabetic)
-        .zip(data.split(char::is_alphabetic).skip(1));
+    let commands = data.matches(char::is_alphabetic).zip(data.split(char::is_alphabetic).skip(1));
     let mut scaled = String::new();
     for (command, numbers) in commands {
         scaled += command;
-        for (index, number) in numbers
-            .split(' ')
-            .filter_map(|number| number.parse::<f64>().ok())
-            .enumerate()
+        for (index, number) in
+            numbers.split(' ').filter_map(|number| number.parse::<f64>().ok()).enumerate()
         {
             let is_length = command != "a" || !(2..5).contains(&index);
             scaled += if index > 0 { " " } else { "" };

@@ -35,11 +35,7 @@ pub(super) fn draw_dot(impairments: &[Impairment], center: Point) -> Option<Elem
 }
 
 fn background(center: Point) -> Element {
-    Element::rect(
-        "p-impaired",
-        Rect::around(center, ICON_SIZE, ICON_SIZE),
-        4.0,
-    )
+    Element::rect("p-impaired", Rect::around(center, ICON_SIZE, ICON_SIZE), 4.0)
 }
 
 fn glyph(kind: Kind, center: Point) -> Element {
@@ -69,9 +65,7 @@ pub(super) fn draw_legend(view: &View<'_>) -> Vec<Element> {
     let reserved_width = message::sampling_note(view).map_or(10.0, |_| 200.0);
     let max_x = view.layout.width - reserved_width;
     let mut elements = Vec::new();
-    let entries = legend_entries(view)
-        .into_iter()
-        .map(|(text, sample)| (text.to_owned(), sample));
+    let entries = legend_entries(view).into_iter().map(|(text, sample)| (text.to_owned(), sample));
     for (text, sample) in entries.chain(badge_legend_entry(view)) {
         let entry_width = ICON_SIZE + 4.0 + Face::Detail.width(&text);
         if at.x + entry_width > max_x {
@@ -90,55 +84,25 @@ type DrawSymbol = Box<dyn Fn(Point) -> Vec<Element>>;
 
 /// The legend entry for the first process cell that has a badge.
 fn badge_legend_entry(view: &View<'_>) -> Option<(String, DrawSymbol)> {
-    let cell_nodes = view
-        .layout
-        .boxes
-        .iter()
-        .filter(|node| node.crowd.form == Form::Cells);
+    let cell_nodes = view.layout.boxes.iter().filter(|node| node.crowd.form == Form::Cells);
     let mut positions = cell_nodes.flat_map(|node| &node.crowd.seats);
-    let mark = positions.find_map(|position| {
-        view.frame
-            .processes
-            .get(position.process as usize)?
-            .mark
-            .as_ref()
-    })?;
+    let mark = positions
+        .find_map(|position| view.frame.processes.get(position.process as usize)?.mark.as_ref())?;
     let draw_symbol = |at| vec![Element::rect("p-marked", Rect::around(at, 11.0, 11.0), 2.0)];
     Some((super::sign::badge_text(mark), Box::new(draw_symbol)))
 }
 
 fn legend_entries(view: &View<'_>) -> Vec<(&'static str, DrawSymbol)> {
     let mut entries: Vec<(&'static str, DrawSymbol)> = Vec::new();
-    for (status, text) in [
-        ("paused", "paused"),
-        ("crashed", "crashed"),
-        ("host down", "host down"),
-    ] {
-        if view
-            .frame
-            .processes
-            .iter()
-            .any(|process| process.status == status)
-        {
-            entries.push((
-                text,
-                Box::new(move |at| super::process::legend_symbol(status, at)),
-            ));
+    for (status, text) in [("paused", "paused"), ("crashed", "crashed"), ("host down", "host down")]
+    {
+        if view.frame.processes.iter().any(|process| process.status == status) {
+            entries.push((text, Box::new(move |at| super::process::legend_symbol(status, at))));
         }
     }
-    let process_impairments = view
-        .frame
-        .processes
-        .iter()
-        .flat_map(|process| &process.impairments);
-    let route_impairments = view
-        .frame
-        .routes
-        .iter()
-        .flat_map(|route| &route.impairments);
-    let kinds = process_impairments
-        .chain(route_impairments)
-        .map(|impairment| impairment.kind);
+    let process_impairments = view.frame.processes.iter().flat_map(|process| &process.impairments);
+    let route_impairments = view.frame.routes.iter().flat_map(|route| &route.impairments);
+    let kinds = process_impairments.chain(route_impairments).map(|impairment| impairment.kind);
     let mut is_present = [false; 4];
     for kind in kinds {
         is_present[kind as usize] = true;
@@ -148,12 +112,7 @@ fn legend_entries(view: &View<'_>) -> Vec<(&'static str, DrawSymbol)> {
             entries.push((label(kind), Box::new(move |at| draw_icon(kind, at))));
         }
     }
-    if view
-        .frame
-        .routes
-        .iter()
-        .any(|route| words::clamp_ratio(route.cut) > 0.0)
-    {
+    if view.frame.routes.iter().any(|route| words::clamp_ratio(route.cut) > 0.0) {
         entries.push(("network partition", Box::new(partition_symbol)));
     }
     entries

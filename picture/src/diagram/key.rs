@@ -51,16 +51,10 @@ fn rows() -> Vec<(&'static str, DrawSymbol)> {
         ("retry or hedge in flight", message("retry")),
         ("successful response", message("success")),
         ("error response", message("failure")),
-        (
-            "running; the arc shows thread utilisation",
-            process("up", 0, 0.4),
-        ),
+        ("running; the arc shows thread utilisation", process("up", 0, 0.4)),
         ("number of queued requests", process("up", 7, 1.0)),
         ("paused", process("paused", 0, 0.0)),
-        (
-            "crashed; connections are refused",
-            process("crashed", 0, 0.0),
-        ),
+        ("crashed; connections are refused", process("crashed", 0, 0.0)),
         ("host down; requests time out", process("host down", 0, 0.0)),
         ("slowed down", impairment_icon(Kind::Slow)),
         ("returns errors", impairment_icon(Kind::Faulty)),

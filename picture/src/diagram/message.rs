@@ -18,10 +18,7 @@ const LANE_OFFSET: f64 = 4.0;
 
 /// Draws the messages in flight.
 pub(super) fn draw_messages(view: &View<'_>) -> Vec<Element> {
-    sampled_messages(view)
-        .into_iter()
-        .filter_map(|flight| draw_message(view, flight))
-        .collect()
+    sampled_messages(view).into_iter().filter_map(|flight| draw_message(view, flight)).collect()
 }
 
 /// A note that says how many messages are drawn; `None` if all of them are.
@@ -40,9 +37,7 @@ pub(super) fn sampling_note(view: &View<'_>) -> Option<Element> {
 fn sampled_messages<'a>(view: &View<'a>) -> Vec<&'a Flight> {
     let mut flights: Vec<&Flight> = view.frame.messages.iter().collect();
     if flights.len() > MAX_MESSAGES {
-        sort::by_key(&mut flights, |flight| {
-            (sampling_hash(flight), flight.attempt, flight.link)
-        });
+        sort::by_key(&mut flights, |flight| (sampling_hash(flight), flight.attempt, flight.link));
         flights.truncate(MAX_MESSAGES);
     }
     flights
@@ -61,15 +56,8 @@ fn draw_message(view: &View<'_>, flight: &Flight) -> Option<Element> {
     let at = message_position(view, link, words::clamp_ratio(flight.progress))?;
     let is_retry = flight.attempt > 1 && matches!(flight.kind.as_str(), "read" | "write" | "event");
     let shape = message_marker(if is_retry { "retry" } else { &flight.kind }, at);
-    let key = format!(
-        "m{}-{}-{}-{}",
-        flight.request, flight.attempt, flight.link, flight.kind
-    );
-    Some(
-        shape
-            .keyed(key)
-            .titled(words::describe_message(view.topology, flight)),
-    )
+    let key = format!("m{}-{}-{}-{}", flight.request, flight.attempt, flight.link, flight.kind);
+    Some(shape.keyed(key).titled(words::describe_message(view.topology, flight)))
 }
 
 /// The marker for a message of the given kind.
@@ -97,11 +85,7 @@ fn message_position(view: &View<'_>, link: &LinkShape, progress: f64) -> Option<
         Direction::Down => -LANE_OFFSET,
     };
     let is_forward = sender.node == route.from;
-    let (fraction, offset) = if is_forward {
-        (progress, -lane)
-    } else {
-        (1.0 - progress, lane)
-    };
+    let (fraction, offset) = if is_forward { (progress, -lane) } else { (1.0 - progress, lane) };
     Some(wire.curve.offset_point_at(fraction, offset))
 }
 

@@ -62,12 +62,7 @@ impl Marks {
 
 /// Draws the architecture diagram for `frame`, the state of the system at one instant.
 pub fn draw(topology: &Topology, layout: &Layout, frame: &Frame, marks: &Marks) -> Scene {
-    let view = View {
-        topology,
-        layout,
-        frame,
-        marks,
-    };
+    let view = View { topology, layout, frame, marks };
     let mut scene = Scene::new("p-diagram", layout.width, layout.height);
     scene.label = describe(topology, frame);
     scene.interactive = marks.interactive;
@@ -153,12 +148,6 @@ fn wrap_in_button(
         pressed: Some(is_pressed),
         ..Group::of(shapes)
     };
-    let text_group = Group {
-        hidden: true,
-        ..Group::of(texts)
-    };
-    vec![
-        Element::group("p-press", button),
-        Element::group("p-words", text_group),
-    ]
+    let text_group = Group { hidden: true, ..Group::of(texts) };
+    vec![Element::group("p-press", button), Element::group("p-words", text_group)]
 }

@@ -73,13 +73,7 @@ fn draw_compact_node(
     let busy_width = (bar.width - down_width) * load.utilisation;
     let mut elements = vec![
         Element::rect("p-box", node.rect, 6.0),
-        Element::words(
-            COMPACT_NAME_CLASSES,
-            Face::Detail,
-            at,
-            Anchor::Middle,
-            node.label.clone(),
-        ),
+        Element::words(COMPACT_NAME_CLASSES, Face::Detail, at, Anchor::Middle, node.label.clone()),
     ];
     for (class, x, width) in [
         (track, bar.x, bar.width),
@@ -119,45 +113,26 @@ fn draw_node_text(shape: &NodeShape, node: &NodeBox, load: &NodeLoad) -> Vec<Ele
     } else {
         let details = node.details.iter().zip(0..);
         let line = |(detail, row): (&String, u32)| {
-            line(
-                "",
-                Face::Detail,
-                40.0 + LINE_HEIGHT * f64::from(row),
-                detail,
-            )
+            line("", Face::Detail, 40.0 + LINE_HEIGHT * f64::from(row), detail)
         };
         details.map(line).collect()
     };
     let metric_variants = words::live_metric_texts(shape, load);
     let fits = |variant: &&String| Face::Detail.width(variant) <= node.text_width;
     let best_fit = metric_variants.iter().find(fits).or(metric_variants.last());
-    let class = if load.replica_count > 0 && load.up == 0 {
-        "p-live p-bad"
-    } else {
-        "p-live"
-    };
+    let class = if load.replica_count > 0 && load.up == 0 { "p-live p-bad" } else { "p-live" };
     let metrics = best_fit.map_or("", String::as_str);
-    let metrics_line = line(
-        class,
-        Face::Detail,
-        40.0 + LINE_HEIGHT * node.details.len() as f64,
-        metrics,
-    );
-    iter::once(label)
-        .chain(details)
-        .chain([metrics_line])
-        .collect()
+    let metrics_line =
+        line(class, Face::Detail, 40.0 + LINE_HEIGHT * node.details.len() as f64, metrics);
+    iter::once(label).chain(details).chain([metrics_line]).collect()
 }
 
 fn draw_zone_boxes(view: &View<'_>, node: &NodeBox) -> Vec<Element> {
     let zones = node.crowd.zones.iter();
     let backgrounds = zones.map(|zone| Element::rect("p-zone", zone.rect, 7.0));
     // In a ring, peer links would cross the zone names, so the names are drawn later, on top.
-    let names = if node.crowd.told.is_some() {
-        Vec::new()
-    } else {
-        zone_names(view, node, "p-faint")
-    };
+    let names =
+        if node.crowd.told.is_some() { Vec::new() } else { zone_names(view, node, "p-faint") };
     backgrounds.chain(names).collect()
 }
 

@@ -21,12 +21,7 @@ use crate::scene::{Anchor, Element, Group};
 pub(super) fn draw_processes(view: &View<'_>) -> Vec<Element> {
     let boxes = view.layout.boxes.iter();
     boxes
-        .flat_map(|node| {
-            node.crowd
-                .seats
-                .iter()
-                .map(move |position| (node, position))
-        })
+        .flat_map(|node| node.crowd.seats.iter().map(move |position| (node, position)))
         .map(|(node, position)| draw_process(view, node, position))
         .collect()
 }
@@ -94,10 +89,7 @@ fn impairment_icon(center: Point, state: &ProcessFrame) -> Vec<Element> {
 
 /// Draws a small process symbol with the given status, for the legend.
 pub(super) fn legend_symbol(status: &str, at: Point) -> Vec<Element> {
-    let state = ProcessFrame {
-        status: status.to_owned(),
-        ..ProcessFrame::default()
-    };
+    let state = ProcessFrame { status: status.to_owned(), ..ProcessFrame::default() };
     let mut group = Group::of(vec![Element::circle("p-body", at, 6.5)]);
     group.children.extend(status_glyph(&state, at, 2.6));
     vec![Element::group(status_class(status), group)]
@@ -127,11 +119,7 @@ fn draw_badge(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> 
     let is_above = position.number.is_multiple_of(2)
         && mark.tone == Tone::Plain
         && sign::badge_width(mark) > 2.0 * PROCESS_RADIUS + 8.0;
-    let dy = if is_above {
-        -PROCESS_RADIUS
-    } else {
-        PROCESS_RADIUS
-    };
+    let dy = if is_above { -PROCESS_RADIUS } else { PROCESS_RADIUS };
     // The first process is near the left edge of its box, so a long badge is shifted to the right.
     let dx = f64::from(position.number == 1)
         * (sign::badge_width(mark) / 2.0 - PROCESS_RADIUS - 12.0).max(0.0);
@@ -143,10 +131,7 @@ pub(super) fn draw_unnumbered(center: Point, state: &ProcessFrame) -> Vec<Elemen
     let mut elements = draw_utilisation_disc(center, state);
     elements.extend(status_glyph(state, center, 4.0));
     elements.extend(queue_badge(center, state));
-    vec![Element::group(
-        status_class(&state.status),
-        Group::of(elements),
-    )]
+    vec![Element::group(status_class(&state.status), Group::of(elements))]
 }
 
 /// The circle of a process, with its utilisation arc.
@@ -154,23 +139,14 @@ fn draw_utilisation_disc(center: Point, state: &ProcessFrame) -> Vec<Element> {
     let mut elements = vec![Element::circle("p-body", center, PROCESS_RADIUS)];
     let utilisation = words::clamp_ratio(state.utilisation);
     if utilisation > 0.0 && !is_down(state) {
-        elements.push(Element::path(
-            "p-work",
-            arc_path(center, PROCESS_RADIUS, utilisation),
-        ));
+        elements.push(Element::path("p-work", arc_path(center, PROCESS_RADIUS, utilisation)));
     }
     elements
 }
 
 fn number_label(position: &ProcessPosition, y_offset: f64) -> Element {
     let at = position.center.shifted(0.0, y_offset);
-    Element::words(
-        "p-number",
-        Face::Digit,
-        at,
-        Anchor::Middle,
-        position.number.to_string(),
-    )
+    Element::words("p-number", Face::Digit, at, Anchor::Middle, position.number.to_string())
 }
 
 /// The symbol of a status other than `up`.
@@ -180,20 +156,12 @@ fn status_glyph(state: &ProcessFrame, center: Point, radius: f64) -> Option<Elem
         format!("{} {}", print(point.x), print(point.y))
     };
     let path_data = match state.status.as_str() {
-        "paused" => format!(
-            "M{}L{}M{}L{}",
-            at(-0.6, -1.0),
-            at(-0.6, 1.0),
-            at(0.6, -1.0),
-            at(0.6, 1.0)
-        ),
-        "crashed" | "host down" => format!(
-            "M{}L{}M{}L{}",
-            at(-1.0, -1.0),
-            at(1.0, 1.0),
-            at(1.0, -1.0),
-            at(-1.0, 1.0)
-        ),
+        "paused" => {
+            format!("M{}L{}M{}L{}", at(-0.6, -1.0), at(-0.6, 1.0), at(0.6, -1.0), at(0.6, 1.0))
+        }
+        "crashed" | "host down" => {
+            format!("M{}L{}M{}L{}", at(-1.0, -1.0), at(1.0, 1.0), at(1.0, -1.0), at(-1.0, 1.0))
+        }
         _ => return None,
     };
     Some(Element::path("p-glyph", path_data))
@@ -228,13 +196,7 @@ fn queue_badge(center: Point, state: &ProcessFrame) -> Vec<Element> {
     let rect = Rect::around(center, width, 14.0);
     vec![
         Element::rect("p-badge", rect, 7.0),
-        Element::words(
-            "p-queue",
-            Face::Digit,
-            center.shifted(0.0, 4.2),
-            Anchor::Middle,
-            text,
-        ),
+        Element::words("p-queue", Face::Digit, center.shifted(0.0, 4.2), Anchor::Middle, text),
     ]
 }
 
@@ -249,12 +211,7 @@ fn draw_cell(position: &ProcessPosition, state: &ProcessFrame) -> Vec<Element> {
     let glyph = status_glyph(state, position.center, 4.0);
     elements.push(glyph.unwrap_or_else(|| number_label(position, 4.2)));
     // A cell is too small for the badge's text, so it gets an outline that the legend explains.
-    elements.extend(
-        state
-            .mark
-            .as_ref()
-            .map(|_| Element::rect("p-marked", rect, 3.0)),
-    );
+    elements.extend(state.mark.as_ref().map(|_| Element::rect("p-marked", rect, 3.0)));
     if state.queued > 0 {
         let corner = Point::new(rect.right() - 1.5, rect.y + 1.5);
         elements.push(Element::circle("p-badge", corner, 3.0));

@@ -18,11 +18,7 @@ const LANE_OFFSET: f64 = 3.5;
 pub(super) fn draw_rings(view: &View<'_>) -> Vec<Element> {
     let routes = view.topology.routes.iter().enumerate();
     let peer_routes = routes.filter(|(_, route)| route.is_between_peers());
-    let ring_nodes = view
-        .layout
-        .boxes
-        .iter()
-        .filter(|node| node.crowd.told.is_some());
+    let ring_nodes = view.layout.boxes.iter().filter(|node| node.crowd.told.is_some());
     let names = ring_nodes.flat_map(|node| node::zone_names(view, node, "p-faint p-over"));
     let lines = peer_routes.filter_map(|(index, route)| draw_peer_links(view, index as u32, route));
     lines.chain(names).collect()
@@ -48,12 +44,7 @@ fn draw_peer_links(view: &View<'_>, index: u32, route: &RouteShape) -> Option<El
         }
     }
     let label_area = view.layout.boxes.get(route.from as usize)?.crowd.told?;
-    let state = view
-        .frame
-        .routes
-        .get(index as usize)
-        .cloned()
-        .unwrap_or_default();
+    let state = view.frame.routes.get(index as usize).cloned().unwrap_or_default();
     let part = SelectablePart {
         class: "p-route p-within",
         data_attribute: ("data-call", route.name.clone()),
@@ -64,10 +55,7 @@ fn draw_peer_links(view: &View<'_>, index: u32, route: &RouteShape) -> Option<El
     let lines = [("p-wire", healthy_path), ("p-severed", partitioned_path)];
     let lines = lines.into_iter().filter(|(_, data)| !data.is_empty());
     let lines = lines.map(|(class, data)| Element::path(class, data));
-    Some(view.selectable_group(
-        part,
-        lines.chain(peer_rate_label(&state, label_area)).collect(),
-    ))
+    Some(view.selectable_group(part, lines.chain(peer_rate_label(&state, label_area)).collect()))
 }
 
 /// The label with the peer message rate. It is also the click target for the links, which are too thin to hit.
@@ -79,31 +67,19 @@ fn peer_rate_label(state: &RouteFrame, label_area: Rect) -> [Element; 2] {
     };
     // If the label is too wide, drop the words and keep the numbers.
     let fits = Face::Detail.width(&text) <= label_area.width;
-    let text = if fits {
-        text
-    } else {
-        text.replace(" peer messages", "")
-    };
+    let text = if fits { text } else { text.replace(" peer messages", "") };
     let text = Face::Detail.fit(&text, label_area.width).into_owned();
     let width = Face::Detail.width(&text) + 12.0;
     let at = label_area.center().shifted(0.0, 4.0);
     [
-        Element::rect(
-            "p-told",
-            Rect::around(label_area.center(), width, label_area.height),
-            4.0,
-        ),
+        Element::rect("p-told", Rect::around(label_area.center(), width, label_area.height), 4.0),
         Element::words(class, Face::Detail, at, Anchor::Middle, text),
     ]
 }
 
 fn endpoints(view: &View<'_>, link: &LinkShape) -> Option<(Point, Point)> {
     let node = view.topology.processes.get(link.from as usize)?.node;
-    link_endpoints(
-        &view.layout.boxes.get(node as usize)?.crowd,
-        link.from,
-        link.to,
-    )
+    link_endpoints(&view.layout.boxes.get(node as usize)?.crowd, link.from, link.to)
 }
 
 fn line_path(from: Point, to: Point) -> String {

@@ -16,9 +16,7 @@ const LINE_HEIGHT: f64 = 14.0;
 
 /// The curve of each call.
 pub(super) fn draw_routes(view: &View<'_>) -> Vec<Element> {
-    drawn_routes(view)
-        .map(|(shape, state, wire)| draw_route(view, shape, &state, wire))
-        .collect()
+    drawn_routes(view).map(|(shape, state, wire)| draw_route(view, shape, &state, wire)).collect()
 }
 
 /// The label of each call that has room for one.
@@ -41,13 +39,8 @@ fn draw_failure_labels(view: &View<'_>) -> Vec<Element> {
     let mut occupied_rects: Vec<_> = view.layout.boxes.iter().map(|node| node.rect).collect();
     let labels = drawn_routes(view).filter_map(|(shape, state, wire)| {
         let breaker = state.mark.as_ref().filter(|mark| mark.letter != "R");
-        let breaker = breaker.map(|mark| {
-            (
-                format!("breaker {}", sign::badge_text(mark)),
-                "p-bad",
-                Face::Notice,
-            )
-        });
+        let breaker = breaker
+            .map(|mark| (format!("breaker {}", sign::badge_text(mark)), "p-bad", Face::Notice));
         let line = breaker.or_else(|| failure_line(&state))?;
         let width = line.2.width(&line.0) + 4.0;
         let mut candidates = [0.0, -12.0, 12.0, -24.0, 24.0].into_iter().flat_map(|dy| {
@@ -94,27 +87,17 @@ fn draw_route(view: &View<'_>, shape: &RouteShape, state: &RouteFrame, wire: &Wi
     let failure_ratio = words::clamp_ratio(state.failed);
     if failure_ratio > 0.0 {
         let failure_width = (stroke_width * failure_ratio).max(1.2);
-        let class = if is_retried(state) {
-            "p-failed is-retried"
-        } else {
-            "p-failed"
-        };
+        let class = if is_retried(state) { "p-failed is-retried" } else { "p-failed" };
         children.push(Element::stroke(class, data.clone(), failure_width));
     }
     children.push(arrowhead(wire, stroke_width));
     if words::clamp_ratio(state.cut) > 0.0 {
         children.extend(partition_mark(wire));
     }
-    children.extend(impairment::draw_first_icon(
-        &state.impairments,
-        wire.at(0.42),
-    ));
+    children.extend(impairment::draw_first_icon(&state.impairments, wire.at(0.42)));
     // A compact layout has no room for a badge, so the call's label shows the status instead.
     if let Some(mark) = state.mark.as_ref().filter(|_| !view.layout.is_compact()) {
-        children.extend(sign::sign(
-            mark,
-            badge_position(wire, sign::badge_width(mark)),
-        ));
+        children.extend(sign::sign(mark, badge_position(wire, sign::badge_width(mark))));
     }
     if view.marks.interactive {
         children.push(Element::path("p-hit", data));
@@ -190,18 +173,10 @@ type LabelLine = (String, &'static str, Face);
 /// The line about a network partition or failures, if there are any.
 fn failure_line(state: &RouteFrame) -> Option<LabelLine> {
     if is_retried(state) && words::partition_text(state).is_none() {
-        return Some((
-            format!("{} retried", words::failure_text(state)?),
-            "p-retry",
-            Face::Notice,
-        ));
+        return Some((format!("{} retried", words::failure_text(state)?), "p-retry", Face::Notice));
     }
     let failed = words::failure_text(state).map(|failed| format!("{failed} failed"));
-    Some((
-        words::partition_text(state).or(failed)?,
-        "p-bad",
-        Face::Notice,
-    ))
+    Some((words::partition_text(state).or(failed)?, "p-bad", Face::Notice))
 }
 
 /// Draws a call's label. A label smaller than its reserved area is aligned towards the curve.

@@ -18,21 +18,11 @@ pub(super) fn sign(mark: &Mark, center: Point) -> Vec<Element> {
         Tone::Bad => "p-sign is-bad",
         Tone::Plain => "p-sign",
     };
-    let body = Element::rect(
-        class,
-        Rect::around(center, badge_width(mark), HEIGHT),
-        HEIGHT / 2.0,
-    );
+    let body = Element::rect(class, Rect::around(center, badge_width(mark), HEIGHT), HEIGHT / 2.0);
     let baseline = center.shifted(0.0, 3.8);
     vec![
         body,
-        Element::words(
-            "p-sign-letter",
-            Face::Small,
-            baseline,
-            Anchor::Middle,
-            badge_text(mark),
-        ),
+        Element::words("p-sign-letter", Face::Small, baseline, Anchor::Middle, badge_text(mark)),
     ]
 }
 

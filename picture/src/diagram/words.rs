@@ -37,19 +37,14 @@ pub(super) fn node_load(frame: &Frame, node: &NodeShape, rate: f64) -> NodeLoad 
     let processes = &frame.processes[start..end];
     let replicas = &processes[..processes.len().min(node.members() as usize)];
     let running_replicas = replicas.iter().filter(|process| process.status == "up");
-    let total_utilisation: f64 = running_replicas
-        .clone()
-        .map(|process| clamp_ratio(process.utilisation))
-        .sum();
+    let total_utilisation: f64 =
+        running_replicas.clone().map(|process| clamp_ratio(process.utilisation)).sum();
     let absent = replicas.iter().filter(|p| p.status == "absent").count();
     NodeLoad {
         replica_count: replicas.len() - absent,
         absent,
         up: running_replicas.clone().count(),
-        impaired: processes
-            .iter()
-            .filter(|p| !p.impairments.is_empty())
-            .count(),
+        impaired: processes.iter().filter(|p| !p.impairments.is_empty()).count(),
         paused: replicas.iter().filter(|p| p.status == "paused").count(),
         utilisation: total_utilisation / (running_replicas.count().max(1) as f64),
         requests_in_service: processes.iter().map(|p| u64::from(p.busy)).sum(),
@@ -76,20 +71,12 @@ pub(super) fn outbound_rates(topology: &Topology, frame: &Frame) -> Vec<f64> {
 
 /// Clamps a ratio to the range 0 to 1.
 pub(super) fn clamp_ratio(value: f64) -> f64 {
-    if value.is_finite() {
-        value.clamp(0.0, 1.0)
-    } else {
-        0.0
-    }
+    if value.is_finite() { value.clamp(0.0, 1.0) } else { 0.0 }
 }
 
 /// Makes a value finite and non-negative.
 pub(super) fn non_negative(value: f64) -> f64 {
-    if value.is_finite() {
-        value.max(0.0)
-    } else {
-        0.0
-    }
+    if value.is_finite() { value.max(0.0) } else { 0.0 }
 }
 
 /// Formats a rate per second compactly.
@@ -135,9 +122,7 @@ pub(super) fn live_metric_texts(node: &NodeShape, load: &NodeLoad) -> Vec<String
         return vec![if all_paused { "paused" } else { "down" }.to_owned()];
     }
     if node.kind == "client" {
-        let rate = load
-            .outbound_rate
-            .map_or("\u{2013} /s".to_owned(), format_rate);
+        let rate = load.outbound_rate.map_or("\u{2013} /s".to_owned(), format_rate);
         return vec![format!("sends {rate}"), rate];
     }
     let busy = match node.concurrency {
@@ -202,12 +187,7 @@ pub(super) fn describe_process(topology: &Topology, index: u32, state: &ProcessF
         parts.push(format!("{} waiting", state.queued));
     }
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
-    parts.extend(
-        state
-            .impairments
-            .iter()
-            .map(|impairment| shown(&impairment.says, 80)),
-    );
+    parts.extend(state.impairments.iter().map(|impairment| shown(&impairment.says, 80)));
     let zone = process_info.map_or_else(String::new, |shape| name(&shape.zone));
     if !zone.is_empty() {
         parts.push(format!("zone {zone}"));
@@ -236,12 +216,7 @@ pub(super) fn describe_route(
     parts.extend(failure_text(state).map(|percentage| format!("{percentage} of attempts failed")));
     parts.extend(partition_text(state).map(|status| format!("links {status}")));
     parts.extend(state.mark.as_ref().map(|mark| name(&mark.says)));
-    parts.extend(
-        state
-            .impairments
-            .iter()
-            .map(|impairment| shown(&impairment.says, 80)),
-    );
+    parts.extend(state.impairments.iter().map(|impairment| shown(&impairment.says, 80)));
     parts.join(", ")
 }
 
@@ -292,10 +267,7 @@ pub fn describe(topology: &Topology, frame: &Frame) -> String {
         plural(frame.messages.len(), "message"),
     )];
     for (shape, rate) in topology.nodes.iter().zip(outbound_rates(topology, frame)) {
-        sentences.push(format!(
-            "{}.",
-            describe_node(shape, &node_load(frame, shape, rate))
-        ));
+        sentences.push(format!("{}.", describe_node(shape, &node_load(frame, shape, rate))));
     }
     for (shape, state) in topology.routes.iter().zip(&frame.routes) {
         sentences.push(format!("{}.", describe_route(topology, shape, state)));

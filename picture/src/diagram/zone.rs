@@ -22,10 +22,7 @@ pub(super) fn draw_zones(view: &View<'_>) -> Vec<Element> {
     let nodes = view.topology.nodes.iter().zip(&view.layout.boxes);
     let areas = nodes.map(|(node, node_box)| {
         let zone = layout::only_zone(view.topology, node);
-        (
-            zone,
-            zone.map_or(node_box.rect, |_| frame_around(node_box.rect)),
-        )
+        (zone, zone.map_or(node_box.rect, |_| frame_around(node_box.rect)))
     });
     let mut elements = Vec::new();
     for (zone, rect) in merge_frames(areas.collect()) {
@@ -54,12 +51,7 @@ pub(super) fn zone_label(view: &View<'_>, zone: &str, label: Element) -> Element
 }
 
 fn frame_around(node: Rect) -> Rect {
-    let heading = Rect::new(
-        node.x,
-        node.y - ZONE_HEADING_HEIGHT,
-        node.width,
-        ZONE_HEADING_HEIGHT,
-    );
+    let heading = Rect::new(node.x, node.y - ZONE_HEADING_HEIGHT, node.width, ZONE_HEADING_HEIGHT);
     node.united(heading).grown(PADDING)
 }
 
@@ -83,9 +75,7 @@ fn merge_frames(mut areas: Vec<(Option<&str>, Rect)>) -> Vec<(Option<&str>, Rect
         };
         let is_inside = |other: &Rect| {
             let corners = [(other.x, other.y), (other.right(), other.bottom())];
-            corners
-                .iter()
-                .all(|(x, y)| union.grown(0.01).holds(Point::new(*x, *y)))
+            corners.iter().all(|(x, y)| union.grown(0.01).holds(Point::new(*x, *y)))
         };
         let absorbed_earlier = areas[..index].iter().filter(|other| is_inside(&other.1));
         index -= absorbed_earlier.count();

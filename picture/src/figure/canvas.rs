@@ -94,14 +94,8 @@ impl Canvas {
     }
 
     pub(super) fn finish(self, label: String) -> (Scene, ClickTargets) {
-        const CLASSES: [&str; 6] = [
-            "f-wires",
-            "f-shapes",
-            "f-words",
-            "f-tokens",
-            "f-labels",
-            "f-callout",
-        ];
+        const CLASSES: [&str; 6] =
+            ["f-wires", "f-shapes", "f-words", "f-tokens", "f-labels", "f-callout"];
         let mut scene = Scene::new("p-figure", self.sheet.width, self.sheet.height);
         for (class, layer) in CLASSES.into_iter().zip(self.layers) {
             scene.push(Element::group(class, Group::of(layer)));
@@ -158,11 +152,7 @@ impl Canvas {
 
     pub(super) fn draw_circle(&mut self, paint: Paint, center: Point, radius: f64) {
         let center = Point::new(snap_to_half_pixel(center.x), snap_to_half_pixel(center.y));
-        self.push(Element::circle(
-            paint.class(),
-            center,
-            snap_to_half_pixel(radius),
-        ));
+        self.push(Element::circle(paint.class(), center, snap_to_half_pixel(radius)));
     }
 
     /// Fills a path, or strokes it with the width of its class.
@@ -174,11 +164,7 @@ impl Canvas {
 
     pub(super) fn stroke(&mut self, paint: Paint, path: Path, width: f64) {
         if !path.0.is_empty() {
-            self.push(Element::stroke(
-                paint.class(),
-                path.0,
-                snap_to_half_pixel(width),
-            ));
+            self.push(Element::stroke(paint.class(), path.0, snap_to_half_pixel(width)));
         }
     }
 }
@@ -196,11 +182,7 @@ impl Path {
     /// Adds a command with its points.
     pub(super) fn add(&mut self, command: char, points: &[Point]) {
         self.0.push(command);
-        for (index, value) in points
-            .iter()
-            .flat_map(|point| [point.x, point.y])
-            .enumerate()
-        {
+        for (index, value) in points.iter().flat_map(|point| [point.x, point.y]).enumerate() {
             if index > 0 {
                 self.0.push(' ');
             }
@@ -249,10 +231,7 @@ impl Path {
         for third in [1.0, 2.0, 3.0] {
             self.add('A', &[Point::new(radius, radius)]);
             self.0.push_str(" 0 0 1");
-            self.add(
-                ' ',
-                &[on_circle(center, radius, from + (to - from) * third / 3.0)],
-            );
+            self.add(' ', &[on_circle(center, radius, from + (to - from) * third / 3.0)]);
         }
     }
 }

@@ -55,18 +55,11 @@ impl CardAreas {
         if inner.height < em * 3.1 && inner.width > width + em * 4.0 {
             let label_width =
                 side_label_area.width * 0.42 * f64::from(side_label_area.width > em * 13.0);
-            let body = Rect {
-                x: side_label_area.x,
-                width: side_label_area.width - label_width,
-                ..inner
-            };
+            let body =
+                Rect { x: side_label_area.x, width: side_label_area.width - label_width, ..inner };
             return Self {
                 name: Rect { width, ..inner },
-                side_label_area: Rect {
-                    x: body.right() + 3.0,
-                    width: label_width - 3.0,
-                    ..inner
-                },
+                side_label_area: Rect { x: body.right() + 3.0, width: label_width - 3.0, ..inner },
                 body,
                 footer_lines: Vec::new(),
             };
@@ -80,27 +73,15 @@ impl CardAreas {
         let wraps = aside.width < 0.0
             && card.name.text.contains(' ')
             && inner.height > line_height * 2.0 + em * 0.5;
-        let name = Rect {
-            height: if wraps {
-                2.0 * line_height
-            } else {
-                line_height
-            },
-            ..inner
-        };
+        let name = Rect { height: if wraps { 2.0 * line_height } else { line_height }, ..inner };
         let spare_height = inner.height - name.height - em * 1.7 * card.rows.len() as f64;
         let is_tight = spare_height < line_height * 2.6 && inner.width > em * 8.0;
         let needs_line =
             card.rows.iter().any(rows::has_captions) && spare_height < line_height * 3.0;
-        let is_divided = card
-            .rows
-            .iter()
-            .any(|row| row.content == Content::Compartment);
+        let is_divided = card.rows.iter().any(|row| row.content == Content::Compartment);
         let has_two_lines = !(is_tight || needs_line || is_divided)
             && (inner.width < em * 11.0 || spare_height > line_height * 4.0);
-        let lines = (spare_height / line_height)
-            .floor()
-            .clamp(0.0, 1.0 + f64::from(has_two_lines));
+        let lines = (spare_height / line_height).floor().clamp(0.0, 1.0 + f64::from(has_two_lines));
         let body = Rect {
             y: name.bottom() + 1.0,
             height: inner.height - name.height - lines * line_height - 2.0,
@@ -132,11 +113,8 @@ fn row_box(canvas: &Canvas, card: &Card, area: Rect, index: usize) -> Rect {
         ..area
     };
     if index >= stacked {
-        let weight = |rows: &[Row]| {
-            rows.iter()
-                .map(|row| 1.0 + f64::from(row.queue_scale > 0))
-                .sum::<f64>()
-        };
+        let weight =
+            |rows: &[Row]| rows.iter().map(|row| 1.0 + f64::from(row.queue_scale > 0)).sum::<f64>();
         let unit = (area.width + gap) / weight(&card.rows[stacked..]);
         rect.x += unit * weight(&card.rows[stacked..index]);
         rect.width = unit * weight(&card.rows[index..=index]) - gap;
@@ -147,27 +125,15 @@ fn row_box(canvas: &Canvas, card: &Card, area: Rect, index: usize) -> Rect {
 impl<'a> CardLayout<'a> {
     pub(super) fn new(canvas: &Canvas, card: &'a Card, rect: Rect) -> Self {
         let em = canvas.em;
-        let CardAreas {
-            name,
-            side_label_area: aside,
-            body,
-            footer_lines: foot,
-        } = CardAreas::of(canvas, card, rect);
+        let CardAreas { name, side_label_area: aside, body, footer_lines: foot } =
+            CardAreas::of(canvas, card, rect);
         let indent = card
             .rows
             .iter()
             .map(|row| canvas.label_font(Style::Plain).width(&row.label))
             .fold(0.0, f64::max);
-        let indent = if indent > 0.0 {
-            indent.min(body.width * 0.45) + em * 0.4
-        } else {
-            0.0
-        };
-        let area = Rect {
-            x: body.x + indent,
-            width: body.width - indent,
-            ..body
-        };
+        let indent = if indent > 0.0 { indent.min(body.width * 0.45) + em * 0.4 } else { 0.0 };
+        let area = Rect { x: body.x + indent, width: body.width - indent, ..body };
         let row = |(index, row)| RowLayout::new(canvas, row, row_box(canvas, card, area, index));
         Self {
             rows: card.rows.iter().enumerate().map(row).collect(),
@@ -212,13 +178,8 @@ impl<'a> CardLayout<'a> {
             }
             (Stop::Middle, Some((_, places))) if places.slots.count > 8 => {
                 let cell = places.slots.cell_center(serial % places.slots.count);
-                let inner = places
-                    .rect
-                    .grown(-self.radius.min(places.rect.height / 2.0));
-                Point::new(
-                    cell.x.min(inner.right()),
-                    cell.y.max(inner.y).min(inner.bottom()),
-                )
+                let inner = places.rect.grown(-self.radius.min(places.rect.height / 2.0));
+                Point::new(cell.x.min(inner.right()), cell.y.max(inner.y).min(inner.bottom()))
             }
             (Stop::Middle, Some((_, places))) if places.slots.count > 0 => {
                 places.slots.cell_center(serial % places.slots.count)
@@ -238,20 +199,12 @@ impl<'a> CardLayout<'a> {
 
     /// True for a replica that does not currently exist.
     pub(super) fn is_absent(&self) -> bool {
-        self.card.status
-            == Label {
-                style: Style::Idle,
-                text: String::new(),
-            }
+        self.card.status == Label { style: Style::Idle, text: String::new() }
     }
 
     fn keeps_content(&self) -> bool {
         !self.is_down()
-            || self
-                .card
-                .rows
-                .iter()
-                .any(|row| row.content == Content::Log && row.chips.len() > 6)
+            || self.card.rows.iter().any(|row| row.content == Content::Log && row.chips.len() > 6)
     }
 
     /// Draws the name, after the icon of its node kind if both fit.
@@ -267,10 +220,7 @@ impl<'a> CardLayout<'a> {
         {
             canvas.draw_path(Paint::Class("p-icon"), Path(outline));
             canvas.taken.push(Rect::around(center, em, em));
-            (rect.x, rect.width) = (
-                rect.x + em * ICON_WIDTH_EMS,
-                rect.width - em * ICON_WIDTH_EMS,
-            );
+            (rect.x, rect.width) = (rect.x + em * ICON_WIDTH_EMS, rect.width - em * ICON_WIDTH_EMS);
         }
         canvas.draw_name(&self.card.name, (rect, Anchor::Start));
     }
@@ -290,9 +240,7 @@ impl<'a> CardLayout<'a> {
             _ => "f-card",
         };
         canvas.draw_rect(Paint::Class(class), self.rect, corner);
-        canvas
-            .targets
-            .add_process((&card.id, &card.name.text), self.rect, corner);
+        canvas.targets.add_process((&card.id, &card.name.text), self.rect, corner);
         self.draw_title(canvas);
         if let Some(remaining) = card.timer.filter(|_| !self.is_down()) {
             let radius = (self.body.height * 0.36).min(canvas.em);
@@ -303,23 +251,12 @@ impl<'a> CardLayout<'a> {
                 remaining,
             );
         }
-        for (row, places) in card
-            .rows
-            .iter()
-            .zip(&self.rows)
-            .filter(|_| self.keeps_content())
-        {
+        for (row, places) in card.rows.iter().zip(&self.rows).filter(|_| self.keeps_content()) {
             rows::draw(canvas, card, row, places, longest_log);
-            let label = Rect {
-                x: self.body.x,
-                width: places.rect.x - self.body.x - 2.0,
-                ..places.rect
-            };
+            let label =
+                Rect { x: self.body.x, width: places.rect.x - self.body.x - 2.0, ..places.rect };
             canvas.try_draw_label(
-                &Label {
-                    style: Style::Plain,
-                    text: row.label.clone(),
-                },
+                &Label { style: Style::Plain, text: row.label.clone() },
                 (label, Anchor::Start),
             );
         }
@@ -338,27 +275,17 @@ impl<'a> CardLayout<'a> {
             }
         }
 
-        let labels = [&card.status]
-            .into_iter()
-            .chain(&card.notes)
-            .chain([&card.tag]);
+        let labels = [&card.status].into_iter().chain(&card.notes).chain([&card.tag]);
         for (index, label) in labels
             .enumerate()
             .filter(|(_, label)| (label.style != Style::Plain) == is_important && !self.is_absent())
         {
-            let mut places: Vec<_> = self
-                .footer_lines
-                .iter()
-                .map(|line| (*line, Anchor::Start))
-                .collect();
+            let mut places: Vec<_> =
+                self.footer_lines.iter().map(|line| (*line, Anchor::Start)).collect();
             if let [first, second] = self.footer_lines[..] {
                 places.push((first.united(second), Anchor::Start));
             }
-            places.extend(
-                self.footer_lines
-                    .iter()
-                    .map(|line| (line.grown(1.0), Anchor::End)),
-            );
+            places.extend(self.footer_lines.iter().map(|line| (line.grown(1.0), Anchor::End)));
             let is_note = (1..=card.notes.len()).contains(&index);
             places.insert(
                 if is_note { places.len() } else { 0 },
@@ -370,10 +297,8 @@ impl<'a> CardLayout<'a> {
             let is_placed = places.into_iter().any(|place| {
                 // Two labels on a line keep their distance.
                 let is_placed = canvas.try_draw_label(label, place);
-                if let Some(last) = canvas
-                    .taken
-                    .last_mut()
-                    .filter(|_| is_placed && !label.text.is_empty())
+                if let Some(last) =
+                    canvas.taken.last_mut().filter(|_| is_placed && !label.text.is_empty())
                 {
                     *last = Rect::around(last.center(), last.width + canvas.em, last.height);
                 }

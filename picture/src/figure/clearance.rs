@@ -12,9 +12,7 @@ impl Canvas {
     }
 
     pub(super) fn is_crossed(&self, rect: Rect) -> bool {
-        self.segments
-            .iter()
-            .any(|ends| crosses(*ends, rect.grown(1.0)))
+        self.segments.iter().any(|ends| crosses(*ends, rect.grown(1.0)))
     }
 
     /// Places a non-empty label with `place`. If only lines obstruct the label, a background patch hides them. `tint` is the colour of the shape under
@@ -36,10 +34,7 @@ impl Canvas {
                 Rect::around(text.center(), text.width + 3.0, text.height),
                 self.element_count() - before,
             );
-            for paint in [Paint::Class("p-ground")]
-                .into_iter()
-                .chain(tint.map(Paint::Wash))
-            {
+            for paint in [Paint::Class("p-ground")].into_iter().chain(tint.map(Paint::Wash)) {
                 self.draw_rect(paint, patch, 2.0);
             }
             self.bring_to_front(before, added_count);

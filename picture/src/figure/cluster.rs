@@ -42,8 +42,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         let length = from.center.distance(to.center).max(1.0);
         let [start, end] =
             [from, to].map(|disc| ((disc.radius + em * HALO_WIDTH) / length).min(0.45));
-        from.center
-            .towards(to.center, start + share * (1.0 - start - end))
+        from.center.towards(to.center, start + share * (1.0 - start - end))
     };
     canvas.layer = Layer::Wires;
     shade_partitions(canvas, drawing, &discs);
@@ -85,59 +84,39 @@ fn split_area(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
     if canvas.is_narrow() {
         let height = ((servers * 1.6 + 3.9) * em).min(area.height * 0.46);
         (
-            Rect {
-                height: area.height - height - 4.0,
-                ..area
-            },
-            Rect {
-                y: area.bottom() - height,
-                height,
-                ..area
-            },
+            Rect { height: area.height - height - 4.0, ..area },
+            Rect { y: area.bottom() - height, height, ..area },
         )
     } else {
         let (width, gap) = (area.width * 0.56, area.width * 0.02);
         (
             Rect { width, ..area },
-            Rect {
-                x: area.x + width + gap,
-                width: area.width - width - gap,
-                ..area
-            },
+            Rect { x: area.x + width + gap, width: area.width - width - gap, ..area },
         )
     }
 }
 
 /// The clients share the leftmost place, and the servers follow clockwise.
 fn lay_out_discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Disc> {
-    let (places, room) = (
-        servers as f64 + 1.0,
-        ring.width - 2.0 * em * (CAPTION_WIDTH + HALO_WIDTH),
-    );
+    let (places, room) =
+        (servers as f64 + 1.0, ring.width - 2.0 * em * (CAPTION_WIDTH + HALO_WIDTH));
     let radius = (ring.height.min(room * 1.2) * 0.62 / places.max(5.0)).clamp(em * 0.8, em * 2.3);
     let unit = |place: usize| on_circle(Point::default(), 1.0, 0.75 + place as f64 / places);
     let highest = (1..=servers).map(|place| unit(place).y).fold(0.5, f64::max);
     let radius_y = ring.height / 2.0 - radius - em * (HALO_WIDTH + 0.2);
-    let radius_x = (room / 2.0 - radius * 0.8)
-        .min(radius_y * 1.7)
-        .max(radius * 3.0);
+    let radius_x = (room / 2.0 - radius * 0.8).min(radius_y * 1.7).max(radius * 3.0);
     let center = |place| {
-        ring.center().shifted(
-            unit(place).x * radius_x - radius * 0.2,
-            unit(place).y / highest * radius_y,
-        )
+        ring.center()
+            .shifted(unit(place).x * radius_x - radius * 0.2, unit(place).y / highest * radius_y)
     };
-    let mut discs: Vec<_> = (1..=servers)
-        .map(|place| Disc {
-            center: center(place),
-            radius,
-        })
-        .collect();
+    let mut discs: Vec<_> =
+        (1..=servers).map(|place| Disc { center: center(place), radius }).collect();
     discs.extend((0..clients).map(|index| Disc {
-        center: center(0).shifted(
-            0.0,
-            (2.0 * index as f64 + 1.0 - clients as f64) * (radius * 0.6 + em * 0.8),
-        ),
+        center:
+            center(0).shifted(
+                0.0,
+                (2.0 * index as f64 + 1.0 - clients as f64) * (radius * 0.6 + em * 0.8),
+            ),
         radius: radius * 0.6,
     }));
     discs
@@ -154,22 +133,9 @@ fn shade_partitions(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
         }
     }
     canvas.stroke(Paint::Class("f-bridge"), bridges, em * 1.3);
-    for (card, disc) in drawing
-        .cards
-        .iter()
-        .zip(discs)
-        .filter(|(card, _)| card.side > 0)
-    {
-        let class = if card.side > 1 {
-            "f-island"
-        } else {
-            "p-ground"
-        };
-        canvas.draw_circle(
-            Paint::Class(class),
-            disc.center,
-            disc.radius + em * HALO_WIDTH,
-        );
+    for (card, disc) in drawing.cards.iter().zip(discs).filter(|(card, _)| card.side > 0) {
+        let class = if card.side > 1 { "f-island" } else { "p-ground" };
+        canvas.draw_circle(Paint::Class(class), disc.center, disc.radius + em * HALO_WIDTH);
     }
 }
 
@@ -184,18 +150,10 @@ fn draw_partition(
     let clockwise = (0..servers).chain((servers..cards.len()).rev());
     let neighbours = clockwise.clone().zip(clockwise.cycle().skip(1));
     let borders = neighbours.filter(|&(card, next)| cards[card].side != cards[next].side);
-    let borders: Vec<_> = borders
-        .map(|(card, next)| discs[card].center.towards(discs[next].center, 0.5))
-        .collect();
+    let borders: Vec<_> =
+        borders.map(|(card, next)| discs[card].center.towards(discs[next].center, 0.5)).collect();
     if let [first, second] = borders[..] {
-        symbols::wall(
-            canvas,
-            &[
-                first,
-                first.towards(second, 0.5).towards(center, 0.5),
-                second,
-            ],
-        );
+        symbols::wall(canvas, &[first, first.towards(second, 0.5).towards(center, 0.5), second]);
         symbols::label_partition(canvas, &borders);
     }
 }
@@ -218,18 +176,12 @@ fn draw_wires(canvas: &mut Canvas, drawing: &Drawing, along: &dyn Fn(u32, f64) -
             cards.reverse();
         }
         let [from, to] = cards.map(|card| (card.id.as_str(), card.name.text.as_str()));
-        canvas
-            .targets
-            .add_connection(from, to, Path::polyline(&ends).0);
+        canvas.targets.add_connection(from, to, Path::polyline(&ends).0);
     }
     let width = canvas.em * (0.9 / drawing.cards.len() as f64).min(0.16);
     canvas.stroke(Paint::Class("f-wire"), intact, width);
     canvas.stroke(Paint::Class("f-cut"), cut, 1.0);
-    canvas.stroke(
-        Paint::Class("f-accent f-line f-calm"),
-        calls,
-        canvas.em * 0.12,
-    );
+    canvas.stroke(Paint::Class("f-accent f-line f-calm"), calls, canvas.em * 0.12);
     canvas.stroke(Paint::Line(Style::Good), votes, canvas.em * 0.16);
 }
 
@@ -238,14 +190,10 @@ fn draw_server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
     let Disc { mut center, radius } = disc;
     let (paint, class) = match card.tag.style {
         Style::Good => (Paint::Solid(Style::Good), "f-text-inverse"),
-        Style::Bad if card.status.style == Style::Waiting => (
-            Paint::Class("f-card is-busy"),
-            text::color_class(Style::Waiting),
-        ),
-        Style::Bad => (
-            Paint::Class("f-card is-down"),
-            text::color_class(Style::Bad),
-        ),
+        Style::Bad if card.status.style == Style::Waiting => {
+            (Paint::Class("f-card is-busy"), text::color_class(Style::Waiting))
+        }
+        Style::Bad => (Paint::Class("f-card is-down"), text::color_class(Style::Bad)),
         Style::Waiting => (Paint::Tint(Style::Waiting), "p-live"),
         _ => (Paint::Class("f-card"), "p-live"),
     };
@@ -264,79 +212,42 @@ fn draw_server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
         );
         center.y -= radius * 0.3;
     }
-    let font = Font {
-        size: (radius * 0.72).round().max(canvas.em),
-        is_bold: true,
-    };
-    canvas.draw_text(
-        font,
-        class,
-        (center, Anchor::Middle),
-        2.0 * radius,
-        &number.to_string(),
-    );
+    let font = Font { size: (radius * 0.72).round().max(canvas.em), is_bold: true };
+    canvas.draw_text(font, class, (center, Anchor::Middle), 2.0 * radius, &number.to_string());
 }
 
 /// A rounded square with a head and shoulders.
 fn draw_client(canvas: &mut Canvas, disc: Disc) {
     let (Disc { center, radius }, mut person) = (disc, Path::default());
-    canvas.draw_rect(
-        Paint::Tint(Style::Active),
-        disc.rect().grown(-radius * 0.06),
-        radius * 0.5,
-    );
+    canvas.draw_rect(Paint::Tint(Style::Active), disc.rect().grown(-radius * 0.06), radius * 0.5);
     canvas.draw_circle(
         Paint::Solid(Style::Active),
         center.shifted(0.0, -radius * 0.28),
         radius * 0.25,
     );
-    person.add_arc(
-        center.shifted(0.0, radius * 0.56),
-        radius * 0.48,
-        -0.25,
-        0.25,
-    );
+    person.add_arc(center.shifted(0.0, radius * 0.56), radius * 0.48, -0.25, 0.25);
     canvas.draw_path(Paint::Solid(Style::Active), person);
 }
 
 /// The name of a client, or the role of a server and its note, on the side that faces outwards.
 fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
-    let (halo, line) = (
-        disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25)),
-        canvas.em * 1.2,
-    );
+    let (halo, line) = (disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25)), canvas.em * 1.2);
     let (x, width, anchor) = if disc.center.x < ring.center().x - disc.radius * 0.3 {
         (ring.x - 3.0, halo.x - ring.x + 3.0, Anchor::End)
     } else {
-        (
-            halo.right(),
-            ring.right() - halo.right() + 4.0,
-            Anchor::Start,
-        )
+        (halo.right(), ring.right() - halo.right() + 4.0, Anchor::Start)
     };
     if card.rows.is_empty() {
         return canvas.draw_name(
             &card.name,
-            (
-                Rect::new(x, disc.center.y - line, width, 2.0 * line),
-                anchor,
-            ),
+            (Rect::new(x, disc.center.y - line, width, 2.0 * line), anchor),
         );
     }
-    let cut_off = Label {
-        style: Style::Bad,
-        text: "cut off".to_owned(),
-    };
-    let mut labels = vec![if card.tag.style == Style::Bad {
-        &card.status
-    } else {
-        &card.tag
-    }];
+    let cut_off = Label { style: Style::Bad, text: "cut off".to_owned() };
+    let mut labels = vec![if card.tag.style == Style::Bad { &card.status } else { &card.tag }];
     let is_contender = matches!(card.tag.style, Style::Good | Style::Waiting);
-    let with_term = Label {
-        style: card.tag.style,
-        text: format!("{}, {}", card.tag.text, card.notes[0].text),
-    };
+    let with_term =
+        Label { style: card.tag.style, text: format!("{}, {}", card.tag.text, card.notes[0].text) };
     if is_contender && !disc.has_room_for_term(canvas, card) {
         if canvas.label_font(Style::Plain).width(&with_term.text) < width {
             labels[0] = &with_term;
@@ -348,10 +259,7 @@ fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     labels.extend(note.or((card.side > 1).then_some(&cut_off)));
     let top = disc.center.y - labels.len() as f64 * line / 2.0;
     for (label, index) in labels.into_iter().zip(0..) {
-        let place = (
-            Rect::new(x, top + f64::from(index) * line, width, line),
-            anchor,
-        );
+        let place = (Rect::new(x, top + f64::from(index) * line, width, line), anchor);
         canvas.place_label_over_lines(None, &mut |canvas| canvas.try_draw_label(label, place));
     }
 }
@@ -364,10 +272,8 @@ fn draw_message_labels(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
     for Token { label, .. } in tokens {
         if !drawn_names.contains(&label.text.as_str()) {
             drawn_names.push(&label.text);
-            let matching_tokens = tokens
-                .iter()
-                .zip(boxes)
-                .filter(|(token, _)| token.label == *label);
+            let matching_tokens =
+                tokens.iter().zip(boxes).filter(|(token, _)| token.label == *label);
             canvas.place_label_over_lines(None, &mut |canvas| {
                 matching_tokens
                     .clone()

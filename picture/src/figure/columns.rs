@@ -32,11 +32,7 @@ fn preferred_size(canvas: &Canvas, card: &Card) -> (f64, f64) {
         let content = match (row.content, row.places) {
             (Content::Outcomes, _) => 10.5,
             (Content::Log, _) => {
-                5.0 + 2.6
-                    * row
-                        .chips
-                        .len()
-                        .max(if row.chips.len() > 6 { 12 } else { 0 }) as f64
+                5.0 + 2.6 * row.chips.len().max(if row.chips.len() > 6 { 12 } else { 0 }) as f64
             }
             (Content::Compartment, _) => 18.0,
             (Content::Keys, _) => 22.0,
@@ -59,10 +55,7 @@ fn preferred_size(canvas: &Canvas, card: &Card) -> (f64, f64) {
         canvas.name_font().width(&card.name.text) / canvas.em + 1.6 + super::card::ICON_WIDTH_EMS;
     (
         width.max(name.min(12.0)).max(
-            if card
-                .rows
-                .iter()
-                .all(|row| row.chips.is_empty() || row.content == Content::Value)
+            if card.rows.iter().all(|row| row.chips.is_empty() || row.content == Content::Value)
                 && width < 3.0
             {
                 9.5
@@ -89,39 +82,25 @@ fn column_length(canvas: &Canvas, cards: &[Card]) -> FlexLength {
             }
             preferred = preferred.max(if is_compact { 3.2 } else { height });
         } else {
-            let words = card
-                .name
-                .text
-                .split(' ')
-                .map(|word| canvas.name_font().width(word));
+            let words = card.name.text.split(' ').map(|word| canvas.name_font().width(word));
             min = min.max((words.fold(0.0, f64::max) / canvas.em).min(7.0) + 1.0);
             preferred = preferred.max(width);
         }
     }
     let growth = if canvas.is_narrow() { 0.12 } else { 0.06 };
-    FlexLength {
-        min: min.min(preferred),
-        preferred,
-        growth: preferred * growth,
-    }
+    FlexLength { min: min.min(preferred), preferred, growth: preferred * growth }
 }
 
 /// The length of the gap after a column.
 fn gap_after_column(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bool) -> FlexLength {
     let outgoing = || {
-        drawing
-            .wires
-            .iter()
-            .filter(|wire| drawing.cards[wire.path[0] as usize].column == column)
+        drawing.wires.iter().filter(|wire| drawing.cards[wire.path[0] as usize].column == column)
     };
     let gates = || outgoing().filter_map(|wire| wire.gate.as_ref());
     let has_gate = gates().any(|gate| !gate.name.is_empty());
     let has_states = gates().any(|gate| !gate.states.is_empty());
     let has_arcs = outgoing().any(|wire| drawing.cards[wire.path[1] as usize].column == column)
-        || drawing
-            .cards
-            .iter()
-            .any(|card| card.column == column && card.shard.is_some());
+        || drawing.cards.iter().any(|card| card.column == column && card.shard.is_some());
     let (min, preferred) = match (canvas.is_narrow(), is_last) {
         (_, true) if !has_arcs => (0.0, 0.0),
         (true, true) => (2.2, 2.6),
@@ -134,25 +113,14 @@ fn gap_after_column(canvas: &Canvas, drawing: &Drawing, column: u32, is_last: bo
         (false, false) if outgoing().any(|wire| wire.is_long) => (4.5, 15.0),
         (false, false) => (2.2, 6.5),
     };
-    FlexLength {
-        min,
-        preferred,
-        growth: f64::from(!is_last),
-    }
+    FlexLength { min, preferred, growth: f64::from(!is_last) }
 }
 
 /// The box of each card.
 pub(super) fn lay_out_cards(canvas: &Canvas, drawing: &Drawing, area: Rect) -> Vec<Rect> {
     let (em, is_narrow) = (canvas.em, canvas.is_narrow());
-    let area = if is_narrow {
-        area.transposed()
-    } else {
-        area.grown(-canvas.em * 0.25)
-    };
-    let columns: Vec<_> = drawing
-        .cards
-        .chunk_by(|card, next| card.column == next.column)
-        .collect();
+    let area = if is_narrow { area.transposed() } else { area.grown(-canvas.em * 0.25) };
+    let columns: Vec<_> = drawing.cards.chunk_by(|card, next| card.column == next.column).collect();
     let mut lengths = Vec::new();
     for (index, cards) in columns.iter().enumerate() {
         lengths.push(column_length(canvas, cards));
@@ -164,11 +132,8 @@ pub(super) fn lay_out_cards(canvas: &Canvas, drawing: &Drawing, area: Rect) -> V
         ));
     }
     let sum = |of: fn(&FlexLength) -> f64| lengths.iter().map(of).sum::<f64>().max(1e-6);
-    let (room, min, preferred) = (
-        area.width / em,
-        sum(|length| length.min),
-        sum(|length| length.preferred),
-    );
+    let (room, min, preferred) =
+        (area.width / em, sum(|length| length.min), sum(|length| length.preferred));
     let fitted = |length: &FlexLength| {
         em * if room > preferred {
             length.preferred + (room - preferred) * length.growth / sum(|length| length.growth)
@@ -189,17 +154,8 @@ pub(super) fn lay_out_cards(canvas: &Canvas, drawing: &Drawing, area: Rect) -> V
         for card in *cards {
             let (width, height) = preferred_size(canvas, card);
             let preferred = if is_narrow { width * 2.2 } else { height } * em;
-            let breadth = if card.id.is_empty() {
-                0.0
-            } else {
-                preferred.min(pitch - spacing)
-            };
-            let rect = Rect::new(
-                x,
-                y + (pitch * weight_of(card) - breadth) / 2.0,
-                length,
-                breadth,
-            );
+            let breadth = if card.id.is_empty() { 0.0 } else { preferred.min(pitch - spacing) };
+            let rect = Rect::new(x, y + (pitch * weight_of(card) - breadth) / 2.0, length, breadth);
             boxes.push(if is_narrow { rect.transposed() } else { rect });
             y += pitch * weight_of(card);
         }

@@ -16,26 +16,16 @@ impl WireCurve {
     fn of(wire: &Wire, frames: &[CardLayout<'_>], canvas: &Canvas) -> Self {
         let frame = |index: usize| &frames[wire.path[index] as usize];
         let along = |point: Point, length: f64| {
-            if canvas.is_narrow() {
-                point.shifted(0.0, length)
-            } else {
-                point.shifted(length, 0.0)
-            }
+            if canvas.is_narrow() { point.shifted(0.0, length) } else { point.shifted(length, 0.0) }
         };
         let distance = |from: Point, to: Point| {
-            if canvas.is_narrow() {
-                to.y - from.y
-            } else {
-                to.x - from.x
-            }
+            if canvas.is_narrow() { to.y - from.y } else { to.x - from.x }
         };
         let mut points = vec![frame(0).stop_position(Stop::Exit, 0, wire.path.last().copied())];
         if frame(0).card.column == frame(1).card.column {
             let (from, to) = (points[0], frame(1).stop_position(Stop::Exit, 0, None));
-            let room = distance(
-                from,
-                Point::new(canvas.sheet.right(), canvas.sheet.bottom()),
-            ) - canvas.em * 0.8;
+            let room = distance(from, Point::new(canvas.sheet.right(), canvas.sheet.bottom()))
+                - canvas.em * 0.8;
             let reach = room.min(canvas.em * 6.5)
                 * 1.3
                 * (0.3 + from.distance(to) / canvas.sheet.height).min(1.0);
@@ -46,10 +36,8 @@ impl WireCurve {
                 .into_iter()
                 .take(1 + usize::from(index + 1 < wire.path.len()));
             for stop in stops {
-                let (from, to) = (
-                    points[points.len() - 1],
-                    frame(index).stop_position(stop, 0, None),
-                );
+                let (from, to) =
+                    (points[points.len() - 1], frame(index).stop_position(stop, 0, None));
                 let reach = (distance(from, to).abs() / 2.0).min(canvas.em * 7.0);
                 points.extend([along(from, reach), along(to, -reach), to]);
             }
@@ -83,14 +71,9 @@ pub(super) fn draw(
 ) -> Option<Rect> {
     let boxes = columns::lay_out_cards(canvas, drawing, area);
     let cards = drawing.cards.iter().zip(&boxes);
-    let frames: Vec<_> = cards
-        .map(|(card, rect)| CardLayout::new(canvas, card, *rect))
-        .collect();
-    let tracks: Vec<_> = drawing
-        .wires
-        .iter()
-        .map(|wire| WireCurve::of(wire, &frames, canvas))
-        .collect();
+    let frames: Vec<_> = cards.map(|(card, rect)| CardLayout::new(canvas, card, *rect)).collect();
+    let tracks: Vec<_> =
+        drawing.wires.iter().map(|wire| WireCurve::of(wire, &frames, canvas)).collect();
     draw_wires(canvas, drawing, &frames, &tracks);
     canvas.layer = Layer::Shapes;
     let longest_log = super::logs::longest_log(&drawing.cards);
@@ -99,13 +82,9 @@ pub(super) fn draw(
         if let Some(shard) = frame.card.shard {
             keys::draw_shard_stripe(canvas, shard, frame.rect);
         }
-        if let Some(ring) = ring.filter(|_| {
-            frame
-                .card
-                .rows
-                .iter()
-                .any(|row| row.content == Content::Keys)
-        }) {
+        if let Some(ring) =
+            ring.filter(|_| frame.card.rows.iter().any(|row| row.content == Content::Keys))
+        {
             keys::draw(canvas, ring, frame.body);
         }
     }
@@ -166,11 +145,7 @@ fn draw_tokens(
             * f64::from(to < from && token.attempt > 0)
             * libm::sin(progress * std::f64::consts::PI).sqrt();
         let point = track.point_at(from + (to - from) * progress);
-        if is_narrow {
-            point.shifted(side_offset, 0.0)
-        } else {
-            point.shifted(0.0, side_offset)
-        }
+        if is_narrow { point.shifted(side_offset, 0.0) } else { point.shifted(0.0, side_offset) }
     };
     let tokens = symbols::tokens(canvas, &drawing.tokens, &token_position);
     symbols::draw_token_labels(canvas, &drawing.tokens, &tokens);
@@ -239,14 +214,10 @@ fn label_wires(canvas: &mut Canvas, drawing: &Drawing, tracks: &[WireCurve]) {
 }
 
 fn draw_gates(canvas: &mut Canvas, drawing: &Drawing, tracks: &[WireCurve]) {
-    let gates = drawing
-        .wires
-        .iter()
-        .zip(tracks)
-        .filter_map(|(wire, track)| {
-            let length = (track.point_at(1.0).x - track.point_at(0.0).x).abs();
-            Some((wire.gate.as_ref()?, track.point_at(0.5), length))
-        });
+    let gates = drawing.wires.iter().zip(tracks).filter_map(|(wire, track)| {
+        let length = (track.point_at(1.0).x - track.point_at(0.0).x).abs();
+        Some((wire.gate.as_ref()?, track.point_at(0.5), length))
+    });
     super::gate::draw(canvas, &gates.collect::<Vec<_>>());
 }
 
@@ -261,19 +232,9 @@ fn draw_partition_lines(canvas: &mut Canvas, frames: &[CardLayout<'_>], area: Re
             let (above, below) = (orient(pair[0].rect), orient(pair[1].rect));
             let y = f64::midpoint(above.bottom(), below.y);
             let is_last = frames.iter().all(|frame| frame.card.column <= card.column);
-            let end = if is_last {
-                orient(area).right()
-            } else {
-                above.right() + canvas.em
-            };
-            let points = [
-                Point::new((above.x - canvas.em).max(2.0), y),
-                Point::new(end, y),
-            ];
-            match partition_lines
-                .last_mut()
-                .filter(|wall| wall.0 + 1 == card.column)
-            {
+            let end = if is_last { orient(area).right() } else { above.right() + canvas.em };
+            let points = [Point::new((above.x - canvas.em).max(2.0), y), Point::new(end, y)];
+            match partition_lines.last_mut().filter(|wall| wall.0 + 1 == card.column) {
                 Some(wall) => *wall = (card.column, [&wall.1[..], &points].concat()),
                 None => partition_lines.push((card.column, points.to_vec())),
             }
@@ -286,10 +247,7 @@ fn draw_partition_lines(canvas: &mut Canvas, frames: &[CardLayout<'_>], area: Re
         }
         symbols::wall(canvas, &points);
         places.extend(
-            points
-                .windows(2)
-                .map(|pair| pair[0].towards(pair[1], 0.5))
-                .chain(points.clone()),
+            points.windows(2).map(|pair| pair[0].towards(pair[1], 0.5)).chain(points.clone()),
         );
     }
     places

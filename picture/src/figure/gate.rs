@@ -47,13 +47,7 @@ impl<'a> Painter<'a> {
         } else {
             length - em * 0.5
         };
-        Self {
-            canvas,
-            gate,
-            center,
-            bar_half_length,
-            available_width,
-        }
+        Self { canvas, gate, center, bar_half_length, available_width }
     }
 
     /// The bar is shut while the gate rejects calls.
@@ -85,11 +79,9 @@ impl<'a> Painter<'a> {
         let em = self.canvas.em;
         let boxes = [side, -side].map(|side| {
             let center = if self.canvas.is_narrow() {
-                self.center
-                    .shifted(side * (self.bar_half_length + em * 0.3 + width / 2.0), 0.0)
+                self.center.shifted(side * (self.bar_half_length + em * 0.3 + width / 2.0), 0.0)
             } else {
-                self.center
-                    .shifted(0.0, side * (self.bar_half_length + em * 0.6 + height / 2.0))
+                self.center.shifted(0.0, side * (self.bar_half_length + em * 0.6 + height / 2.0))
             };
             Rect::around(center, width, height)
         });
@@ -100,17 +92,10 @@ impl<'a> Painter<'a> {
 
     /// Draws the name above the states. Depending on the space, the states form a row or a stack, or only the current state is shown.
     fn draw_heading(&mut self) -> Option<Rect> {
-        let (em, font, gate) = (
-            self.canvas.em,
-            self.canvas.label_font(Style::Plain),
-            self.gate,
-        );
+        let (em, font, gate) = (self.canvas.em, self.canvas.label_font(Style::Plain), self.gate);
         let padding = em * if self.canvas.is_narrow() { 0.7 } else { 1.4 };
         let width_of = |state: &Label| font.width(&state.text) + padding;
-        let current = gate
-            .states
-            .iter()
-            .position(|state| state.style != Style::Idle);
+        let current = gate.states.iter().position(|state| state.style != Style::Idle);
         let current = current.map_or(&[][..], |index| &gate.states[index..=index]);
         let name = font.wrap(&gate.name, self.available_width);
         let name_height = em * LINE_HEIGHT * name.len() as f64;
@@ -120,9 +105,8 @@ impl<'a> Painter<'a> {
             (current, 1, name_height),
             (current, 1, 0.0),
         ] {
-            let lines = states
-                .chunks(per_line)
-                .map(|line| (line, line.iter().map(width_of).sum::<f64>()));
+            let lines =
+                states.chunks(per_line).map(|line| (line, line.iter().map(width_of).sum::<f64>()));
             let width = lines
                 .clone()
                 .map(|(_, width)| width)
@@ -136,13 +120,7 @@ impl<'a> Painter<'a> {
                 self.canvas.draw_text_lines(
                     font,
                     "f-text",
-                    (
-                        Rect {
-                            height: top,
-                            ..rect
-                        },
-                        Anchor::Middle,
-                    ),
+                    (Rect { height: top, ..rect }, Anchor::Middle),
                     &name,
                 );
             }
@@ -189,11 +167,7 @@ impl<'a> Painter<'a> {
         let fallback_box = heading.map(|heading| {
             let side = (heading.center().y - self.center.y).signum();
             let distance = f64::midpoint(heading.height, height) + 1.0;
-            Rect::around(
-                heading.center().shifted(0.0, side * distance),
-                width,
-                height,
-            )
+            Rect::around(heading.center().shifted(0.0, side * distance), width, height)
         });
         let fallback_box = fallback_box.filter(|rect| self.canvas.is_free(*rect, ""));
         let Some(rect) = self.find_free_box(width, height, 1.0).or(fallback_box) else {
@@ -206,14 +180,9 @@ impl<'a> Painter<'a> {
             };
             if self.canvas.try_draw_label(label, (line, Anchor::Middle)) {
                 let track = Rect::new(line.x + em * 0.5, line.bottom(), width - em, em * 0.36);
-                self.canvas
-                    .draw_rect(Paint::Class("f-tray"), track, em * 0.18);
-                let filled = Rect {
-                    width: track.width * level.clamp(0.0, 1.0),
-                    ..track
-                };
-                self.canvas
-                    .draw_rect(Paint::Solid(label.style), filled, em * 0.18);
+                self.canvas.draw_rect(Paint::Class("f-tray"), track, em * 0.18);
+                let filled = Rect { width: track.width * level.clamp(0.0, 1.0), ..track };
+                self.canvas.draw_rect(Paint::Solid(label.style), filled, em * 0.18);
             }
         }
         self.canvas.taken.push(rect);

@@ -45,11 +45,8 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
     }];
     let total = ranges.last().map_or(1.0, |range| range.end);
     let height = (area.height * 0.2).clamp(em * 1.2, em * 3.4);
-    let bars: &[(&str, f64)] = if is_moving {
-        &[("before", -1.0), ("after", 1.0)]
-    } else {
-        &[("shard of each key", 0.0)]
-    };
+    let bars: &[(&str, f64)] =
+        if is_moving { &[("before", -1.0), ("after", 1.0)] } else { &[("shard of each key", 0.0)] };
     for &(title, side) in bars {
         let middle = area.center().y + side * (area.height * 0.2).max(height * 0.6);
         let cell = |from: f64, to: f64| {
@@ -70,10 +67,7 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
                 shard(&run[0]),
             );
         }
-        let label = Label {
-            style: Style::Plain,
-            text: title.to_owned(),
-        };
+        let label = Label { style: Style::Plain, text: title.to_owned() };
         canvas.try_label_beside(
             &label,
             cell(0.0, total),
@@ -87,23 +81,15 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
 fn draw_migration_arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
     let (em, total) = (canvas.em, ranges.last().map_or(1.0, |range| range.end));
     let reach = (area.height * 0.2).max(height * 0.6) - height / 2.0 - 3.0;
-    for range in ranges
-        .iter()
-        .filter(|range| range.from != range.to && reach > 3.0)
-    {
-        let center = area.center().shifted(
-            area.width * (f64::midpoint(range.start, range.end) / total - 0.5),
-            0.0,
-        );
+    for range in ranges.iter().filter(|range| range.from != range.to && reach > 3.0) {
+        let center = area
+            .center()
+            .shifted(area.width * (f64::midpoint(range.start, range.end) / total - 0.5), 0.0);
         let (tip, wing) = (center.shifted(0.0, reach), (em * 0.3).min(reach));
         let mut path = Path::polyline(&[center.shifted(0.0, -reach), tip]);
         path.add_polyline(&[tip.shifted(-wing, -wing), tip, tip.shifted(wing, -wing)]);
         canvas.stroke(
-            if range.has_moved {
-                Paint::Line(Style::Network)
-            } else {
-                Paint::Dashed(Style::Idle)
-            },
+            if range.has_moved { Paint::Line(Style::Network) } else { Paint::Dashed(Style::Idle) },
             path,
             2.0,
         );
@@ -155,16 +141,9 @@ fn draw_hash_ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
             draw_shard_cell(canvas, rect, range.to);
         }
     }
-    let text = if state.moving > 0 {
-        "outer arcs move"
-    } else {
-        "hash ring"
-    };
+    let text = if state.moving > 0 { "outer arcs move" } else { "hash ring" };
     canvas.try_draw_label(
-        &Label {
-            style: Style::Plain,
-            text: text.to_owned(),
-        },
+        &Label { style: Style::Plain, text: text.to_owned() },
         (Rect::around(center, radius, radius * 0.7), Anchor::Middle),
     );
 }

@@ -20,31 +20,14 @@ fn draw_entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text
     };
     let [x, y, width, height] = [rect.x, rect.y, rect.width, rect.height].map(f64::round);
     let class = format!("f-term-{} f-entry{state}", term % TERM_COLOURS);
-    canvas.push(Element::rect(
-        class,
-        Rect::new(x, y, width, height),
-        corner_radius,
-    ));
+    canvas.push(Element::rect(class, Rect::new(x, y, width, height), corner_radius));
     let font = canvas.label_font(Style::Plain);
     if font.size <= rect.height + 1.0 {
-        let class = if style == Style::Bad {
-            text::color_class(style)
-        } else {
-            "p-live"
-        };
-        canvas.draw_text(
-            font,
-            class,
-            (rect.center(), Anchor::Middle),
-            rect.width,
-            text,
-        );
+        let class = if style == Style::Bad { text::color_class(style) } else { "p-live" };
+        canvas.draw_text(font, class, (rect.center(), Anchor::Middle), rect.width, text);
     }
     if style == Style::Bad {
-        let (corner, radius) = (
-            Point::new(rect.right() - 2.0, rect.y + 1.0),
-            canvas.em * 0.36,
-        );
+        let (corner, radius) = (Point::new(rect.right() - 2.0, rect.y + 1.0), canvas.em * 0.36);
         super::symbols::draw_status_disc(canvas, style, corner, radius);
     }
 }
@@ -56,10 +39,8 @@ pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect, longest_l
     let widest = if is_tight { "0000" } else { "#0000" };
     let columns = ((rect.width / (font.width(widest) + canvas.em * 0.28)) as usize).clamp(1, count);
     let lines = ((rect.height / (canvas.em * 1.25)) as usize).clamp(1, count.div_ceil(columns));
-    let (width, height) = (
-        rect.width / columns as f64,
-        (rect.height / lines as f64).min(canvas.em * 2.2),
-    );
+    let (width, height) =
+        (rect.width / columns as f64, (rect.height / lines as f64).min(canvas.em * 2.2));
     let top = rect.center().y - height * lines as f64 / 2.0;
     let visible_entries = row
         .chips
@@ -75,10 +56,8 @@ pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect, longest_l
             height,
         );
         canvas.taken.push(cell);
-        let text = chip
-            .text
-            .strip_prefix('#')
-            .filter(|_| is_tight || chip.text.len() > widest.len());
+        let text =
+            chip.text.strip_prefix('#').filter(|_| is_tight || chip.text.len() > widest.len());
         draw_entry(
             canvas,
             cell.grown(-canvas.em * 0.13),
@@ -108,11 +87,7 @@ struct Grid {
 impl Grid {
     fn column_rect(&self, column: u32) -> Rect {
         let width = self.rect.width / f64::from(self.columns);
-        Rect {
-            x: self.rect.x + f64::from(column) * width,
-            width,
-            ..self.rect
-        }
+        Rect { x: self.rect.x + f64::from(column) * width, width, ..self.rect }
     }
 }
 
@@ -138,19 +113,11 @@ pub(super) fn draw_table(canvas: &mut Canvas, servers: &[Card], table: &LogTable
         columns: servers[0].rows[0].chips.len() as u32,
         row_height: pitch,
     };
-    draw_indexes(
-        canvas,
-        table,
-        &grid,
-        Rect::new(area.x, top, gutter, line_height),
-    );
+    draw_indexes(canvas, table, &grid, Rect::new(area.x, top, gutter, line_height));
     for (card, number) in servers.iter().zip(1..) {
         let y = grid.rect.y + f64::from(number - 1) * pitch;
         if pitch >= em {
-            let name = Label {
-                style: card.name.style,
-                text: format!("Log {number}"),
-            };
+            let name = Label { style: card.name.style, text: format!("Log {number}") };
             canvas.draw_name(&name, (Rect::new(area.x, y, gutter, pitch), Anchor::Start));
         }
         draw_server_log(canvas, card, &grid, y + pitch / 2.0);
@@ -185,17 +152,10 @@ fn draw_indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect
             );
         }
         if let Some((_, copies)) = table.marked.as_ref().filter(|(marked, _)| *marked == index) {
-            let frame = rect.united(Rect {
-                y: corner.y,
-                ..rect
-            });
+            let frame = rect.united(Rect { y: corner.y, ..rect });
             canvas.draw_rect(Paint::Class("f-band"), frame, canvas.em * 0.4);
             let foot = [frame.x + 2.0, frame.right() - 2.0].map(|x| Point::new(x, frame.bottom()));
-            canvas.stroke(
-                Paint::Line(copies.style),
-                Path::polyline(&foot),
-                canvas.em * 0.16,
-            );
+            canvas.stroke(Paint::Line(copies.style), Path::polyline(&foot), canvas.em * 0.16);
             canvas.try_label_beside(copies, frame, &[(0.0, 1.0)]);
         }
     }
@@ -212,32 +172,18 @@ fn draw_server_log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
             height,
         )
     };
-    let filled = row
-        .chips
-        .iter()
-        .filter(|chip| chip.style != Style::Plain)
-        .count() as u32;
-    let rest = Rect {
-        width: grid.rect.right() - cell(filled).x - em * 0.4,
-        ..cell(filled)
-    }
-    .shifted(em * 0.4, 0.0);
+    let filled = row.chips.iter().filter(|chip| chip.style != Style::Plain).count() as u32;
+    let rest = Rect { width: grid.rect.right() - cell(filled).x - em * 0.4, ..cell(filled) }
+        .shifted(em * 0.4, 0.0);
     let is_inline =
         !note.text.is_empty() && canvas.try_draw_label(note, (rest.grown(1.0), Anchor::Start));
-    for ((chip, term), column) in row
-        .chips
-        .iter()
-        .zip(&row.terms)
-        .zip(0..if is_inline { filled } else { grid.columns })
+    for ((chip, term), column) in
+        row.chips.iter().zip(&row.terms).zip(0..if is_inline { filled } else { grid.columns })
     {
         draw_entry(canvas, cell(column), (chip.style, *term), &chip.text);
     }
     if !is_inline {
-        let below = Rect {
-            y: y + height / 2.0,
-            height: grid.row_height - height,
-            ..grid.rect
-        };
+        let below = Rect { y: y + height / 2.0, height: grid.row_height - height, ..grid.rect };
         canvas.try_draw_label(note, (below, Anchor::Start));
     }
 }
@@ -253,18 +199,9 @@ fn draw_legend(
 ) {
     let (font, em, y) = (canvas.label_font(Style::Plain), canvas.em, area.center().y);
     let title = format!("Entries by {}", table.epoch);
-    canvas.draw_text(
-        font,
-        "f-text",
-        (Point::new(area.x, y), Anchor::Start),
-        area.width,
-        &title,
-    );
+    canvas.draw_text(font, "f-text", (Point::new(area.x, y), Anchor::Start), area.width, &title);
     if let Some((index, copies)) = table.marked.as_ref().filter(|_| !has_footer) {
-        let (end, text) = (
-            Point::new(area.right(), y),
-            format!("entry {index} {}", copies.text),
-        );
+        let (end, text) = (Point::new(area.right(), y), format!("entry {index} {}", copies.text));
         let room = area.width - font.width(&title) - em;
         return canvas.draw_text(
             font,
@@ -280,18 +217,12 @@ fn draw_legend(
     let pending = (conflicting.is_none() || has_style(Style::Waiting))
         .then_some((Style::Waiting, "uncommitted"));
     let mut right = area.right();
-    for (style, word) in [conflicting, pending, Some((Style::Good, "committed"))]
-        .into_iter()
-        .flatten()
+    for (style, word) in
+        [conflicting, pending, Some((Style::Good, "committed"))].into_iter().flatten()
     {
         let x = right - font.width(word) - em * 1.5;
         if x > area.x + font.width(&title) + em * 0.5 {
-            draw_entry(
-                canvas,
-                Rect::new(x, y - em * 0.45, em, em * 0.9),
-                (style, 0),
-                "",
-            );
+            draw_entry(canvas, Rect::new(x, y - em * 0.45, em, em * 0.9), (style, 0), "");
             canvas.draw_text(
                 font,
                 "p-faint",

@@ -53,10 +53,8 @@ fn paint(figure: &Figure, width: f64, height: f64) -> (Scene, targets::ClickTarg
     match &figure.body {
         Body::Request(trace) => {
             let (headline, reason) = (&trace.caption.headline, &trace.caption.reason);
-            (label, margin) = (
-                format!("{title}. {headline}. {reason} {description}"),
-                STEPPER_WIDTH,
-            );
+            (label, margin) =
+                (format!("{title}. {headline}. {reason} {description}"), STEPPER_WIDTH);
         }
         Body::Ring(state) => ring = Some(state),
         _ => {}
@@ -79,9 +77,8 @@ pub(crate) fn colored_names(figure: &Figure) -> Vec<(String, &'static str)> {
     let cards = drawing.cards.iter().map(|card| card.name.clone());
     let names = cards.chain(drawing.lanes.iter().map(|lane| lane.name.clone()));
     let colored = names.filter(|name| name.style != Style::Plain && !name.text.is_empty());
-    let mut classes: Vec<_> = colored
-        .map(|name| (name.text, text::color_class(name.style)))
-        .collect();
+    let mut classes: Vec<_> =
+        colored.map(|name| (name.text, text::color_class(name.style))).collect();
     netsplit_base::sort::by_key(&mut classes, |(name, _)| !name.len());
     classes
 }

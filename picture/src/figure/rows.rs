@@ -43,12 +43,7 @@ impl Grid {
         let rows = count.div_ceil(columns.max(1)).max(1);
         let size = [count.div_ceil(rows), rows].map(|cells| (f64::from(cells) - 1.0) * pitch);
         let first = rect.center().shifted(-size[0] / 2.0, -size[1] / 2.0);
-        Self {
-            first_center: first,
-            pitch,
-            rows,
-            count,
-        }
+        Self { first_center: first, pitch, rows, count }
     }
 
     pub(super) fn cell_center(&self, index: u32) -> Point {
@@ -108,25 +103,15 @@ impl RowLayout {
         let line_height = canvas.em * CAPTION_HEIGHT_EMS;
         let caption_height = line_height
             * f64::from(has_captions(row) && inner.height >= line_height + canvas.em * 0.8);
-        let rect = Rect {
-            y: inner.y + caption_height,
-            height: inner.height - caption_height,
-            ..inner
-        };
-        Self {
-            outer,
-            caption_height,
-            ..Self::for_dots(canvas, row, rect)
-        }
+        let rect =
+            Rect { y: inner.y + caption_height, height: inner.height - caption_height, ..inner };
+        Self { outer, caption_height, ..Self::for_dots(canvas, row, rect) }
     }
 
     /// Writes each caption just above its dots, or else at its end of the row.
     pub(super) fn draw_captions(&self, canvas: &mut Canvas, row: &Row) {
         let (slots, middle) = (self.slots, self.rect.center().y);
-        let height = self
-            .queue_background
-            .height
-            .max(slots.pitch * f64::from(slots.rows));
+        let height = self.queue_background.height.max(slots.pitch * f64::from(slots.rows));
         let line = Rect {
             y: middle - height / 2.0 - self.caption_height,
             height: self.caption_height,
@@ -137,11 +122,7 @@ impl RowLayout {
             (slots.first_center.x - slots.pitch * 0.4, Anchor::End),
         ];
         for (caption, (x, anchor)) in row.captions.iter().zip(starts).rev() {
-            let above = Rect {
-                x,
-                width: line.right() - x,
-                ..line
-            };
+            let above = Rect { x, width: line.right() - x, ..line };
             if !canvas.try_draw_label(caption, (above, Anchor::Start)) {
                 canvas.try_draw_label(caption, (line, anchor));
             }
@@ -150,21 +131,12 @@ impl RowLayout {
 
     fn for_dots(canvas: &Canvas, row: &Row, rect: Rect) -> Self {
         let pitch = canvas.token_radius() * 2.25;
-        let mut layout = Self {
-            rect,
-            ..Self::default()
-        };
+        let mut layout = Self { rect, ..Self::default() };
         let mut slots = rect;
         if row.queue_scale > 0 {
             let share = if row.places > 40 { 0.55 } else { 0.45 };
-            let preferred_grid = Grid::new(
-                Rect {
-                    width: rect.width * share,
-                    ..rect
-                },
-                row.places,
-                pitch,
-            );
+            let preferred_grid =
+                Grid::new(Rect { width: rect.width * share, ..rect }, row.places, pitch);
             // Even a few slots leave room for their caption.
             let caption_width = (canvas.em * 4.8).min(rect.width * 0.55)
                 * f64::from(row.places > 0 && has_captions(row));
@@ -172,15 +144,8 @@ impl RowLayout {
                 * f64::from(preferred_grid.count.div_ceil(preferred_grid.rows))
                 + 0.5)
                 .max(caption_width);
-            slots = Rect {
-                x: rect.right() - width,
-                width,
-                ..rect
-            };
-            layout.queue_background = Rect {
-                width: rect.width - width - canvas.em * 0.5,
-                ..rect
-            };
+            slots = Rect { x: rect.right() - width, width, ..rect };
+            layout.queue_background = Rect { width: rect.width - width - canvas.em * 0.5, ..rect };
             layout.queue = Grid::new(
                 layout.queue_background.grown(-2.0),
                 row.queue_scale,
@@ -191,11 +156,9 @@ impl RowLayout {
                     * ((layout.queue_background.width - 4.0) / layout.queue.pitch) as u32;
             }
             let height = f64::from(layout.queue.rows) * layout.queue.pitch;
-            layout.queue.first_center = Point::new(
-                layout.queue_background.right() - 2.0,
-                rect.center().y + height / 2.0,
-            )
-            .shifted(-layout.queue.pitch / 2.0, -layout.queue.pitch / 2.0);
+            layout.queue.first_center =
+                Point::new(layout.queue_background.right() - 2.0, rect.center().y + height / 2.0)
+                    .shifted(-layout.queue.pitch / 2.0, -layout.queue.pitch / 2.0);
             layout.queue_background = Rect::around(
                 layout.queue_background.center(),
                 layout.queue_background.width,
@@ -226,13 +189,10 @@ impl RowLayout {
         if row.queue_scale == 0 {
             return Point::new(self.rect.x + radius, y);
         }
-        let queued_cells = self
-            .queue
-            .scaled_cell_count(queue_length(row), full_queue_length(row));
+        let queued_cells = self.queue.scaled_cell_count(queue_length(row), full_queue_length(row));
         let tail = self.queue.cell_center(queued_cells * u32::from(!is_head)).x;
         Point::new(
-            tail.max(self.queue_background.x + radius)
-                .min(self.queue_background.right() - radius),
+            tail.max(self.queue_background.x + radius).min(self.queue_background.right() - radius),
             y,
         )
     }
@@ -259,21 +219,11 @@ pub(super) fn draw(
         Content::Work | Content::Pool | Content::Compartment => {
             if row.content == Content::Compartment {
                 canvas.draw_rect(Paint::Class("p-ground"), places.outer, canvas.em * 0.4);
-                canvas.draw_rect(
-                    Paint::Line(row.captions[1].style),
-                    places.outer,
-                    canvas.em * 0.4,
-                );
+                canvas.draw_rect(Paint::Line(row.captions[1].style), places.outer, canvas.em * 0.4);
             }
             if row.queue_scale > 0 {
-                canvas.draw_rect(
-                    Paint::Class("f-tray"),
-                    places.queue_background,
-                    canvas.em * 0.5,
-                );
-                places
-                    .queue
-                    .draw_dot_runs(canvas, &row.queue, full_queue_length(row));
+                canvas.draw_rect(Paint::Class("f-tray"), places.queue_background, canvas.em * 0.5);
+                places.queue.draw_dot_runs(canvas, &row.queue, full_queue_length(row));
             } else if row.places == 0 {
                 canvas.stroke(
                     Paint::Class("f-wire"),
@@ -283,9 +233,7 @@ pub(super) fn draw(
             }
             let used = places.slots.draw_dot_runs(canvas, &row.slots, row.places);
             if row.content != Content::Work {
-                places
-                    .slots
-                    .draw_dots(canvas, Paint::Class("f-free"), used..places.slots.count);
+                places.slots.draw_dots(canvas, Paint::Class("f-free"), used..places.slots.count);
             }
         }
         Content::Outcomes => draw_outcomes(canvas, row, rect),
@@ -311,20 +259,10 @@ fn draw_outcomes(canvas: &mut Canvas, row: &Row, rect: Rect) {
     let pitch = (canvas.token_radius() * 1.5).min(rect.height);
     let count = ((rect.width - canvas.token_radius() * 0.6) / pitch) as usize;
     let width = pitch * row.chips.len().min(count) as f64;
-    canvas.taken.push(Rect::new(
-        rect.x,
-        rect.center().y - pitch / 2.0,
-        width,
-        pitch,
-    ));
+    canvas.taken.push(Rect::new(rect.x, rect.center().y - pitch / 2.0, width, pitch));
     for (chip, index) in row.chips.iter().take(count).zip(0..) {
         let x = rect.x + (f64::from(index) + 0.5) * pitch;
-        symbols::draw_status_disc(
-            canvas,
-            chip.style,
-            Point::new(x, rect.center().y),
-            pitch * 0.43,
-        );
+        symbols::draw_status_disc(canvas, chip.style, Point::new(x, rect.center().y), pitch * 0.43);
     }
 }
 
@@ -385,11 +323,7 @@ fn draw_log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
     let entry_width = font.width("000") + canvas.em * 0.55;
     let columns = ((rect.width / entry_width) as usize).max(1);
     let height = (canvas.em * 2.1).min(rect.height + 2.0);
-    let rows = if columns < 8 {
-        ((rect.height / height) as usize).clamp(1, 4)
-    } else {
-        1
-    };
+    let rows = if columns < 8 { ((rect.height / height) as usize).clamp(1, 4) } else { 1 };
     let visible_entries = &chips[chips.len().saturating_sub(columns * rows)..];
     let width =
         (rect.width / columns.min(visible_entries.len().max(6)) as f64).min(entry_width * 1.4);
@@ -403,17 +337,11 @@ fn draw_log(canvas: &mut Canvas, chips: &[Label], rect: Rect) {
         );
         canvas.taken.push(cell);
         // The last three digits tell neighbours apart.
-        let text = entry
-            .text
-            .get(entry.text.len().saturating_sub(3)..)
-            .unwrap_or_default()
-            .to_owned();
+        let text =
+            entry.text.get(entry.text.len().saturating_sub(3)..).unwrap_or_default().to_owned();
         draw_chip(
             canvas,
-            &Label {
-                style: entry.style,
-                text,
-            },
+            &Label { style: entry.style, text },
             cell.grown(-(height * 0.07).min(2.0)),
         );
     }

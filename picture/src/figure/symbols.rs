@@ -7,14 +7,8 @@ use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
 /// Above, below, right and left.
-pub(super) const SIDES: [(f64, f64); 6] = [
-    (0.0, -1.0),
-    (0.0, 1.0),
-    (1.0, 0.0),
-    (-1.0, 0.0),
-    (-1.0, -1.0),
-    (-1.0, 1.0),
-];
+pub(super) const SIDES: [(f64, f64); 6] =
+    [(0.0, -1.0), (0.0, 1.0), (1.0, 0.0), (-1.0, 0.0), (-1.0, -1.0), (-1.0, 1.0)];
 
 /// A disc with the symbol of its style: a tick, a cross, a clock or a dash.
 pub(super) fn draw_status_disc(canvas: &mut Canvas, style: Style, center: Point, radius: f64) {
@@ -43,17 +37,10 @@ pub(super) fn disc_avoiding_text(canvas: &Canvas, center: Point, radius: f64) ->
     let min_radius = radius * 0.65;
     let places = (0..24).flat_map(|step| {
         let distance = f64::from(step) * canvas.em / 6.0;
-        SIDES[..4]
-            .iter()
-            .map(move |(dx, dy)| center.shifted(dx * distance, dy * distance))
+        SIDES[..4].iter().map(move |(dx, dy)| center.shifted(dx * distance, dy * distance))
     });
-    let room = |at: Point| {
-        canvas
-            .texts
-            .iter()
-            .map(|text| text.distance(at) - 2.0)
-            .fold(radius, f64::min)
-    };
+    let room =
+        |at: Point| canvas.texts.iter().map(|text| text.distance(at) - 2.0).fold(radius, f64::min);
     places
         .map(|at| (at, room(at)))
         .find(|(_, room)| *room >= min_radius)
@@ -125,42 +112,24 @@ pub(super) fn wall(canvas: &mut Canvas, points: &[Point]) {
         canvas.reserve_line([pair[0], pair[1]]);
         let length = pair[0].distance(pair[1]).max(1.0);
         let steps = (length / (canvas.em * 0.7)).ceil();
-        let (dx, dy) = (
-            (pair[1].y - pair[0].y) / length,
-            (pair[0].x - pair[1].x) / length,
-        );
+        let (dx, dy) = ((pair[1].y - pair[0].y) / length, (pair[0].x - pair[1].x) / length);
         for step in 0..=steps as u32 {
             let side = canvas.em * if zigzag.len() % 2 == 0 { 0.2 } else { -0.2 };
             zigzag.push(
-                pair[0]
-                    .towards(pair[1], f64::from(step) / steps)
-                    .shifted(dx * side, dy * side),
+                pair[0].towards(pair[1], f64::from(step) / steps).shifted(dx * side, dy * side),
             );
         }
         zigzag.pop();
     }
-    canvas.stroke(
-        Paint::Line(Style::Bad),
-        Path::polyline(&zigzag),
-        canvas.em * 0.18,
-    );
+    canvas.stroke(Paint::Line(Style::Bad), Path::polyline(&zigzag), canvas.em * 0.18);
 }
 
 /// Names a network partition at the first of these points that has room.
 pub(super) fn label_partition(canvas: &mut Canvas, points: &[Point]) {
-    let text = if canvas.is_narrow() {
-        "partition"
-    } else {
-        "network partition"
-    };
-    let label = Label {
-        style: Style::Bad,
-        text: text.to_owned(),
-    };
+    let text = if canvas.is_narrow() { "partition" } else { "network partition" };
+    let label = Label { style: Style::Bad, text: text.to_owned() };
     let size = canvas.em * 0.6;
-    points
-        .iter()
-        .any(|at| canvas.try_label_beside(&label, Rect::around(*at, size, size), &SIDES));
+    points.iter().any(|at| canvas.try_label_beside(&label, Rect::around(*at, size, size), &SIDES));
 }
 
 /// An ease-in-out curve for a progress from 0 to 1.

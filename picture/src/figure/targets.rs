@@ -40,8 +40,7 @@ impl ClickTargets {
             data: Some(("data-lane", id.to_owned())),
             ..Group::of(vec![Element::rect("f-target", lane, 7.0)])
         };
-        self.lanes
-            .push(Element::group("p-press", group).titled(label.to_owned()));
+        self.lanes.push(Element::group("p-press", group).titled(label.to_owned()));
     }
 
     /// Adds a connection that the figure draws along this path.
@@ -54,12 +53,7 @@ impl ClickTargets {
         if from.0 != to.0 {
             let id = format!("{}->{}", from.0, to.0);
             let label = format!("{} \u{2194} {}", from.1, to.1);
-            add_target_shape(
-                &mut self.connections,
-                id,
-                label,
-                Element::path("f-link", path),
-            );
+            add_target_shape(&mut self.connections, id, label, Element::path("f-link", path));
         }
     }
 
@@ -90,9 +84,7 @@ impl ClickTargets {
             buttons(self.processes, "data-part", 0),
             buttons(self.messages, "data-message", -1),
         ];
-        layers
-            .map(|layer| Element::group("", Group::of(layer)))
-            .into()
+        layers.map(|layer| Element::group("", Group::of(layer))).into()
     }
 }
 
@@ -108,9 +100,7 @@ fn buttons(
             tabindex: Some(if index == 0 { first_tabindex } else { -1 }),
             ..Group::of(target.shapes)
         };
-        Element::group("p-press", group)
-            .keyed(target.id)
-            .titled(target.label)
+        Element::group("p-press", group).keyed(target.id).titled(target.label)
     });
     buttons.collect()
 }

@@ -22,11 +22,7 @@ pub(super) struct Font {
 
 impl Font {
     fn face(self) -> Face {
-        if self.is_bold {
-            Face::Name
-        } else {
-            Face::Detail
-        }
+        if self.is_bold { Face::Name } else { Face::Detail }
     }
 
     pub(super) fn width(self, text: &str) -> f64 {
@@ -50,10 +46,7 @@ impl Font {
     }
 
     pub(super) fn max_line_width(self, lines: &[String]) -> f64 {
-        lines
-            .iter()
-            .map(|line| self.width(line))
-            .fold(0.0, f64::max)
+        lines.iter().map(|line| self.width(line)).fold(0.0, f64::max)
     }
 }
 
@@ -84,19 +77,12 @@ fn word_count(text: &str) -> usize {
 impl Canvas {
     /// The font of a name.
     pub(super) fn name_font(&self) -> Font {
-        Font {
-            size: self.em,
-            is_bold: true,
-        }
+        Font { size: self.em, is_bold: true }
     }
 
     /// The font of a label, which is bold unless the style is plain.
     pub(super) fn label_font(&self, style: Style) -> Font {
-        let size = if self.em > 14.0 {
-            (self.em * 0.92).round()
-        } else {
-            self.em
-        };
+        let size = if self.em > 14.0 { (self.em * 0.92).round() } else { self.em };
         Font {
             size,
             is_bold: matches!(style, Style::Bad | Style::Waiting | Style::Repeat) && self.em > 13.0,
@@ -130,10 +116,8 @@ impl Canvas {
                 ));
             }
 
-            let at = Point::new(
-                snap_to_half_pixel(at.x),
-                snap_to_half_pixel(at.y + font.size * 0.35),
-            );
+            let at =
+                Point::new(snap_to_half_pixel(at.x), snap_to_half_pixel(at.y + font.size * 0.35));
             self.push_text(Element::words(
                 format!("{class} {SIZE_CLASS_PREFIX}{}", font.size),
                 face,
@@ -164,8 +148,7 @@ impl Canvas {
             let at = Point::new(x, top + (f64::from(index) + 0.5) * font.line_height());
             self.draw_text(font, class, (at, anchor), rect.width, line);
         }
-        self.taken
-            .push(Rect::new(left, top + 1.0, width, height - 2.0));
+        self.taken.push(Rect::new(left, top + 1.0, width, height - 2.0));
     }
 
     /// Draws a name in a box, on as many lines as it needs and the box has. A numbered name that does not fit keeps its number.
@@ -177,10 +160,7 @@ impl Canvas {
         };
         let mut lines = font.wrap(&name.text, rect.width);
         if !fits(font, &lines) {
-            font = Font {
-                is_bold: false,
-                ..self.label_font(Style::Plain)
-            };
+            font = Font { is_bold: false, ..self.label_font(Style::Plain) };
             lines = font.wrap(&name.text, rect.width);
         }
         if !fits(font, &lines) {
@@ -197,11 +177,7 @@ impl Canvas {
         }
         self.draw_text_lines(
             font,
-            if name.style == Style::Plain {
-                "p-live"
-            } else {
-                color_class(name.style)
-            },
+            if name.style == Style::Plain { "p-live" } else { color_class(name.style) },
             place,
             &lines,
         );
@@ -219,20 +195,10 @@ impl Canvas {
     pub(super) fn try_draw_label(&mut self, label: &Label, (rect, anchor): (Rect, Anchor)) -> bool {
         let preferred_font = self.label_font(label.style);
         label.text.is_empty()
-            || [
-                preferred_font,
-                Font {
-                    is_bold: false,
-                    ..preferred_font
-                },
-            ]
-            .into_iter()
-            .any(|font| {
+            || [preferred_font, Font { is_bold: false, ..preferred_font }].into_iter().any(|font| {
                 let lines = font.wrap(&label.text, rect.width);
-                let (width, height) = (
-                    font.max_line_width(&lines),
-                    font.line_height() * lines.len() as f64,
-                );
+                let (width, height) =
+                    (font.max_line_width(&lines), font.line_height() * lines.len() as f64);
                 let mut bounds = Rect::around(rect.center(), width, height - 2.0);
                 match anchor {
                     Anchor::Start => bounds.x = rect.x,
@@ -260,10 +226,8 @@ impl Canvas {
         let full_width = font.width(&label.text);
         for room in [full_width, full_width * 0.65] {
             let lines = font.wrap(&label.text, room + 0.1);
-            let (width, height) = (
-                font.max_line_width(&lines),
-                font.line_height() * lines.len() as f64,
-            );
+            let (width, height) =
+                (font.max_line_width(&lines), font.line_height() * lines.len() as f64);
             for (dx, dy) in sides {
                 let center = around.center().shifted(
                     dx * (around.width + width + 8.0) / 2.0,
@@ -297,11 +261,7 @@ impl Canvas {
     }
 
     fn callout_band(&self) -> Rect {
-        let height = if self.is_narrow() {
-            36.0
-        } else {
-            self.em * 2.3
-        };
+        let height = if self.is_narrow() { 36.0 } else { self.em * 2.3 };
         Rect::new(6.0, 0.0, self.sheet.width - 12.0, height)
     }
 
@@ -310,12 +270,7 @@ impl Canvas {
         let band = self.callout_band();
         self.words = word_count(&callout.text);
         self.taken.push(band.shifted(0.0, -4.0));
-        Rect::new(
-            band.x,
-            band.height + 2.0,
-            band.width,
-            self.sheet.height - band.height - 7.0,
-        )
+        Rect::new(band.x, band.height + 2.0, band.width, self.sheet.height - band.height - 7.0)
     }
 
     /// The font and lines of a callout. A long text gets a smaller or lighter font, so that the figure below it never moves.
@@ -327,10 +282,7 @@ impl Canvas {
         let (mut lines, mut max_lines) = (font.wrap(text, width), 2);
         for is_bold in [true, false] {
             if lines.len() > max_lines {
-                font = Font {
-                    size: self.em,
-                    is_bold,
-                };
+                font = Font { size: self.em, is_bold };
                 lines = font.wrap(text, width);
                 max_lines = if self.is_narrow() { 3 } else { 2 };
             }
@@ -359,11 +311,7 @@ impl Canvas {
         let rect = Rect { x, width, ..band }.shifted(0.0, -1.0);
         self.draw_text_lines(
             font,
-            if callout.style == Style::Plain {
-                "p-live"
-            } else {
-                color_class(callout.style)
-            },
+            if callout.style == Style::Plain { "p-live" } else { color_class(callout.style) },
             (rect, Anchor::Middle),
             &lines,
         );

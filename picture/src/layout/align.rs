@@ -37,9 +37,7 @@ pub(super) fn align(grid: &mut Grid) {
 
 /// The length of the longest layer when its items are packed with minimum gaps.
 pub(super) fn max_layer_length(grid: &Grid) -> f64 {
-    (0..grid.layers.len())
-        .map(|layer| pack_layer(grid, layer).1)
-        .fold(0.0, f64::max)
+    (0..grid.layers.len()).map(|layer| pack_layer(grid, layer).1).fold(0.0, f64::max)
 }
 
 /// The distance between adjacent rows, used when the scenario assigns nodes to rows.
@@ -97,10 +95,8 @@ fn place_layer(
         .map(|(item, center)| target(grid, *item) - center)
         .collect();
     let shift_range = (bounds.0, (bounds.1 - length).max(bounds.0));
-    for ((item, center), shift) in items
-        .iter()
-        .zip(&packed_centers)
-        .zip(isotonic_regression(&targets))
+    for ((item, center), shift) in
+        items.iter().zip(&packed_centers).zip(isotonic_regression(&targets))
     {
         grid.items[*item].cross_center = center + shift.clamp(shift_range.0, shift_range.1);
     }
@@ -118,10 +114,7 @@ fn isotonic_regression(targets: &[f64]) -> Vec<f64> {
         }
         pools.push(pool);
     }
-    pools
-        .into_iter()
-        .flat_map(|(value, count)| std::iter::repeat_n(value, count))
-        .collect()
+    pools.into_iter().flat_map(|(value, count)| std::iter::repeat_n(value, count)).collect()
 }
 
 #[cfg(test)]
@@ -130,10 +123,7 @@ mod tests {
 
     #[test]
     fn decreasing_targets_are_pooled() {
-        assert_eq!(
-            isotonic_regression(&[1.0, 3.0, 2.0, 4.0]),
-            [1.0, 2.5, 2.5, 4.0]
-        );
+        assert_eq!(isotonic_regression(&[1.0, 3.0, 2.0, 4.0]), [1.0, 2.5, 2.5, 4.0]);
         assert_eq!(isotonic_regression(&[3.0, 2.0, 1.0]), [2.0, 2.0, 2.0]);
         assert!(isotonic_regression(&[]).is_empty());
     }

@@ -62,15 +62,11 @@ impl Layout {
             Self::from_grid(topology, grid, boxes.clone(), inner_size.0)
         };
         if is_compact {
-            return arrange(compact_grid(
-                topology, &boxes, &calls, direction, inner_size,
-            ));
+            return arrange(compact_grid(topology, &boxes, &calls, direction, inner_size));
         }
         let grids = (0..=MAX_COMPACTION)
             .map(|compaction| Grid::of(topology, &boxes, &calls, direction, compaction));
-        best_fit(grids.map(arrange), size, |layout| {
-            (layout.width, layout.height)
-        })
+        best_fit(grids.map(arrange), size, |layout| (layout.width, layout.height))
     }
 
     /// Lays out a static picture: like [`Self::for_canvas`] if any node has an explicit position, and like [`Self::of`] otherwise.
@@ -82,12 +78,7 @@ impl Layout {
         if positions.is_empty() {
             return Self::of(topology, direction);
         }
-        Self::for_canvas(
-            topology,
-            direction,
-            (SCREEN_WIDTH, f64::INFINITY),
-            positions,
-        )
+        Self::for_canvas(topology, direction, (SCREEN_WIDTH, f64::INFINITY), positions)
     }
 }
 
@@ -100,10 +91,9 @@ fn compact_grid(
 ) -> Grid {
     let grids = LAYER_LENGTH_FACTORS.into_iter().map(|factor| {
         let (length, depth) = match direction {
-            Direction::Across => (
-                inner_size.1.min(inner_size.0),
-                inner_size.0 * factor.max(MIN_SCALE_GAIN),
-            ),
+            Direction::Across => {
+                (inner_size.1.min(inner_size.0), inner_size.0 * factor.max(MIN_SCALE_GAIN))
+            }
             Direction::Down => (inner_size.0, f64::INFINITY),
         };
         Grid::compact(topology, boxes, calls, direction, (length * factor, depth))
@@ -121,9 +111,7 @@ fn best_fit<T>(
         let (width, height) = size(candidate);
         (max_size.0 / width).min(max_size.1 / height).min(1.0)
     };
-    let mut best = candidates
-        .next()
-        .expect("the lists of candidates are constant");
+    let mut best = candidates.next().expect("the lists of candidates are constant");
     while scale(&best) * MIN_SCALE_GAIN < 1.0
         && let Some(next) = candidates.next()
     {

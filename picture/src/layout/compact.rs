@@ -19,9 +19,7 @@ const SEPARATORS: [char; 4] = ['-', '_', '.', ' '];
 pub(super) fn measure_boxes(topology: &Topology) -> Vec<NodeBox> {
     let labels: Vec<_> = topology.nodes.iter().map(measure::node_label).collect();
     let make_box = |label: String| {
-        let text_width = (Face::Detail.width(&label) * NAME_SCALE)
-            .ceil()
-            .max(MIN_TEXT_WIDTH);
+        let text_width = (Face::Detail.width(&label) * NAME_SCALE).ceil().max(MIN_TEXT_WIDTH);
         NodeBox {
             rect: Rect::new(0.0, 0.0, text_width + 2.0 * PADDING, HEIGHT),
             label,
@@ -34,10 +32,7 @@ pub(super) fn measure_boxes(topology: &Topology) -> Vec<NodeBox> {
             },
         }
     };
-    abbreviate_labels(&labels)
-        .into_iter()
-        .map(make_box)
-        .collect()
+    abbreviate_labels(&labels).into_iter().map(make_box).collect()
 }
 
 /// Drops a first or last word that most labels share, so `shop-cart-service` becomes `cart`. A label is kept in full if its short form would be
@@ -55,13 +50,11 @@ fn abbreviate_labels(labels: &[String]) -> Vec<String> {
     let occurrences = count_occurrences(short_labels.iter().map(String::as_str));
     let pairs = short_labels.iter().zip(labels);
     pairs
-        .map(|(short_label, full_label)| {
-            if occurrences[short_label.as_str()] == 1 {
-                short_label
-            } else {
-                full_label
-            }
-        })
+        .map(
+            |(short_label, full_label)| {
+                if occurrences[short_label.as_str()] == 1 { short_label } else { full_label }
+            },
+        )
         .cloned()
         .collect()
 }

@@ -53,14 +53,7 @@ pub(crate) fn best_fit_layout(
                 Layout::with_node_style(topology, (direction, is_compact), size, positions)
                     .trimmed();
             let scale = (size.0 / layout.width).min(size.1 / layout.height);
-            (
-                layout,
-                scale.min(if is_compact {
-                    MAX_SCALES.1
-                } else {
-                    MAX_SCALES.0
-                }),
-            )
+            (layout, scale.min(if is_compact { MAX_SCALES.1 } else { MAX_SCALES.0 }))
         });
         // Left to right is preferred in a wide box, as long as it is legible.
         if vertical.1 > horizontal.1 && (horizontal.1 < 1.0 || size.0 < size.1 * 1.3) {
@@ -76,16 +69,10 @@ pub(crate) fn best_fit_layout(
     if detailed_layout.1 >= MIN_DETAILED_SCALE {
         return detailed_layout;
     }
-    let compact_positions: Vec<_> = positions
-        .iter()
-        .map(|(name, at)| (name.clone(), at.map(|at| at * CLOSER)))
-        .collect();
+    let compact_positions: Vec<_> =
+        positions.iter().map(|(name, at)| (name.clone(), at.map(|at| at * CLOSER))).collect();
     let compact = best_layout(true, &compact_positions);
-    if compact.1 < 0.85 && !positions.is_empty() {
-        best_layout(true, &[])
-    } else {
-        compact
-    }
+    if compact.1 < 0.85 && !positions.is_empty() { best_layout(true, &[]) } else { compact }
 }
 
 /// The layout for a given width and any height. It is the natural layout if that stays legible at this width; otherwise the nodes are rearranged to
@@ -99,13 +86,9 @@ pub(crate) fn for_width(
     if natural_layout.width * MIN_DETAILED_SCALE <= width {
         return natural_layout;
     }
-    let mut layout = Layout::for_canvas(
-        topology,
-        Direction::Across,
-        (width, PREFERRED_HEIGHT),
-        positions,
-    )
-    .trimmed();
+    let mut layout =
+        Layout::for_canvas(topology, Direction::Across, (width, PREFERRED_HEIGHT), positions)
+            .trimmed();
     let mut scale = width / layout.width;
     for height in [PREFERRED_HEIGHT, f64::INFINITY] {
         if scale < MIN_DETAILED_SCALE {
@@ -125,11 +108,7 @@ impl Layout {
         // The top margin leaves room for zone headings above detailed nodes, or for the call labels of compact nodes.
         let margin = (
             MARGIN,
-            if self.is_compact() {
-                2.0 * MARGIN
-            } else {
-                MARGIN + super::ZONE_HEADING_HEIGHT
-            },
+            if self.is_compact() { 2.0 * MARGIN } else { MARGIN + super::ZONE_HEADING_HEIGHT },
         );
         self.width = (content.width + 2.0 * margin.0).max(MIN_WIDTH);
         self.height = content.height + margin.1 + MARGIN + FOOTER_HEIGHT;

@@ -103,9 +103,8 @@ impl Grid {
     ) -> Self {
         let (items, gaps) = (box_vertices(topology, boxes, direction), Gaps::COMPACT);
         let groups = nodes_by_rank(&rank::ranks(topology, calls), calls, &items);
-        let split_layers = groups
-            .iter()
-            .flat_map(|group| split_group(group, &items, length, gaps.between_boxes));
+        let split_layers =
+            groups.iter().flat_map(|group| split_group(group, &items, length, gaps.between_boxes));
         let mut layers: Vec<_> = split_layers.collect();
         let layer_stride = |layer: &Vec<usize>| max_flow_size(layer, &items) + gaps.min_layers;
         while layers.iter().map(layer_stride).sum::<f64>() > depth
@@ -114,10 +113,7 @@ impl Grid {
         }
         let has_explicit_positions =
             layers == groups && topology.nodes.iter().all(|node| node.place.is_some());
-        Self {
-            has_explicit_positions,
-            ..Self::new(items, layers, calls, direction, gaps)
-        }
+        Self { has_explicit_positions, ..Self::new(items, layers, calls, direction, gaps) }
     }
 
     fn new(
@@ -152,19 +148,14 @@ impl Grid {
             for item in &items {
                 self.items[*item].layer = layer;
             }
-            self.layers.push(Layer {
-                items,
-                ..Layer::default()
-            });
+            self.layers.push(Layer { items, ..Layer::default() });
         }
     }
 
     /// True if a call within the last layer has a curve.
     pub(super) fn has_curve_in_last_layer(&self, topology: &Topology, boxes: &[NodeBox]) -> bool {
         let is_in_last_layer = |node: u32| {
-            self.items
-                .get(node as usize)
-                .is_some_and(|item| item.layer + 1 == self.layers.len())
+            self.items.get(node as usize).is_some_and(|item| item.layer + 1 == self.layers.len())
         };
         topology.routes.iter().any(|route| {
             let call = (route.from as usize, route.to as usize);
@@ -241,11 +232,7 @@ impl Grid {
     }
 
     fn order_by_layer(&self, from: usize, to: usize) -> (usize, usize) {
-        if self.items[from].layer <= self.items[to].layer {
-            (from, to)
-        } else {
-            (to, from)
-        }
+        if self.items[from].layer <= self.items[to].layer { (from, to) } else { (to, from) }
     }
 
     /// The passages of a call, from its upper end to its lower end.
@@ -284,18 +271,10 @@ impl Grid {
             // A crossing-free pair of layers has fewer edges than vertices.
             let has_crossings = links >= pair[0].items.len() + pair[1].items.len();
             self.gaps.between_layers
-                + if has_crossings {
-                    self.gaps.max_crossing_extra
-                } else {
-                    0.0
-                }
+                + if has_crossings { self.gaps.max_crossing_extra } else { 0.0 }
         };
-        let mut gaps: Vec<f64> = self
-            .layers
-            .windows(2)
-            .zip(link_counts)
-            .map(preferred_gap)
-            .collect();
+        let mut gaps: Vec<f64> =
+            self.layers.windows(2).zip(link_counts).map(preferred_gap).collect();
         if self.direction == Direction::Across {
             let extra_width: f64 = gaps.iter().map(|gap| gap - self.gaps.min_layers).sum();
             let granted_fraction = ((max_width - self.min_width()) / extra_width).clamp(0.0, 1.0);
@@ -371,10 +350,7 @@ fn equalize_widths(items: &mut [Vertex], layer: &[usize], max_width: f64) {
 }
 
 fn max_flow_size(layer: &[usize], items: &[Vertex]) -> f64 {
-    layer
-        .iter()
-        .map(|item| items[*item].flow_size)
-        .fold(0.0, f64::max)
+    layer.iter().map(|item| items[*item].flow_size).fold(0.0, f64::max)
 }
 
 fn box_vertices(topology: &Topology, boxes: &[NodeBox], direction: Direction) -> Vec<Vertex> {
@@ -398,11 +374,7 @@ fn box_vertices(topology: &Topology, boxes: &[NodeBox], direction: Direction) ->
         let row = node.place.map(|place| place.1);
         row.filter(|row| row.is_finite() && row.abs() < 1000.0)
     });
-    boxes
-        .iter()
-        .zip(rows)
-        .map(|(b, row)| item(b, row))
-        .collect()
+    boxes.iter().zip(rows).map(|(b, row)| item(b, row)).collect()
 }
 
 /// The nodes of each rank, sorted by row and then by the mean position of their callers.
@@ -422,9 +394,7 @@ fn nodes_by_rank(ranks: &[usize], calls: &[(usize, usize)], items: &[Vertex]) ->
         };
         let mut sort_keys: Vec<(f64, f64, usize)> = group.iter().map(key).collect();
         sort::by(&mut sort_keys, |a, b| {
-            a.0.total_cmp(&b.0)
-                .then(a.1.total_cmp(&b.1))
-                .then(a.2.cmp(&b.2))
+            a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)).then(a.2.cmp(&b.2))
         });
         let count = sort_keys.len() as f64;
         for (index, key) in sort_keys.iter().enumerate() {
@@ -444,10 +414,7 @@ fn form_layers(
 ) -> Vec<Vec<usize>> {
     let gaps = Gaps::detailed(direction);
     let (limit, folds) = match direction {
-        Direction::Down => (
-            PHONE_WIDTH + 1.0 - SHORTENING_PER_LEVEL * f64::from(compaction),
-            0,
-        ),
+        Direction::Down => (PHONE_WIDTH + 1.0 - SHORTENING_PER_LEVEL * f64::from(compaction), 0),
         Direction::Across => (best_layer_length(groups, items, gaps), compaction),
     };
     let box_gap = gaps.between_boxes;
@@ -484,10 +451,8 @@ fn merge_shortest_layers(
 fn best_layer_length(groups: &[Vec<usize>], items: &[Vertex], gaps: Gaps) -> f64 {
     let aspect_error = |limit: f64| {
         let box_gap = gaps.between_boxes;
-        let layers: Vec<Vec<usize>> = groups
-            .iter()
-            .flat_map(|group| split_group(group, items, limit, box_gap))
-            .collect();
+        let layers: Vec<Vec<usize>> =
+            groups.iter().flat_map(|group| split_group(group, items, limit, box_gap)).collect();
         let layer_stride = |layer: &Vec<usize>| max_flow_size(layer, items) + gaps.between_layers;
         let width: f64 = layers.iter().map(layer_stride).sum();
         let height = layers
@@ -504,10 +469,7 @@ fn best_layer_length(groups: &[Vec<usize>], items: &[Vertex], gaps: Gaps) -> f64
 }
 
 fn packed_length(layer: &[usize], items: &[Vertex], space: f64) -> f64 {
-    layer
-        .iter()
-        .map(|item| items[*item].cross_size + space)
-        .sum()
+    layer.iter().map(|item| items[*item].cross_size + space).sum()
 }
 
 /// Splits a group into the fewest pieces that are no longer than `limit`. The pieces have about equal length.

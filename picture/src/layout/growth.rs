@@ -63,30 +63,16 @@ fn random_calls(nodes: u32, calls_per_node: u32) -> impl Iterator<Item = (u32, u
 type TopologyGenerator = (&'static str, fn(u32) -> Topology);
 
 const TOPOLOGY_GENERATORS: [TopologyGenerator; 7] = [
-    ("tree", |n| {
-        build_topology(n, 1, (1..n).map(|node| ((node - 1) / 2, node)))
-    }),
-    ("chain", |n| {
-        build_topology(n, 1, (1..n).map(|node| (node - 1, node)))
-    }),
-    ("one caller", |n| {
-        build_topology(n, 1, (1..n).map(|node| (0, node)))
-    }),
-    ("one callee", |n| {
-        build_topology(n, 1, (1..n).map(|node| (node, 0)))
-    }),
+    ("tree", |n| build_topology(n, 1, (1..n).map(|node| ((node - 1) / 2, node)))),
+    ("chain", |n| build_topology(n, 1, (1..n).map(|node| (node - 1, node)))),
+    ("one caller", |n| build_topology(n, 1, (1..n).map(|node| (0, node)))),
+    ("one callee", |n| build_topology(n, 1, (1..n).map(|node| (node, 0)))),
     ("chain with a common end", |n| {
         let chain_calls = (1..n - 1).map(|node| (node - 1, node));
-        build_topology(
-            n,
-            1,
-            chain_calls.chain((0..n - 1).map(move |node| (node, n - 1))),
-        )
+        build_topology(n, 1, chain_calls.chain((0..n - 1).map(move |node| (node, n - 1))))
     }),
     ("scattered", |n| build_topology(n, 1, random_calls(n, 2))),
-    ("many processes", |n| {
-        build_topology(n, 10, (1..n).map(|node| ((node - 1) / 2, node)))
-    }),
+    ("many processes", |n| build_topology(n, 10, (1..n).map(|node| ((node - 1) / 2, node)))),
 ];
 
 // Quadratic cost would double the steps per element. The extra cost of longer layers is bounded by the number of passages
@@ -110,10 +96,7 @@ fn twice_the_nodes_take_about_twice_the_steps() {
 #[ignore = "slow: cargo xtask test"]
 fn layout_cost_scales_on_a_complete_graph() {
     let calls = |n: u32| (0..n).flat_map(move |from| (0..n).map(move |to| (from, to)));
-    let (small, large) = (
-        build_topology(20, 1, calls(20)),
-        build_topology(40, 1, calls(40)),
-    );
+    let (small, large) = (build_topology(20, 1, calls(20)), build_topology(40, 1, calls(40)));
     let steps_per_element = |topology: &Topology| {
         count_layout_steps(topology, Direction::Across) as f64 / element_count(topology) as f64
     };

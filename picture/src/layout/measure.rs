@@ -31,29 +31,20 @@ pub(crate) const LINE_HEIGHT: f64 = 17.0;
 pub(super) fn boxes(topology: &Topology, spacing: Spacing) -> Vec<NodeBox> {
     let is_multi_zone = has_multiple_zones(topology);
     let nodes = topology.nodes.iter();
-    nodes
-        .map(|node| measure_node(topology, node, is_multi_zone, spacing))
-        .collect()
+    nodes.map(|node| measure_node(topology, node, is_multi_zone, spacing)).collect()
 }
 
 /// True if the processes run in more than one zone.
 pub(crate) fn has_multiple_zones(topology: &Topology) -> bool {
     let first = topology.processes.first();
-    topology
-        .processes
-        .iter()
-        .any(|process| first.is_some_and(|first| first.zone != process.zone))
+    topology.processes.iter().any(|process| first.is_some_and(|first| first.zone != process.zone))
 }
 
 /// The zone in which all of a node's processes run; `None` if they span several zones.
 pub(crate) fn only_zone<'a>(topology: &'a Topology, node: &NodeShape) -> Option<&'a str> {
     let processes = topology.processes.iter().skip(node.first as usize);
-    let mut zones = processes
-        .take(node.replicas as usize)
-        .map(|process| process.zone.as_str());
-    zones
-        .next()
-        .filter(|first| zones.all(|zone| zone == *first))
+    let mut zones = processes.take(node.replicas as usize).map(|process| process.zone.as_str());
+    zones.next().filter(|first| zones.all(|zone| zone == *first))
 }
 
 fn measure_node(
@@ -62,15 +53,11 @@ fn measure_node(
     is_multi_zone: bool,
     spacing: Spacing,
 ) -> NodeBox {
-    let label = Face::Name
-        .fit(&node_label(node), MAX_TEXT_WIDTH)
-        .into_owned();
+    let label = Face::Name.fit(&node_label(node), MAX_TEXT_WIDTH).into_owned();
     let (base_width, reserved_width) = min_width(node, &label, spacing);
     let detail = lettering::shown(&node.detail, 80);
     let details = detail_lines(&detail, base_width - reserved_width, spacing);
-    let widths = details
-        .iter()
-        .map(|line| Face::Detail.width(line) + reserved_width);
+    let widths = details.iter().map(|line| Face::Detail.width(line) + reserved_width);
     let text_width = widths.fold(base_width, f64::max);
     let members = numbered_processes(topology, node);
     let spans_zones = is_multi_zone && only_zone(topology, node).is_none();
@@ -100,9 +87,7 @@ fn detail_lines(text: &str, max_width: f64, spacing: Spacing) -> Vec<String> {
     let splits = word_breaks.map(|(gap, _)| vec![&text[..gap], &text[gap + 1..]]);
     let best_split = splits.min_by_key(|lines| lines.iter().map(|line| width(line) as u32).max());
     let lines = best_split.unwrap_or_else(|| vec![text]).into_iter();
-    lines
-        .map(|line| Face::Detail.fit(line, MAX_DETAIL_WIDTH).into_owned())
-        .collect()
+    lines.map(|line| Face::Detail.fit(line, MAX_DETAIL_WIDTH).into_owned()).collect()
 }
 
 /// A node's minimum width without its details, and the width reserved beside the details.
@@ -114,10 +99,7 @@ fn min_width(node: &NodeShape, label: &str, spacing: Spacing) -> (f64, f64) {
         (22.0, 0.0)
     };
     let metrics_width = Face::Detail.width(typical_metrics(node, spacing));
-    (
-        metrics_width.max(Face::Name.width(label) + beside_label),
-        beside_details,
-    )
+    (metrics_width.max(Face::Name.width(label) + beside_label), beside_details)
 }
 
 /// A typical long line of live metrics, for sizing the box. Longer lines are abbreviated.
@@ -147,10 +129,7 @@ pub(super) struct ZoneBlock {
 fn zone_blocks(topology: &Topology, members: &[(u32, u32)], group_by_zone: bool) -> Vec<ZoneBlock> {
     let zone_of = |member: &(u32, u32)| topology.processes[member.0 as usize].zone.as_str();
     if !group_by_zone || members.is_empty() {
-        return vec![ZoneBlock {
-            label: String::new(),
-            members: members.to_vec(),
-        }];
+        return vec![ZoneBlock { label: String::new(), members: members.to_vec() }];
     }
     let mut sorted = members.to_vec();
     sort::by(&mut sorted, |a, b| zone_of(a).cmp(zone_of(b)));
@@ -179,10 +158,7 @@ fn arrange_processes(
     spacing: Spacing,
 ) -> Crowd {
     let form = form_for_count(members.len());
-    let mut crowd = Crowd {
-        form,
-        ..Crowd::default()
-    };
+    let mut crowd = Crowd { form, ..Crowd::default() };
     if form == Form::Bar {
         crowd.bar = Rect::new(0.0, 4.0, text_width.max(200.0), 14.0);
         return crowd;
@@ -213,11 +189,7 @@ fn arrange_processes(
 
 /// A zone's padding and label height; zero without zones.
 fn zone_insets(block: &ZoneBlock) -> (f64, f64) {
-    if block.label.is_empty() {
-        (0.0, 0.0)
-    } else {
-        (6.0, 20.0)
-    }
+    if block.label.is_empty() { (0.0, 0.0) } else { (6.0, 20.0) }
 }
 
 pub(super) fn block_size(
@@ -228,10 +200,8 @@ pub(super) fn block_size(
 ) -> (f64, f64) {
     let (padding, heading) = zone_insets(block);
     let fitting_columns = ((max_width - 2.0 * padding) / pitch).floor().max(1.0);
-    let columns = fitting_columns
-        .min(f64::from(max_columns))
-        .min(block.members.len() as f64)
-        .max(1.0);
+    let columns =
+        fitting_columns.min(f64::from(max_columns)).min(block.members.len() as f64).max(1.0);
     let rows = (block.members.len() as f64 / columns).ceil();
     let label_width = Face::Detail.width(&block.label) + 4.0;
     let width = (columns * pitch).max(label_width.min(max_width - 2.0 * padding)) + 2.0 * padding;
@@ -271,13 +241,7 @@ pub(super) fn place_block(
 /// Assembles a box from its text and processes. A single process goes beside the text; several go below it.
 fn assemble_box(label: String, details: Vec<String>, text_width: f64, crowd: Crowd) -> NodeBox {
     let text_height = TEXT_HEIGHT + LINE_HEIGHT * (details.len() as f64 - 1.0);
-    let mut node = NodeBox {
-        label,
-        details,
-        text_width,
-        crowd,
-        ..NodeBox::default()
-    };
+    let mut node = NodeBox { label, details, text_width, crowd, ..NodeBox::default() };
     let is_empty = node.crowd.seats.is_empty() && node.crowd.form != Form::Bar;
     if is_empty || node.crowd.lone().is_some() {
         return with_lone_process(node, text_height);
@@ -285,12 +249,7 @@ fn assemble_box(label: String, details: Vec<String>, text_width: f64, crowd: Cro
     let processes_size = process_area_size(&node.crowd);
     node.shift(PADDING, text_height);
     let width = text_width.max(processes_size.0) + 2.0 * PADDING;
-    node.rect = Rect::new(
-        0.0,
-        0.0,
-        width,
-        text_height + processes_size.1 + PADDING - 4.0,
-    );
+    node.rect = Rect::new(0.0, 0.0, width, text_height + processes_size.1 + PADDING - 4.0);
     node
 }
 
@@ -298,10 +257,8 @@ fn with_lone_process(mut node: NodeBox, text_height: f64) -> NodeBox {
     let width = node.text_width + 2.0 * PADDING;
     node.rect = Rect::new(0.0, 0.0, width, text_height + 4.0);
     if let Some(position) = node.crowd.seats.first_mut() {
-        position.center = Point::new(
-            width - PADDING - PROCESS_RADIUS + 2.0,
-            PADDING + PROCESS_RADIUS - 2.0,
-        );
+        position.center =
+            Point::new(width - PADDING - PROCESS_RADIUS + 2.0, PADDING + PROCESS_RADIUS - 2.0);
     }
     node
 }

@@ -206,15 +206,8 @@ impl Layout {
             order::reduce_crossings(&mut grid);
             stack::stack_connected_boxes(&mut grid, &calls);
             let must_scroll = grid.min_width() > 2.0 * width.max(SCREEN_WIDTH);
-            let max_width = if must_scroll {
-                f64::INFINITY
-            } else {
-                width - 2.0 * MARGIN
-            };
-            (
-                Self::from_grid(topology, grid, boxes, max_width),
-                must_scroll,
-            )
+            let max_width = if must_scroll { f64::INFINITY } else { width - 2.0 * MARGIN };
+            (Self::from_grid(topology, grid, boxes, max_width), must_scroll)
         };
         let (mut narrowest, must_scroll) = arrange(Spacing::Wide, 0);
         for compaction in 0..=MAX_COMPACTION {
@@ -279,11 +272,7 @@ impl Layout {
             None => available_label_area(&rects, &curves, direction, 0.0).grown(TRAILING_WIDTH),
         };
         let wires = tag::wires_with_labels(topology, curves, &rects, bounds);
-        let heading = if has_multiple_zones(topology) {
-            ZONE_HEADING_HEIGHT
-        } else {
-            0.0
-        };
+        let heading = if has_multiple_zones(topology) { ZONE_HEADING_HEIGHT } else { 0.0 };
         Self::centered_on_canvas(boxes, wires, direction, heading)
     }
 
@@ -321,13 +310,7 @@ impl Layout {
         for wire in wires.iter_mut().flatten() {
             wire.shift(dx, dy);
         }
-        Self {
-            width,
-            height,
-            direction,
-            boxes,
-            wires,
-        }
+        Self { width, height, direction, boxes, wires }
     }
 }
 
@@ -353,17 +336,13 @@ fn available_label_area(
     direction: Direction,
     max_width: f64,
 ) -> Rect {
-    let curve_bounds = curves
-        .iter()
-        .flatten()
-        .flat_map(|curve| curve.points().map(point_bounds));
+    let curve_bounds = curves.iter().flatten().flat_map(|curve| curve.points().map(point_bounds));
     let rects = boxes.iter().copied().chain(curve_bounds);
     let occupied = rects.reduce(Rect::united).unwrap_or_default();
     let (width, height) = match direction {
-        Direction::Across => (
-            max_width.max(occupied.width).min(occupied.width + 160.0),
-            occupied.height + 40.0,
-        ),
+        Direction::Across => {
+            (max_width.max(occupied.width).min(occupied.width + 160.0), occupied.height + 40.0)
+        }
         Direction::Down => (occupied.width.max(grid::PHONE_WIDTH), occupied.height),
     };
     Rect::around(occupied.center(), width, height)

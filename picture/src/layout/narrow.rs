@@ -28,9 +28,7 @@ impl Layout {
             stack::stack_connected_boxes(&mut grid, &calls);
             let max_width = width.max(200.0) - 2.0 * MARGIN;
             let candidate = Self::from_grid(topology, grid, boxes, max_width);
-            let candidate = candidate
-                .reposition_labels(topology, max_width)
-                .cropped(width);
+            let candidate = candidate.reposition_labels(topology, max_width).cropped(width);
             if candidate.width < narrowest.width {
                 narrowest = candidate;
             }
@@ -41,11 +39,7 @@ impl Layout {
     /// Places the call labels again, within `max_width` pixels instead of the whole canvas.
     fn reposition_labels(self, topology: &Topology, max_width: f64) -> Self {
         let rects: Vec<_> = self.boxes.iter().map(|node| node.rect).collect();
-        let curves: Vec<_> = self
-            .wires
-            .into_iter()
-            .map(|wire| Some(wire?.curve))
-            .collect();
+        let curves: Vec<_> = self.wires.into_iter().map(|wire| Some(wire?.curve)).collect();
         let canvas = available_label_area(&rects, &curves, self.direction, max_width);
         let label_bounds = Rect::around(canvas.center(), max_width, canvas.height);
         let wires = tag::wires_with_labels(topology, curves, &rects, label_bounds);

@@ -27,10 +27,7 @@ impl Neighbours {
             next_slot[item] += 1;
         }
         steps::record(items + 2 * adjacent_items.len());
-        Self {
-            offsets,
-            adjacent_items,
-        }
+        Self { offsets, adjacent_items }
     }
 
     /// The neighbours of an item.

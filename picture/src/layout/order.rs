@@ -19,11 +19,7 @@ pub(super) fn reduce_crossings(grid: &mut Grid) {
         for step in 0..count {
             let is_downward = sweep % 2 == 0;
             let layer = if is_downward { step } else { count - 1 - step };
-            let neighbours = if is_downward {
-                &links.above
-            } else {
-                &links.below
-            };
+            let neighbours = if is_downward { &links.above } else { &links.below };
             sort_by_barycenter(grid, layer, neighbours, &mut positions);
         }
         let crossing_count = links.total_crossings(&positions);
@@ -37,10 +33,7 @@ pub(super) fn reduce_crossings(grid: &mut Grid) {
 }
 
 fn layer_orders(grid: &Grid) -> Vec<Vec<usize>> {
-    grid.layers
-        .iter()
-        .map(|layer| layer.items.clone())
-        .collect()
+    grid.layers.iter().map(|layer| layer.items.clone()).collect()
 }
 
 /// The index of each item in its layer.
@@ -66,11 +59,7 @@ fn sort_by_barycenter(
     positions: &mut [usize],
 ) {
     let position_of = |item: usize| positions[item] as f64;
-    let key = |item: usize| {
-        neighbours
-            .mean(item, position_of)
-            .unwrap_or(position_of(item))
-    };
+    let key = |item: usize| neighbours.mean(item, position_of).unwrap_or(position_of(item));
     let items = grid.layers[layer].items.iter();
     let mut keyed_items: Vec<(f64, usize)> = items.map(|item| (key(*item), *item)).collect();
     sort::by(&mut keyed_items, |a, b| a.0.total_cmp(&b.0));
@@ -83,14 +72,11 @@ fn sort_by_barycenter(
 
 /// Reorders the items that have explicit rows among themselves, by row.
 fn enforce_row_order(grid: &Grid, sorted: &mut [usize]) {
-    let slots: Vec<usize> = (0..sorted.len())
-        .filter(|slot| grid.items[sorted[*slot]].row.is_some())
-        .collect();
+    let slots: Vec<usize> =
+        (0..sorted.len()).filter(|slot| grid.items[sorted[*slot]].row.is_some()).collect();
     let mut items_with_rows: Vec<usize> = slots.iter().map(|slot| sorted[*slot]).collect();
     let row = |item: &usize| grid.items[*item].row.unwrap_or_default();
-    sort::by(&mut items_with_rows, |a, b| {
-        row(a).total_cmp(&row(b)).then(a.cmp(b))
-    });
+    sort::by(&mut items_with_rows, |a, b| row(a).total_cmp(&row(b)).then(a.cmp(b)));
     for (slot, item) in slots.into_iter().zip(items_with_rows) {
         sorted[slot] = item;
     }
@@ -151,9 +137,7 @@ struct FenwickTree {
 
 impl FenwickTree {
     fn with_size(size: usize) -> Self {
-        Self {
-            counts: vec![0; size + 1],
-        }
+        Self { counts: vec![0; size + 1] }
     }
 
     fn add(&mut self, number: usize) {
@@ -184,23 +168,11 @@ mod tests {
     #[test]
     fn crossings_are_pairs_in_opposite_order() {
         let identity_order: Vec<usize> = (0..8).collect();
-        assert_eq!(
-            count_crossings(&[(0, 4), (1, 5), (2, 6)], &identity_order),
-            0
-        );
-        assert_eq!(
-            count_crossings(&[(0, 6), (1, 5), (2, 4)], &identity_order),
-            3
-        );
+        assert_eq!(count_crossings(&[(0, 4), (1, 5), (2, 6)], &identity_order), 0);
+        assert_eq!(count_crossings(&[(0, 6), (1, 5), (2, 4)], &identity_order), 3);
         // Connections with a common end do not cross.
-        assert_eq!(
-            count_crossings(&[(0, 6), (0, 4), (1, 6), (2, 6)], &identity_order),
-            0
-        );
-        assert_eq!(
-            count_crossings(&[(0, 7), (0, 5), (1, 4), (1, 6)], &identity_order),
-            3
-        );
+        assert_eq!(count_crossings(&[(0, 6), (0, 4), (1, 6), (2, 6)], &identity_order), 0);
+        assert_eq!(count_crossings(&[(0, 7), (0, 5), (1, 4), (1, 6)], &identity_order), 3);
         assert_eq!(count_crossings(&[], &identity_order), 0);
     }
 }

@@ -17,11 +17,7 @@ pub(super) fn explicit_centers(
         let (_, [x, y]) = positions.iter().find(|(node_name, _)| node_name == name)?;
         (x.is_finite() && y.is_finite()).then_some(Point::new(*x, *y))
     };
-    topology
-        .nodes
-        .iter()
-        .map(|node| center(&node.name))
-        .collect()
+    topology.nodes.iter().map(|node| center(&node.name)).collect()
 }
 
 /// Places every box, in breadth-first order starting from the boxes with explicit positions.
@@ -52,37 +48,24 @@ pub(super) fn place_boxes(
             continue;
         }
         let extent = |nodes: &[usize]| {
-            nodes
-                .iter()
-                .filter_map(|node| placed_rects[*node])
-                .reduce(Rect::united)
+            nodes.iter().filter_map(|node| placed_rects[*node]).reduce(Rect::united)
         };
         let node_rect = orient(boxes[node].rect);
-        let (gap, clearance) = if boxes[node].is_compact() {
-            (48.0, 12.0)
-        } else {
-            (104.0, 36.0)
-        };
+        let (gap, clearance) = if boxes[node].is_compact() { (48.0, 12.0) } else { (104.0, 36.0) };
         let center_offset = gap + node_rect.width / 2.0;
         let ideal_center = match (extent(callers.of(node)), extent(callees.of(node))) {
             (Some(from), Some(to)) => from.center().towards(to.center(), 0.5),
             (Some(from), None) => Point::new(from.right() + center_offset, from.center().y),
             (None, Some(to)) => Point::new(to.x - center_offset, to.center().y),
-            (None, None) => placed_rects
-                .iter()
-                .flatten()
-                .next()
-                .map(Rect::center)
-                .unwrap_or_default(),
+            (None, None) => {
+                placed_rects.iter().flatten().next().map(Rect::center).unwrap_or_default()
+            }
         };
         let ideal_rect = Rect::around(ideal_center, node_rect.width, node_rect.height);
         placed_rects[node] = Some(nearest_free_rect(ideal_rect, &placed_rects, clearance));
         queue.extend(neighbours(node));
     }
-    for (node, rect) in boxes
-        .iter_mut()
-        .zip(placed_rects.into_iter().flatten().map(orient))
-    {
+    for (node, rect) in boxes.iter_mut().zip(placed_rects.into_iter().flatten().map(orient)) {
         node.shift(rect.x - node.rect.x, rect.y - node.rect.y);
     }
 }
@@ -94,11 +77,7 @@ fn nearest_free_rect(ideal_rect: Rect, placed_rects: &[Option<Rect>], clearance:
         // The rectangle passes each box at most once.
         for _ in placed_rects {
             let padded = rect.grown(clearance - 1.0);
-            match placed_rects
-                .iter()
-                .flatten()
-                .find(|other| other.overlaps(&padded))
-            {
+            match placed_rects.iter().flatten().find(|other| other.overlaps(&padded)) {
                 Some(other) if is_up => rect.y = other.y - clearance - rect.height,
                 Some(other) => rect.y = other.bottom() + clearance,
                 None => break,
@@ -106,9 +85,5 @@ fn nearest_free_rect(ideal_rect: Rect, placed_rects: &[Option<Rect>], clearance:
         }
         rect
     });
-    if ideal_rect.y - above.y < below.y - ideal_rect.y {
-        above
-    } else {
-        below
-    }
+    if ideal_rect.y - above.y < below.y - ideal_rect.y { above } else { below }
 }

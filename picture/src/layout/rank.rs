@@ -21,9 +21,7 @@ pub(super) fn ranks(topology: &Topology, calls: &[(usize, usize)]) -> Vec<usize>
 
 /// The column where the author placed a node.
 fn explicit_column(node: &NodeShape) -> Option<f64> {
-    node.place
-        .map(|place| place.0)
-        .filter(|column| column.is_finite())
+    node.place.map(|place| place.0).filter(|column| column.is_finite())
 }
 
 /// The distinct caller-callee pairs, excluding self-calls and missing nodes.
@@ -187,10 +185,7 @@ mod tests {
 
     #[test]
     fn cycles_are_tolerated() {
-        let graph = topology(
-            &["client", "a", "b"],
-            &[(0, 1), (1, 2), (2, 1), (2, 2), (9, 1)],
-        );
+        let graph = topology(&["client", "a", "b"], &[(0, 1), (1, 2), (2, 1), (2, 2), (9, 1)]);
         assert_eq!(ranks(&graph), [0, 1, 2]);
     }
 

@@ -32,10 +32,7 @@ const PROCESSES_PER_ROW: u32 = 3;
 /// True if a node is drawn as a ring: its processes exchange peer messages, and the diagram has room to show them.
 pub(super) fn is_drawn_as_ring(topology: &Topology, node: &NodeShape) -> bool {
     let is_this_node = |end: u32| {
-        topology
-            .nodes
-            .get(end as usize)
-            .is_some_and(|endpoint| std::ptr::eq(endpoint, node))
+        topology.nodes.get(end as usize).is_some_and(|endpoint| std::ptr::eq(endpoint, node))
     };
     let mut routes = topology.routes.iter();
     topology.nodes.len() <= MAX_NODES
@@ -48,10 +45,8 @@ pub(super) fn arrange_on_ring(blocks: Vec<ZoneBlock>, text_width: f64, spacing: 
     let is_single_zone = blocks.len() == 1;
     let parts: Vec<ZoneBlock> = if is_single_zone {
         let members = blocks.into_iter().flat_map(|block| block.members);
-        let single_process_block = |member| ZoneBlock {
-            label: String::new(),
-            members: vec![member],
-        };
+        let single_process_block =
+            |member| ZoneBlock { label: String::new(), members: vec![member] };
         members.map(single_process_block).collect()
     } else {
         blocks
@@ -60,17 +55,9 @@ pub(super) fn arrange_on_ring(blocks: Vec<ZoneBlock>, text_width: f64, spacing: 
     let max_width = text_width.max(pitch * f64::from(PROCESSES_PER_ROW));
     let sizes = parts.iter();
     let sizes = sizes.map(|part| measure::block_size(part, pitch, PROCESSES_PER_ROW, max_width));
-    let aspect = if spacing == Spacing::Wide {
-        WIDE_ASPECT_RATIO
-    } else {
-        1.0
-    };
+    let aspect = if spacing == Spacing::Wide { WIDE_ASPECT_RATIO } else { 1.0 };
     let ring_rects = ring_rects(&sizes.collect::<Vec<_>>(), aspect);
-    let bounds = ring_rects
-        .iter()
-        .copied()
-        .reduce(Rect::united)
-        .unwrap_or_default();
+    let bounds = ring_rects.iter().copied().reduce(Rect::united).unwrap_or_default();
     let left_padding = ((text_width - bounds.width) / 2.0).max(0.0);
     let width = bounds.width.max(text_width);
     let mut crowd = Crowd {
@@ -79,14 +66,7 @@ pub(super) fn arrange_on_ring(blocks: Vec<ZoneBlock>, text_width: f64, spacing: 
     };
     for (part, rect) in parts.iter().zip(ring_rects) {
         let corner = Point::new(rect.x - bounds.x + left_padding, rect.y - bounds.y);
-        measure::place_block(
-            &mut crowd,
-            part,
-            corner,
-            (rect.width, rect.height),
-            pitch,
-            max_width,
-        );
+        measure::place_block(&mut crowd, part, corner, (rect.width, rect.height), pitch, max_width);
     }
     crowd
 }
@@ -122,12 +102,7 @@ fn ring_rects(sizes: &[(f64, f64)], aspect: f64) -> Vec<Rect> {
 
 /// The line between two processes of a ring.
 pub(crate) fn link_endpoints(crowd: &Crowd, from: u32, to: u32) -> Option<(Point, Point)> {
-    let position = |process: u32| {
-        crowd
-            .seats
-            .iter()
-            .find(|position| position.process == process)
-    };
+    let position = |process: u32| crowd.seats.iter().find(|position| position.process == process);
     crowd.told?;
     Some((position(from)?.center, position(to)?.center))
 }

@@ -31,11 +31,7 @@ impl Side {
 
     /// Converts a rectangle to coordinates in which curves leave this side along the x axis.
     fn orient_rect(self, rect: Rect) -> Rect {
-        if self.is_horizontal() {
-            rect.transposed()
-        } else {
-            rect
-        }
+        if self.is_horizontal() { rect.transposed() } else { rect }
     }
 }
 
@@ -62,9 +58,7 @@ pub(super) fn route_curves(
         external_routes.filter_map(|(index, route)| route_ports(index, route, boxes, direction));
     let mut ports: Vec<_> = pairs.flatten().collect();
     spread_ports(&mut ports, boxes);
-    sort::by(&mut ports, |a, b| {
-        (a.route, a.is_callee).cmp(&(b.route, b.is_callee))
-    });
+    sort::by(&mut ports, |a, b| (a.route, a.is_callee).cmp(&(b.route, b.is_callee)));
     let mut curves = vec![None; topology.routes.len()];
     for pair in ports.chunks(2) {
         let mut segments = curve_segments(&pair[0], &pair[1], boxes);
@@ -161,25 +155,14 @@ fn curve_segments(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> 
     } else {
         (blocked_area.right(), blocked_area.x)
     };
-    let clearance = if boxes[from.node].is_compact() {
-        CLEARANCE
-    } else {
-        3.0 * CLEARANCE
-    };
-    let mut detour_ys = [
-        blocked_area.y - clearance,
-        blocked_area.bottom() + clearance,
-    ];
+    let clearance = if boxes[from.node].is_compact() { CLEARANCE } else { 3.0 * CLEARANCE };
+    let mut detour_ys = [blocked_area.y - clearance, blocked_area.bottom() + clearance];
     if f64::midpoint(start.y, end.y) > blocked_area.center().y {
         detour_ys.reverse();
     }
     let detours = detour_ys.map(|y| {
         let (enter, leave) = (Point::new(entry_x, y), Point::new(exit_x, y));
-        vec![
-            s_curve(start, enter),
-            s_curve(enter, leave),
-            s_curve(leave, end),
-        ]
+        vec![s_curve(start, enter), s_curve(enter, leave), s_curve(leave, end)]
     });
     let candidates = [direct_path].into_iter().chain(detours);
     candidates
@@ -189,12 +172,7 @@ fn curve_segments(from: &Port, to: &Port, boxes: &[NodeBox]) -> Vec<[Point; 4]> 
 
 fn s_curve(start: Point, end: Point) -> [Point; 4] {
     let mid_x = f64::midpoint(start.x, end.x);
-    [
-        start,
-        Point::new(mid_x, start.y),
-        Point::new(mid_x, end.y),
-        end,
-    ]
+    [start, Point::new(mid_x, start.y), Point::new(mid_x, end.y), end]
 }
 
 fn crossed_obstacles(pieces: &[[Point; 4]], obstacles: &[Rect]) -> impl Iterator<Item = Rect> {

@@ -29,10 +29,7 @@ struct Cell {
 impl SpatialIndex {
     /// An empty index that allows labels within `bounds`.
     pub(super) fn with_bounds(bounds: Rect) -> Self {
-        Self {
-            cells: SortedMap::new(),
-            bounds: bounds.grown(0.01),
-        }
+        Self { cells: SortedMap::new(), bounds: bounds.grown(0.01) }
     }
 
     /// Inserts the points of a curve.
@@ -56,18 +53,14 @@ impl SpatialIndex {
     pub(super) fn is_free(&self, rect: &Rect) -> bool {
         let is_in_bounds = self.bounds.holds(Point::new(rect.x, rect.y))
             && self.bounds.holds(Point::new(rect.right(), rect.bottom()));
-        let mut occupied_rects = self
-            .overlapping_cells(rect)
-            .flat_map(|cell| &cell.occupied_rects);
+        let mut occupied_rects = self.overlapping_cells(rect).flat_map(|cell| &cell.occupied_rects);
         is_in_bounds && !occupied_rects.any(|other| other.overlaps(rect))
     }
 
     /// The curves within `margin` of a rectangle, each with its minimum distance.
     pub(super) fn curves_near(&self, rect: &Rect, margin: f64) -> Vec<(usize, f64)> {
         let search_area = rect.grown(margin);
-        let points = self
-            .overlapping_cells(&search_area)
-            .flat_map(|cell| &cell.points);
+        let points = self.overlapping_cells(&search_area).flat_map(|cell| &cell.points);
         let mut nearby: Vec<(usize, f64)> = Vec::new();
         for (curve, point) in points.filter(|(_, point)| search_area.holds(*point)) {
             // A curve's points are consecutive within a cell, so merging them here shortens the list to sort.

@@ -42,18 +42,14 @@ fn improved_order(order: &[usize], calls: &[(usize, usize)]) -> Option<Vec<usize
         order.insert(move_index % count, item);
         order
     };
-    (0..count * count)
-        .map(apply_move)
-        .find(|order| adjacency_score(order, calls) > current_score)
+    (0..count * count).map(apply_move).find(|order| adjacency_score(order, calls) > current_score)
 }
 
 /// Scores an order: 3 for each downward call between adjacent items, and 2 for each upward one.
 fn adjacency_score(order: &[usize], calls: &[(usize, usize)]) -> usize {
     let is_call = |from, to| usize::from(calls.contains(&(from, to)));
     let pairs = order.windows(2);
-    pairs
-        .map(|pair| 3 * is_call(pair[0], pair[1]) + 2 * is_call(pair[1], pair[0]))
-        .sum()
+    pairs.map(|pair| 3 * is_call(pair[0], pair[1]) + 2 * is_call(pair[1], pair[0])).sum()
 }
 
 #[cfg(test)]
@@ -63,13 +59,9 @@ mod tests {
     #[test]
     fn callers_are_moved_above_their_callees() {
         let calls = [(0, 2), (1, 3)];
-        let orders = std::iter::successors(Some(vec![0, 1, 2, 3]), |order| {
-            improved_order(order, &calls)
-        });
+        let orders =
+            std::iter::successors(Some(vec![0, 1, 2, 3]), |order| improved_order(order, &calls));
         let final_order = orders.last().unwrap();
-        assert!(
-            final_order == [0, 2, 1, 3] || final_order == [1, 3, 0, 2],
-            "{final_order:?}"
-        );
+        assert!(final_order == [0, 2, 1, 3] || final_order == [1, 3, 0, 2], "{final_order:?}");
     }
 }

@@ -19,9 +19,8 @@ const BOX_GAP: f64 = 14.0;
 /// The distance within which a label appears to belong to a curve.
 const ASSOCIATION_RADIUS: f64 = 16.0;
 /// Candidate label positions, as fractions of the curve's length.
-const CANDIDATE_FRACTIONS: [f64; 13] = [
-    0.5, 0.44, 0.56, 0.38, 0.62, 0.3, 0.7, 0.24, 0.78, 0.16, 0.84, 0.1, 0.9,
-];
+const CANDIDATE_FRACTIONS: [f64; 13] =
+    [0.5, 0.44, 0.56, 0.38, 0.62, 0.3, 0.7, 0.24, 0.78, 0.16, 0.84, 0.1, 0.9];
 
 /// The area reserved for the text label of an edge in the architecture diagram.
 #[derive(Clone, Copy, PartialEq, Debug)]
@@ -70,13 +69,11 @@ fn preferred_fractions(topology: &Topology) -> Vec<f64> {
         *in_degree.entry(route.to).or_default() += 1;
     }
     routes
-        .map(
-            |route| match out_degree[&route.from].cmp(&in_degree[&route.to]) {
-                Ordering::Greater => 0.95,
-                Ordering::Equal => 0.5,
-                Ordering::Less => 0.05,
-            },
-        )
+        .map(|route| match out_degree[&route.from].cmp(&in_degree[&route.to]) {
+            Ordering::Greater => 0.95,
+            Ordering::Equal => 0.5,
+            Ordering::Less => 0.05,
+        })
         .collect()
 }
 
@@ -118,11 +115,7 @@ fn label_penalty(obstacles: &SpatialIndex, route: usize, candidate: &Candidate) 
         // Covering another call's curve costs more than covering the label's own curve.
         let weight = if curve_route == route { 4.0 } else { 7.0 };
         overlap_cost += if distance <= 0.0 { weight } else { 0.0 };
-        let nearest = if curve_route == route {
-            &mut route_distance
-        } else {
-            &mut other_distance
-        };
+        let nearest = if curve_route == route { &mut route_distance } else { &mut other_distance };
         *nearest = nearest.min(distance);
     }
     let is_ambiguous = other_distance <= route_distance + 2.0 && !candidate.at_box;
@@ -139,13 +132,11 @@ fn candidate_positions(curve: &Curve) -> Vec<Candidate> {
             fraction,
             at_box: false,
         }));
-        candidates.extend(
-            [(0.0, -1.0), (1.0, 1.0)].map(|(fraction, outwards)| Candidate {
-                tag: label_at_end(curve, fraction, outwards, side),
-                fraction,
-                at_box: true,
-            }),
-        );
+        candidates.extend([(0.0, -1.0), (1.0, 1.0)].map(|(fraction, outwards)| Candidate {
+            tag: label_at_end(curve, fraction, outwards, side),
+            fraction,
+            at_box: true,
+        }));
     }
     candidates.extend([-1.0, 1.0, -2.0, 2.0].map(|heights| Candidate {
         tag: label_above_or_below(curve, heights),
@@ -185,11 +176,7 @@ fn label_beside(at: Point, direction: Point, side: f64) -> Tag {
         normal.x.abs() * LABEL_SIZE.0 / 2.0 + normal.y.abs() * LABEL_SIZE.1 / 2.0 + CLEARANCE;
     let middle = at.shifted(normal.x * offset, normal.y * offset);
     let sign_towards_curve = |component: f64| {
-        if component.abs() < 0.4 {
-            0.0
-        } else {
-            -component.signum()
-        }
+        if component.abs() < 0.4 { 0.0 } else { -component.signum() }
     };
     Tag {
         rect: Rect::around(middle, LABEL_SIZE.0, LABEL_SIZE.1),

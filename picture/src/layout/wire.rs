@@ -27,20 +27,12 @@ type Ports = SortedMap<(usize, Side, PortId), f64>;
 /// The curve of each route, from caller to callee.
 pub(super) fn route_curves(topology: &Topology, grid: &Grid) -> Vec<Option<Curve>> {
     let count = topology.nodes.len();
-    let ends: Vec<(usize, usize)> = topology
-        .routes
-        .iter()
-        .map(|route| (route.from as usize, route.to as usize))
-        .collect();
+    let ends: Vec<(usize, usize)> =
+        topology.routes.iter().map(|route| (route.from as usize, route.to as usize)).collect();
     let is_valid = |end: &&(usize, usize)| end.0 < count && end.1 < count;
-    let ports = assign_ports(
-        grid,
-        ends.iter()
-            .filter(|end| is_valid(end) && !grid.is_stacked(**end)),
-    );
-    ends.iter()
-        .map(|end| is_valid(&end).then(|| call_curve(grid, &ports, *end)))
-        .collect()
+    let ports =
+        assign_ports(grid, ends.iter().filter(|end| is_valid(end) && !grid.is_stacked(**end)));
+    ends.iter().map(|end| is_valid(&end).then(|| call_curve(grid, &ports, *end))).collect()
 }
 
 /// One end of a call: its box, side, exit and destination.
@@ -55,8 +47,7 @@ fn assign_ports<'a>(grid: &Grid, ends: impl Iterator<Item = &'a (usize, usize)>)
     let mut all_call_ends: Vec<CallEnd> = ends.flat_map(|end| call_ends(grid, *end)).collect();
     sort::by(&mut all_call_ends, |a, b| {
         let side = (a.node, a.side).cmp(&(b.node, b.side));
-        side.then(a.other_end_center.total_cmp(&b.other_end_center))
-            .then(a.port_id.cmp(&b.port_id))
+        side.then(a.other_end_center.total_cmp(&b.other_end_center)).then(a.port_id.cmp(&b.port_id))
     });
     all_call_ends.dedup_by_key(|stub| (stub.node, stub.side, stub.port_id));
     let mut ports = Ports::new();
@@ -86,11 +77,7 @@ fn call_ends(grid: &Grid, (from, to): (usize, usize)) -> [CallEnd; 2] {
             call_end(to, Side::Far, arrival_port_id(call), from),
         ],
         order => {
-            let (upper, lower) = if order.is_lt() {
-                (from, to)
-            } else {
-                (to, from)
-            };
+            let (upper, lower) = if order.is_lt() { (from, to) } else { (to, from) };
             let passages = grid.passages_between(from, to);
             let first_passage = passages.first().copied();
             let last_passage = passages.last().copied();
@@ -128,9 +115,7 @@ fn call_curve(grid: &Grid, ports: &Ports, call: (usize, usize)) -> Curve {
     let [start, end] = call_ends(grid, call);
     let port = |stub: &CallEnd| {
         let coordinate = ports.get(&(stub.node, stub.side, stub.port_id));
-        coordinate
-            .copied()
-            .unwrap_or(grid.items[stub.node].cross_center)
+        coordinate.copied().unwrap_or(grid.items[stub.node].cross_center)
     };
     let (start_port, end_port) = (port(&start), port(&end));
     if end.side == Side::Far {
@@ -155,10 +140,7 @@ fn waypoints(
     call: (usize, usize),
 ) -> Vec<(f64, f64)> {
     let layer = |item: usize| &grid.layers[grid.items[item].layer];
-    let mut waypoints = vec![
-        (grid.flow_range(upper.0).1, upper.1),
-        (layer(upper.0).end, upper.1),
-    ];
+    let mut waypoints = vec![(grid.flow_range(upper.0).1, upper.1), (layer(upper.0).end, upper.1)];
     for passage in grid.passages_between(call.0, call.1) {
         let middle = grid.items[passage].cross_center;
         waypoints.push((layer(passage).start, middle));
@@ -201,10 +183,7 @@ fn straight_line(grid: &Grid, call: (usize, usize)) -> Curve {
     let (offset, edge_factor) = if from.cross_center < to.cross_center {
         (0.0, 0.5)
     } else {
-        (
-            MAX_PORT_SPACING.min(from.flow_size.min(to.flow_size) / 3.0),
-            -0.5,
-        )
+        (MAX_PORT_SPACING.min(from.flow_size.min(to.flow_size) / 3.0), -0.5)
     };
     let layer = &grid.layers[from.layer];
     let along = f64::midpoint(layer.start, layer.end) - offset;
@@ -229,9 +208,6 @@ fn same_layer_curve(grid: &Grid, call: (usize, usize), start_port: f64, end_port
     ];
     let mut segments = bezier_segments(grid, &[(from, start_port), (layer_edge, start_port)]);
     segments.push(control_points.map(|(along, cross)| grid.canvas_point(along, cross)));
-    segments.extend(bezier_segments(
-        grid,
-        &[(layer_edge, end_port), (to, end_port)],
-    ));
+    segments.extend(bezier_segments(grid, &[(layer_edge, end_port), (to, end_port)]));
     Curve::new(segments)
 }

@@ -28,13 +28,7 @@ pub(super) fn draw_legend(diagram: &SpaceTime, width: f64, top: f64) -> (Vec<Ele
         }
         elements.push(draw_symbol(at.shifted(SYMBOL_WIDTH / 2.0, -4.0)));
         let start = at.shifted(SYMBOL_WIDTH + 5.0, 0.0);
-        elements.push(Element::words(
-            "",
-            Face::Small,
-            start,
-            Anchor::Start,
-            text.clone(),
-        ));
+        elements.push(Element::words("", Face::Small, start, Anchor::Start, text.clone()));
         at.x += entry_width + ENTRY_GAP;
     }
     let rows = ((at.y - top) / ROW_HEIGHT) as usize + 1;
@@ -56,17 +50,10 @@ fn entries(diagram: &SpaceTime) -> Vec<Entry> {
         entries.push((kind.to_owned(), Box::new(move |at| message_line(class, at))));
     }
     let is_lost = |fate: &Fate| matches!(fate, Fate::Lost { .. });
-    if diagram
-        .messages
-        .iter()
-        .any(|message| is_lost(&message.fate))
-    {
+    if diagram.messages.iter().any(|message| is_lost(&message.fate)) {
         entries.push(("lost".to_owned(), Box::new(lost_marker)));
     }
-    let tones = [
-        (Tone::Plain, "request starts", "p-began"),
-        (Tone::Good, "succeeds", "p-ended"),
-    ];
+    let tones = [(Tone::Plain, "request starts", "p-began"), (Tone::Good, "succeeds", "p-ended")];
     for (tone, text, class) in tones {
         if diagram.events.iter().any(|event| event.tone == tone) {
             let draw_symbol = move |at| Element::circle(class, at, 3.5);

@@ -43,10 +43,7 @@ impl Lifelines {
             previous_node = Some(shape.node);
             y_by_process[process as usize] = Some(y);
         }
-        Self {
-            y_by_process,
-            height: y - top + LINE_GAP * 0.6,
-        }
+        Self { y_by_process, height: y - top + LINE_GAP * 0.6 }
     }
 
     /// The y coordinate of a process's line.
@@ -56,24 +53,15 @@ impl Lifelines {
 
     pub(super) fn draw(&self, topology: &Topology, evidence: &[u32], plot: Rect) -> Vec<Element> {
         let mut elements = Vec::new();
-        for (index, (process, line_y)) in topology
-            .processes
-            .iter()
-            .zip(&self.y_by_process)
-            .enumerate()
+        for (index, (process, line_y)) in
+            topology.processes.iter().zip(&self.y_by_process).enumerate()
         {
             let Some(y) = line_y else { continue };
             let (from, to) = (Point::new(plot.x, *y), Point::new(plot.right(), *y));
             let is_evidence = evidence.contains(&(index as u32));
-            let class = if is_evidence {
-                "p-life p-life-proof"
-            } else {
-                "p-life"
-            };
+            let class = if is_evidence { "p-life p-life-proof" } else { "p-life" };
             elements.push(Element::line(class, from, to));
-            let label = Face::Small
-                .fit(&name(&process.label), plot.x - 12.0)
-                .into_owned();
+            let label = Face::Small.fit(&name(&process.label), plot.x - 12.0).into_owned();
             let class = if is_evidence { "p-bad" } else { "p-live" };
             let at = Point::new(plot.x - 8.0, y + 4.0);
             elements.push(Element::words(class, Face::Small, at, Anchor::End, label));
@@ -87,10 +75,7 @@ fn shown_processes(count: usize, diagram: &SpaceTime) -> Vec<u32> {
     if count <= MAX_UNFILTERED {
         return (0..count as u32).collect();
     }
-    let endpoints = diagram
-        .messages
-        .iter()
-        .flat_map(|message| [message.from, message.to]);
+    let endpoints = diagram.messages.iter().flat_map(|message| [message.from, message.to]);
     let events = diagram.events.iter().map(|event| event.process);
     let statuses = diagram.statuses.iter().map(|status| status.process);
     let mut active_processes: Vec<u32> = endpoints.chain(events).chain(statuses).collect();

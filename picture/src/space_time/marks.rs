@@ -18,10 +18,7 @@ impl Painter<'_> {
     /// Draws a bar on a process's line for each period in which the process was not up.
     pub(super) fn draw_status_bars(&self) -> Vec<Element> {
         let spans = self.diagram.statuses.iter();
-        spans
-            .filter_map(|status| self.draw_status_bar(status))
-            .flatten()
-            .collect()
+        spans.filter_map(|status| self.draw_status_bar(status)).flatten().collect()
     }
 
     fn draw_status_bar(&self, status: &StatusSpan) -> Option<Vec<Element>> {
@@ -32,31 +29,18 @@ impl Painter<'_> {
         {
             return None;
         }
-        let rect = Rect::new(
-            from,
-            y - STATUS_BAR_HEIGHT / 2.0,
-            (to - from).max(2.0),
-            STATUS_BAR_HEIGHT,
-        );
+        let rect =
+            Rect::new(from, y - STATUS_BAR_HEIGHT / 2.0, (to - from).max(2.0), STATUS_BAR_HEIGHT);
         let class = match status.status.as_str() {
             "paused" => "p-out-paused",
             _ => "p-out",
         };
-        let title = format!(
-            "{}, from {:.3} s to {:.3} s",
-            status.status, status.from, status.to
-        );
+        let title = format!("{}, from {:.3} s to {:.3} s", status.status, status.from, status.to);
         let mut elements = vec![Element::rect(class, rect, 2.0).titled(title)];
         if Face::Small.width(&status.status) + 10.0 <= rect.width {
             let at = Point::new(rect.x + 5.0, y + 3.9);
             let text = shown(&status.status, 20);
-            elements.push(Element::words(
-                "p-live",
-                Face::Small,
-                at,
-                Anchor::Start,
-                text,
-            ));
+            elements.push(Element::words("p-live", Face::Small, at, Anchor::Start, text));
         }
         Some(elements)
     }
@@ -72,10 +56,7 @@ impl Painter<'_> {
             if !(self.plot.x - 0.5..=self.plot.right() + 0.5).contains(&at.x) {
                 continue;
             }
-            let mut children = vec![
-                Element::circle("p-touch", at, 11.0),
-                event_marker(event, at),
-            ];
+            let mut children = vec![Element::circle("p-touch", at, 11.0), event_marker(event, at)];
             if event.tone == Tone::Busy {
                 children.extend(self.event_label(event, at, &mut occupied_ranges));
             }
@@ -107,13 +88,7 @@ impl Painter<'_> {
         }
         occupied_ranges.push((at.y, start, start + width));
         let baseline = Point::new(start, at.y - 7.0);
-        Some(Element::words(
-            "p-over",
-            Face::Notice,
-            baseline,
-            Anchor::Start,
-            text,
-        ))
+        Some(Element::words("p-over", Face::Notice, baseline, Anchor::Start, text))
     }
 }
 
@@ -123,16 +98,10 @@ fn event_marker(event: &Happening, at: Point) -> Element {
         Tone::Good => Element::circle("p-ended", at, MARKER_RADIUS - 1.0),
         Tone::Busy => {
             let (x, y, first_edge) = (print(at.x), print(at.y - 6.5), "4.5 6.5");
-            Element::path(
-                "p-did",
-                format!("M{x} {y}l{first_edge}l-4.5 6.5l-4.5 -6.5Z"),
-            )
+            Element::path("p-did", format!("M{x} {y}l{first_edge}l-4.5 6.5l-4.5 -6.5Z"))
         }
         Tone::Bad => {
-            let (x, y) = (
-                print(at.x - MARKER_RADIUS + 0.5),
-                print(at.y - MARKER_RADIUS + 0.5),
-            );
+            let (x, y) = (print(at.x - MARKER_RADIUS + 0.5), print(at.y - MARKER_RADIUS + 0.5));
             Element::path("p-went-wrong", format!("M{x} {y}h8v8h-8Z"))
         }
     }

@@ -33,10 +33,7 @@ impl Painter<'_> {
     pub(super) fn draw_messages(&self) -> Vec<Element> {
         let mut messages: Vec<&Arrow> = self.diagram.messages.iter().collect();
         sort::by_key(&mut messages, |message| message.tie as u8);
-        messages
-            .into_iter()
-            .filter_map(|message| self.draw_message(message))
-            .collect()
+        messages.into_iter().filter_map(|message| self.draw_message(message)).collect()
     }
 
     fn draw_message(&self, message: &Arrow) -> Option<Element> {
@@ -54,11 +51,7 @@ impl Painter<'_> {
                 let is_downward = self.lifelines.y(message.to)? > start.y;
                 start.shifted(
                     STUB_LENGTH * 0.5,
-                    if is_downward {
-                        STUB_LENGTH
-                    } else {
-                        -STUB_LENGTH
-                    },
+                    if is_downward { STUB_LENGTH } else { -STUB_LENGTH },
                 )
             }
         };
@@ -68,16 +61,13 @@ impl Painter<'_> {
             Fate::Received { .. } | Fate::Lost { .. } => "",
         };
         let line_class = format!("p-way {}{dash_class}", color_class(&message.kind));
-        let mut children = vec![
-            Element::line("p-reach", from, to),
-            Element::line(line_class, from, to),
-        ];
+        let mut children =
+            vec![Element::line("p-reach", from, to), Element::line(line_class, from, to)];
         if (to.x - end.x).abs() < 0.5 {
             children.extend(end_marker(message, start, end));
         }
-        let is_evidence = message
-            .request
-            .is_some_and(|request| self.evidence_requests.contains(&request));
+        let is_evidence =
+            message.request.is_some_and(|request| self.evidence_requests.contains(&request));
         Some(self.selectable_group(
             "p-sent",
             message.number,
@@ -95,22 +85,10 @@ impl Painter<'_> {
             return None;
         }
         let fraction_at = |x: f64| {
-            if dx > 0.0 {
-                ((x - start.x) / dx).clamp(0.0, 1.0)
-            } else {
-                0.0
-            }
+            if dx > 0.0 { ((x - start.x) / dx).clamp(0.0, 1.0) } else { 0.0 }
         };
-        let from = if start.x < left {
-            start.towards(end, fraction_at(left))
-        } else {
-            start
-        };
-        let to = if end.x > right {
-            start.towards(end, fraction_at(right))
-        } else {
-            end
-        };
+        let from = if start.x < left { start.towards(end, fraction_at(left)) } else { start };
+        let to = if end.x > right { start.towards(end, fraction_at(right)) } else { end };
         Some((from, to))
     }
 }
@@ -128,10 +106,7 @@ fn arrow_head(class: &'static str, start: Point, end: Point) -> Element {
     let length = start.distance(end).max(1e-6);
     let (dx, dy) = ((end.x - start.x) / length, (end.y - start.y) / length);
     let base = end.shifted(-dx * ARROWHEAD_LENGTH, -dy * ARROWHEAD_LENGTH);
-    let (left, right) = (
-        base.shifted(-dy * 3.2, dx * 3.2),
-        base.shifted(dy * 3.2, -dx * 3.2),
-    );
+    let (left, right) = (base.shifted(-dy * 3.2, dx * 3.2), base.shifted(dy * 3.2, -dx * 3.2));
     let data = format!(
         "M{} {}L{} {}L{} {}Z",
         print(end.x),

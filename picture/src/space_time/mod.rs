@@ -43,11 +43,7 @@ pub fn draw(
     scene.label = accessible_label(diagram);
     let evidence_requests = evidence.map_or(&[][..], |evidence| &evidence.requests);
     // The user's selection takes precedence over a verdict's evidence.
-    let evidence_requests = if diagram.chosen.is_some() {
-        &[]
-    } else {
-        evidence_requests
-    };
+    let evidence_requests = if diagram.chosen.is_some() { &[] } else { evidence_requests };
     let painter = Painter {
         diagram,
         lifelines: &lifelines,
@@ -60,12 +56,8 @@ pub fn draw(
     };
     let processes = evidence.map_or(&[][..], |evidence| &evidence.processes);
     scene.elements.extend(options.draw_background(plot));
-    scene
-        .elements
-        .extend(traffic::draw_histogram(diagram, plot));
-    scene
-        .elements
-        .extend(lifelines.draw(topology, processes, plot));
+    scene.elements.extend(traffic::draw_histogram(diagram, plot));
+    scene.elements.extend(lifelines.draw(topology, processes, plot));
     scene.elements.extend(painter.draw_status_bars());
     scene.elements.extend(options.draw_fault_labels());
     scene.elements.extend(painter.draw_messages());
@@ -100,22 +92,14 @@ fn tab_stop(diagram: &SpaceTime) -> Option<u32> {
     let messages = diagram.messages.iter();
     let messages = messages.map(|message| (message.sent, message.number));
     let events = diagram.events.iter();
-    let selectable = || {
-        messages
-            .clone()
-            .chain(events.clone().map(|event| (event.at, event.number)))
-    };
+    let selectable =
+        || messages.clone().chain(events.clone().map(|event| (event.at, event.number)));
     let chosen = diagram.chosen.as_ref().map(|chosen| chosen.number);
     let exists = |number: &u32| selectable().any(|(_, other)| other == *number);
     let is_in_range = |at: f64| at >= diagram.from;
-    let earliest = || {
-        selectable()
-            .filter(|(at, _)| is_in_range(*at))
-            .min_by(|a, b| a.0.total_cmp(&b.0))
-    };
-    chosen
-        .filter(exists)
-        .or_else(|| earliest().map(|(_, number)| number))
+    let earliest =
+        || selectable().filter(|(at, _)| is_in_range(*at)).min_by(|a, b| a.0.total_cmp(&b.0));
+    chosen.filter(exists).or_else(|| earliest().map(|(_, number)| number))
 }
 
 struct Painter<'a> {
@@ -134,10 +118,7 @@ struct Painter<'a> {
 impl Painter<'_> {
     /// The position of an event, if its process has a line.
     fn event_position(&self, process: u32, at: f64) -> Option<Point> {
-        Some(Point::new(
-            self.axis.x_unclamped(at),
-            self.lifelines.y(process)?,
-        ))
+        Some(Point::new(self.axis.x_unclamped(at), self.lifelines.y(process)?))
     }
 
     fn causality_class(&self, tie: Tie) -> &'static str {
@@ -169,12 +150,8 @@ impl Painter<'_> {
             hidden: false,
             children,
         };
-        let element = Element::group(
-            format!("p-press {class}{}", self.causality_class(tie)),
-            group,
-        );
-        element
-            .keyed(number.to_string())
-            .titled(crate::lettering::shown(description, 240))
+        let element =
+            Element::group(format!("p-press {class}{}", self.causality_class(tie)), group);
+        element.keyed(number.to_string()).titled(crate::lettering::shown(description, 240))
     }
 }

@@ -16,11 +16,7 @@ const BOTTOM_GAP: f64 = 8.0;
 
 /// The height of the histogram; 0 if every message is drawn.
 pub(super) fn height(diagram: &SpaceTime) -> f64 {
-    if diagram.traffic.is_empty() {
-        0.0
-    } else {
-        BAR_HEIGHT + BOTTOM_GAP
-    }
+    if diagram.traffic.is_empty() { 0.0 } else { BAR_HEIGHT + BOTTOM_GAP }
 }
 
 /// The histogram at the top of the plot, with its label on the left.
@@ -39,19 +35,13 @@ pub(super) fn draw_histogram(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
             let (x, bar_height) = (plot.x + bin as f64 * bin_width, bar_height.max(1.0));
             let bar_width = (bin_width - 0.6).max(0.5);
             let (x, y, bar_height) = (print(x), print(base), print(bar_height));
-            let _ = write!(
-                path_data,
-                "M{x} {y}v-{bar_height}h{}v{bar_height}Z",
-                print(bar_width)
-            );
+            let _ = write!(path_data, "M{x} {y}v-{bar_height}h{}v{bar_height}Z", print(bar_width));
         }
     }
     let bin_count = f64::from(diagram.traffic.len() as u32);
     let bin_seconds = (diagram.to - diagram.from) / bin_count;
-    let title = format!(
-        "{} sent, at most {peak} in {bin_seconds:.4} s",
-        plural(total as usize, "message")
-    );
+    let title =
+        format!("{} sent, at most {peak} in {bin_seconds:.4} s", plural(total as usize, "message"));
     let label = Face::Small.fit("all messages", plot.x - 12.0).into_owned();
     let at = Point::new(plot.x - 8.0, base - 4.0);
     let (left, right) = (Point::new(plot.x, base), Point::new(plot.right(), base));

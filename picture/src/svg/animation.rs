@@ -35,11 +35,7 @@ pub(super) fn css_rules(count: usize, still: usize) -> String {
     let total_frames = (count + PAUSE_FRAMES) as f64;
     let mut keyframes = String::new();
     for frame in 0..count {
-        let _ = write!(
-            keyframes,
-            "{:.3}%{{--frame:{frame}}}",
-            frame as f64 * 100.0 / total_frames
-        );
+        let _ = write!(keyframes, "{:.3}%{{--frame:{frame}}}", frame as f64 * 100.0 / total_frames);
     }
     let seconds = total_frames / FRAMES_PER_SECOND;
     format!(
@@ -67,11 +63,7 @@ fn write_siblings(out: &mut String, frames: &[&[Element]], start: usize, still: 
         let range = concurrent_tracks[0].frame_range();
         let is_partial = range.len() < frames.len();
         if is_partial {
-            let opacity_attribute = if range.contains(&still) {
-                ""
-            } else {
-                " opacity=\"0\""
-            };
+            let opacity_attribute = if range.contains(&still) { "" } else { " opacity=\"0\"" };
             let _ = write!(
                 out,
                 "<g style=\"--a:{};--b:{}\"{opacity_attribute}>",
@@ -99,10 +91,7 @@ fn merge_into_tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a
         let mut open_tracks: SortedMap<String, Vec<usize>> = SortedMap::new();
         for (index, track) in merged.iter().enumerate() {
             if track.frame_range().end == frame {
-                open_tracks
-                    .entry(track.markup.clone())
-                    .or_default()
-                    .push(index);
+                open_tracks.entry(track.markup.clone()).or_default().push(index);
             }
         }
         let (mut previous_tracks, mut next) = (std::mem::take(&mut merged).into_iter(), 0);
@@ -115,11 +104,7 @@ fn merge_into_tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a
                 merged.extend(previous_tracks.by_ref().take(index + 1 - next));
                 next = index + 1;
             } else {
-                merged.push(Track {
-                    first_frame: frame,
-                    markup,
-                    shapes: Vec::new(),
-                });
+                merged.push(Track { first_frame: frame, markup, shapes: Vec::new() });
             }
             let last = merged.len() - 1;
             merged[last].shapes.push(shape);
@@ -138,13 +123,7 @@ fn markup(shape: &Element) -> String {
         super::write_attributes(&mut out, group.data.as_slice());
         out.push('>');
     } else {
-        write_element(
-            &mut out,
-            &Element {
-                title: None,
-                ..shape.clone()
-            },
-        );
+        write_element(&mut out, &Element { title: None, ..shape.clone() });
     }
     out
 }
@@ -156,21 +135,13 @@ mod tests {
     #[test]
     fn each_frame_keeps_its_shapes_in_order() {
         let shapes = |names: &str| -> Vec<_> {
-            names
-                .chars()
-                .map(|name| Element::path("", name.into()))
-                .collect()
+            names.chars().map(|name| Element::path("", name.into())).collect()
         };
         let frames = ["abc", "axbc", "acb", "aabb", "a", "cab"].map(shapes);
         let merged = merge_into_tracks(&frames.each_ref().map(Vec::as_slice), 3);
         for (frame, expected) in (3..).zip(&frames) {
-            let visible_tracks = merged
-                .iter()
-                .filter(|track| track.frame_range().contains(&frame));
-            assert!(
-                visible_tracks.map(|track| track.shapes[0]).eq(expected),
-                "frame {frame}"
-            );
+            let visible_tracks = merged.iter().filter(|track| track.frame_range().contains(&frame));
+            assert!(visible_tracks.map(|track| track.shapes[0]).eq(expected), "frame {frame}");
         }
         assert!(merged.iter().any(|track| track.frame_range() == (3..9)));
     }

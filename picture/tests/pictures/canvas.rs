@@ -11,17 +11,10 @@ const CANVAS_SIZE: (f64, f64) = (960.0, 470.0);
 /// A tree in which every node calls up to `fan_out` others.
 fn tree_system(count: u32, fan_out: u32) -> SystemBuilder {
     let node = |system: SystemBuilder, index| {
-        system.with_node(
-            &format!("shop-part{index}-service"),
-            "service",
-            "8 threads",
-            2,
-        )
+        system.with_node(&format!("shop-part{index}-service"), "service", "8 threads", 2)
     };
     let nodes = (0..count).fold(SystemBuilder::default(), node);
-    (1..count).fold(nodes, |system, to| {
-        system.with_call((to - 1) / fan_out, to, 10.0)
-    })
+    (1..count).fold(nodes, |system, to| system.with_call((to - 1) / fan_out, to, 10.0))
 }
 
 fn layout(system: &SystemBuilder, direction: Direction, positions: &[(usize, [f64; 2])]) -> Layout {
@@ -36,11 +29,7 @@ fn assert_valid_layout(system: &SystemBuilder, layout: &Layout) {
         let rect = node.rect;
         assert!(rect.x >= 0.0 && rect.right() <= layout.width);
         assert!(rect.y >= 0.0 && rect.bottom() <= layout.height);
-        assert!(
-            !layout.boxes[..index]
-                .iter()
-                .any(|other| other.rect.overlaps(&rect))
-        );
+        assert!(!layout.boxes[..index].iter().any(|other| other.rect.overlaps(&rect)));
     }
     for (route, wire) in system.topology.routes.iter().zip(&layout.wires) {
         for (node, fraction) in [(route.from, 0.0), (route.to, 1.0)] {
@@ -56,19 +45,11 @@ fn assert_valid_layout(system: &SystemBuilder, layout: &Layout) {
 #[test]
 fn positions_are_exact_and_other_nodes_find_free_spots() {
     let unconnected = tree_system(3, 1).with_node("alone", "store", "", 1);
-    for system in [
-        unconnected,
-        tree_system(14, 3),
-        tree_system(40, 2),
-        systems::fifty_nodes(),
-    ] {
+    for system in [unconnected, tree_system(14, 3), tree_system(40, 2), systems::fifty_nodes()] {
         for direction in [Direction::Across, Direction::Down] {
             for [dx, dy] in [[300.0, 0.0], [-310.0, 45.0], [0.0, 200.0], [9.0, -9000.0]] {
-                let layout = layout(
-                    &system,
-                    direction,
-                    &[(0, [-7.0, 3.0]), (2, [dx - 7.0, dy + 3.0])],
-                );
+                let layout =
+                    layout(&system, direction, &[(0, [-7.0, 3.0]), (2, [dx - 7.0, dy + 3.0])]);
                 let [first, second] = [0, 2].map(|node| layout.boxes[node].rect.center());
                 assert!(first.shifted(dx, dy).distance(second) < 1e-9);
                 assert_valid_layout(&system, &layout);
@@ -97,12 +78,7 @@ fn large_systems_fit_with_text_of_eleven_pixels() {
     ] {
         let layout = layout(&system, Direction::Across, &[]);
         let scale = (CANVAS_SIZE.0 / layout.width).min(CANVAS_SIZE.1 / layout.height);
-        assert!(
-            12.0 * scale >= 11.0,
-            "{} by {}",
-            layout.width,
-            layout.height
-        );
+        assert!(12.0 * scale >= 11.0, "{} by {}", layout.width, layout.height);
         assert_valid_layout(&system, &layout);
     }
 }

@@ -34,14 +34,8 @@ fn every_class_of_a_shape_is_in_the_style_sheet() {
 /// A chart with random values, including NaN and infinity.
 fn random_chart(seed: u64) -> Chart {
     let mut rng = Rng(seed);
-    let units = [
-        Unit::Share,
-        Unit::Seconds,
-        Unit::PerSecond,
-        Unit::Count,
-        Unit::Times,
-        Unit::Dollars,
-    ];
+    let units =
+        [Unit::Share, Unit::Seconds, Unit::PerSecond, Unit::Count, Unit::Times, Unit::Dollars];
     let magnitude = libm::pow(10.0, 12.0 * rng.next_fraction() - 6.0);
     let mut line = || Line {
         name: EDGE_CASE_NAMES[rng.next_below(8) as usize].to_owned(),
@@ -90,10 +84,7 @@ fn every_chart_is_well_formed_with_labels_in_bounds() {
                 ..ChartOptions::default()
             };
             let case = format!("seed {seed}, {width} px");
-            for scene in [
-                chart::draw(&chart, &options),
-                chart::figure(&chart, &options),
-            ] {
+            for scene in [chart::draw(&chart, &options), chart::figure(&chart, &options)] {
                 assert_well_formed(&case, &scene);
                 assert_labels_fit(&case, &scene);
             }
@@ -120,10 +111,7 @@ fn the_model_prediction_is_drawn_beside_a_curve() {
         ["p-trace", "p-baseline"].map(|class| svg.matches(class).count())
     };
     assert_eq!(line_counts(&series::freshness_curve()), [2, 1]);
-    let without_prediction = Curve {
-        expected: None,
-        ..series::freshness_curve()
-    };
+    let without_prediction = Curve { expected: None, ..series::freshness_curve() };
     assert_eq!(line_counts(&without_prediction), [1, 0]);
 }
 
@@ -133,12 +121,7 @@ fn distribution_labels_stay_in_bounds() {
     let extreme_curve = Curve {
         x: Unit::Count,
         unit: Unit::PerSecond,
-        points: vec![
-            (0.0, 1e9),
-            (f64::NAN, 1.0),
-            (1e-9, f64::INFINITY),
-            (1e12, -4.0),
-        ],
+        points: vec![(0.0, 1e9), (f64::NAN, 1.0), (1e-9, f64::INFINITY), (1e12, -4.0)],
         ..series::freshness_curve()
     };
     for width in [140.0, 390.0, 900.0] {

@@ -26,12 +26,8 @@ fn random_system(seed: u64) -> SystemBuilder {
         let name = EDGE_CASE_NAMES[rng.next_below(8) as usize];
         let kind = KINDS[rng.next_below(5) as usize];
         let replicas = [0, 1, 1, 2, 3, 5, 12, 13, 64, 200][rng.next_below(10) as usize];
-        system = system.with_node(
-            name,
-            kind,
-            EDGE_CASE_NAMES[rng.next_below(8) as usize],
-            replicas,
-        );
+        system =
+            system.with_node(name, kind, EDGE_CASE_NAMES[rng.next_below(8) as usize], replicas);
     }
     for _ in 0..rng.next_below(2 * count) {
         let (from, to) = (rng.next_below(count) as u32, rng.next_below(count) as u32);
@@ -73,9 +69,7 @@ static CASES: LazyLock<Vec<Case>> = LazyLock::new(|| {
         let layout = Layout::of(&system.topology, direction);
         (format!("seed {seed}, {direction:?}"), system, layout)
     };
-    (0..60)
-        .flat_map(|seed| directions.map(|direction| case(seed, direction)))
-        .collect()
+    (0..60).flat_map(|seed| directions.map(|direction| case(seed, direction))).collect()
 });
 
 fn cases() -> impl Iterator<Item = &'static Case> {
@@ -92,22 +86,14 @@ fn wired_routes<'a>(
     for (route, wire) in system.topology.routes.iter().zip(&layout.wires) {
         match wire {
             Some(wire) => wired_routes.push((route, wire)),
-            None => assert!(
-                route.is_between_peers(),
-                "{case}: {} has no way",
-                route.name
-            ),
+            None => assert!(route.is_between_peers(), "{case}: {} has no way", route.name),
         }
     }
     wired_routes
 }
 
 fn sample_marks() -> Marks {
-    Marks {
-        interactive: true,
-        evidence_processes: vec![0, 3],
-        ..Marks::default()
-    }
+    Marks { interactive: true, evidence_processes: vec![0, 3], ..Marks::default() }
 }
 
 #[test]
@@ -118,10 +104,7 @@ fn boxes_never_overlap_and_stay_in_bounds() {
         for (index, node) in layout.boxes.iter().enumerate() {
             let corner = Point::new(node.rect.right(), node.rect.bottom());
             assert!(canvas.holds(corner), "{case}: box {index} leaves the sheet");
-            assert!(
-                canvas.holds(Point::new(node.rect.x, node.rect.y)),
-                "{case}: box {index}"
-            );
+            assert!(canvas.holds(Point::new(node.rect.x, node.rect.y)), "{case}: box {index}");
             for other in &layout.boxes[index + 1..] {
                 assert!(
                     !node.rect.overlaps(&other.rect),
@@ -140,17 +123,9 @@ fn box_contents_stay_inside_and_do_not_overlap() {
     for (case, _, layout) in cases() {
         for node in &layout.boxes {
             let max_text_width = node.rect.width - 24.0 + 0.01;
-            assert!(
-                Face::Name.width(&node.label) <= max_text_width,
-                "{case}: {}",
-                node.label
-            );
+            assert!(Face::Name.width(&node.label) <= max_text_width, "{case}: {}", node.label);
             let details = node.details.iter().map(|line| Face::Detail.width(line));
-            assert!(
-                details.fold(0.0, f64::max) <= max_text_width,
-                "{case}: {:?}",
-                node.details
-            );
+            assert!(details.fold(0.0, f64::max) <= max_text_width, "{case}: {:?}", node.details);
             assert!(node.label.chars().count() <= 40, "{case}");
             let crowd = &node.crowd;
             for (index, position) in crowd.seats.iter().enumerate() {
@@ -165,15 +140,11 @@ fn box_contents_stay_inside_and_do_not_overlap() {
             }
             for (index, zone) in crowd.zones.iter().enumerate() {
                 assert!(
-                    node.rect
-                        .holds(Point::new(zone.rect.right(), zone.rect.bottom())),
+                    node.rect.holds(Point::new(zone.rect.right(), zone.rect.bottom())),
                     "{case}"
                 );
                 let others = crowd.zones[index + 1..].iter();
-                assert!(
-                    others.clone().all(|other| !other.rect.overlaps(&zone.rect)),
-                    "{case}"
-                );
+                assert!(others.clone().all(|other| !other.rect.overlaps(&zone.rect)), "{case}");
             }
         }
     }
@@ -183,11 +154,7 @@ fn box_contents_stay_inside_and_do_not_overlap() {
 #[ignore = "slow: cargo xtask test"]
 fn call_curves_avoid_boxes() {
     for (case, system, layout) in cases() {
-        let has_explicit_places = system
-            .topology
-            .nodes
-            .iter()
-            .all(|node| node.place.is_some());
+        let has_explicit_places = system.topology.nodes.iter().all(|node| node.place.is_some());
         for (route, wire) in wired_routes(case, system, layout) {
             for step in 0..=100 {
                 let point = wire.at(f64::from(step) / 100.0);
@@ -209,33 +176,20 @@ fn call_curves_avoid_boxes() {
 #[ignore = "slow: cargo xtask test"]
 fn call_labels_overlap_nothing() {
     for (case, _, layout) in cases() {
-        let tags: Vec<Rect> = layout
-            .wires
-            .iter()
-            .flatten()
-            .filter_map(|wire| Some(wire.tag?.rect))
-            .collect();
+        let tags: Vec<Rect> =
+            layout.wires.iter().flatten().filter_map(|wire| Some(wire.tag?.rect)).collect();
         for (index, tag) in tags.iter().enumerate() {
-            assert!(
-                !tags[index + 1..].iter().any(|other| other.overlaps(tag)),
-                "{case}"
-            );
-            assert!(
-                !layout.boxes.iter().any(|node| node.rect.overlaps(tag)),
-                "{case}"
-            );
+            assert!(!tags[index + 1..].iter().any(|other| other.overlaps(tag)), "{case}");
+            assert!(!layout.boxes.iter().any(|node| node.rect.overlaps(tag)), "{case}");
         }
     }
 }
 
 #[test]
 fn phones_get_narrow_pictures() {
-    for system in [
-        systems::chain(),
-        systems::chain_with_faults(),
-        systems::fan_out(),
-        systems::three_zones(),
-    ] {
+    for system in
+        [systems::chain(), systems::chain_with_faults(), systems::fan_out(), systems::three_zones()]
+    {
         let layout = Layout::of(&system.topology, Direction::Down);
         assert!(layout.width <= 400.0, "{}", layout.width);
     }
@@ -276,10 +230,7 @@ fn buttons_have_accessible_names_and_are_never_nested() {
                 return;
             };
             if group.role == Some("button") {
-                assert!(
-                    group.label.as_ref().is_some_and(|label| !label.is_empty()),
-                    "{case}"
-                );
+                assert!(group.label.as_ref().is_some_and(|label| !label.is_empty()), "{case}");
                 visit_elements(&group.children, &mut |child| {
                     let is_nested_button =
                         matches!(&child.shape, Shape::Group(group) if group.role.is_some());
@@ -294,12 +245,8 @@ fn buttons_have_accessible_names_and_are_never_nested() {
 fn drawn_messages_are_capped_and_the_omission_is_noted() {
     let system = systems::many_replicas(60);
     let layout = Layout::of(&system.topology, Direction::Across);
-    let text = svg::to_text(&diagram::draw(
-        &system.topology,
-        &layout,
-        &system.frame,
-        &sample_marks(),
-    ));
+    let text =
+        svg::to_text(&diagram::draw(&system.topology, &layout, &system.frame, &sample_marks()));
     assert_eq!(text.matches("\"p-message ").count(), 150);
     assert!(text.contains("150 of 300 messages drawn"));
 }
@@ -326,22 +273,10 @@ fn wires_approach_their_callee_from_outside_its_box() {
         for (route, wire) in wired_routes(case, system, layout) {
             let target = &layout.boxes[route.to as usize].rect;
             let (end, near_end) = (wire.at(1.0), wire.at(0.97));
-            assert!(
-                target.distance(end) < 0.5,
-                "{case}: {} ends elsewhere",
-                route.name
-            );
-            assert!(
-                target.distance(near_end) > 0.0,
-                "{case}: {} comes from inside",
-                route.name
-            );
+            assert!(target.distance(end) < 0.5, "{case}: {} ends elsewhere", route.name);
+            assert!(target.distance(near_end) > 0.0, "{case}: {} comes from inside", route.name);
             let source = &layout.boxes[route.from as usize].rect;
-            assert!(
-                source.distance(wire.at(0.0)) < 0.5,
-                "{case}: {} starts elsewhere",
-                route.name
-            );
+            assert!(source.distance(wire.at(0.0)) < 0.5, "{case}: {} starts elsewhere", route.name);
         }
     }
 }

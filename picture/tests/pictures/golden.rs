@@ -11,9 +11,8 @@ use netsplit_picture::svg;
 const OVERSIZED_DIAGRAMS: [&str; 4] = ["fifty", "fifty-down", "crowd-60-down", "fan-out-down"];
 
 fn check_golden_file(name: &str, scene: &Scene) -> Result<(), String> {
-    let path = PathBuf::from(env!("CARGO_MANIFEST_DIR"))
-        .join("tests/golden")
-        .join(format!("{name}.svg"));
+    let path =
+        PathBuf::from(env!("CARGO_MANIFEST_DIR")).join("tests/golden").join(format!("{name}.svg"));
     let actual = svg::to_text(scene);
     if env::var_os("UPDATE_GOLDEN").is_some() {
         return fs::write(&path, actual).map_err(|error| format!("{name}: {error}"));
@@ -22,21 +21,17 @@ fn check_golden_file(name: &str, scene: &Scene) -> Result<(), String> {
     let first_difference = expected.lines().zip(actual.lines()).find(|(a, b)| a != b);
     match first_difference {
         _ if expected == actual => Ok(()),
-        Some((old_line, new_line)) => Err(format!(
-            "{name} changed\n  from {old_line}\n  to   {new_line}"
-        )),
+        Some((old_line, new_line)) => {
+            Err(format!("{name} changed\n  from {old_line}\n  to   {new_line}"))
+        }
         None => Err(format!("{name} became longer or shorter")),
     }
 }
 
 #[test]
 fn samples_match_their_golden_files() {
-    let scenes = [
-        samples::diagrams(),
-        samples::charts(),
-        samples::stretches::time_range_scenes(),
-    ]
-    .concat();
+    let scenes =
+        [samples::diagrams(), samples::charts(), samples::stretches::time_range_scenes()].concat();
     let mismatches: Vec<String> = scenes
         .iter()
         .filter(|(name, _)| !OVERSIZED_DIAGRAMS.contains(name))

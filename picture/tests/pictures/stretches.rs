@@ -38,10 +38,7 @@ fn check_all_sizes(draw: impl Fn(&StretchOptions<'_>) -> Scene) {
 #[test]
 fn operations_are_well_formed_and_their_labels_do_not_overlap() {
     let history = stretches::operations();
-    let highlight = Highlight {
-        evidence: &[4, 5],
-        chosen: Some(6),
-    };
+    let highlight = Highlight { evidence: &[4, 5], chosen: Some(6) };
     check_all_sizes(|options| operations::draw(&history, highlight, options));
 }
 
@@ -78,11 +75,7 @@ fn state_timelines_are_well_formed() {
             Some(3.0),
         );
         assert_well_formed("state_timelines", &scene);
-        assert!(
-            text_bounds(&scene)
-                .iter()
-                .all(|(start, end, ..)| *start >= 0.0 && *end <= width)
-        );
+        assert!(text_bounds(&scene).iter().all(|(start, end, ..)| *start >= 0.0 && *end <= width));
     }
 }
 

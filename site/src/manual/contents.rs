@@ -27,14 +27,10 @@ impl TableOfContents {
             let mut lines = section.lines();
             ContentsSection {
                 title: lines.next().unwrap_or_default().to_owned(),
-                rows: lines
-                    .filter_map(|line| ContentsRow::parse(line, repository))
-                    .collect(),
+                rows: lines.filter_map(|line| ContentsRow::parse(line, repository)).collect(),
             }
         });
-        Self {
-            sections: parts.collect(),
-        }
+        Self { sections: parts.collect() }
     }
 
     /// The description of a page, if the front page lists it.
@@ -51,14 +47,9 @@ impl TableOfContents {
         for (index, part) in self.sections.iter().enumerate() {
             let open_attribute = if index == open_index { " open" } else { "" };
             let title = escape_html(&part.title);
-            html.push(format!(
-                "<details{open_attribute}><summary>{title}</summary><ul>"
-            ));
+            html.push(format!("<details{open_attribute}><summary>{title}</summary><ul>"));
             for row in &part.rows {
-                html.push(format!(
-                    "<li>{}</li>",
-                    sidebar_link(&row.page, &row.label, current)
-                ));
+                html.push(format!("<li>{}</li>", sidebar_link(&row.page, &row.label, current)));
             }
             html.push("</ul></details>".to_owned());
         }
@@ -85,15 +76,8 @@ impl ContentsRow {
 }
 
 fn sidebar_link(page: &str, label: &str, current: &str) -> String {
-    let aria_current = if page == current {
-        " aria-current=\"page\""
-    } else {
-        ""
-    };
-    let (root, folder, label) = (
-        path_to_root(current),
-        escape_html(&page_folder(page)),
-        escape_html(label),
-    );
+    let aria_current = if page == current { " aria-current=\"page\"" } else { "" };
+    let (root, folder, label) =
+        (path_to_root(current), escape_html(&page_folder(page)), escape_html(label));
     format!("<a href=\"{root}docs/{folder}\"{aria_current}>{label}</a>")
 }

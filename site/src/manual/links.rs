@@ -30,10 +30,7 @@ impl LinkTarget {
             return Self::External(link.to_owned());
         }
         let (path, anchor) = link.split_once('#').unwrap_or((link, ""));
-        let to_page = |name: &str| Self::Page {
-            name: name.to_owned(),
-            anchor: anchor.to_owned(),
-        };
+        let to_page = |name: &str| Self::Page { name: name.to_owned(), anchor: anchor.to_owned() };
         if path.is_empty() {
             return to_page(page);
         }

@@ -57,9 +57,7 @@ impl Manual {
     }
 
     fn new(sources: &[(String, String)], repository: &Path) -> Result<Self, String> {
-        let pages = sources
-            .iter()
-            .map(|(name, text)| Page::new(name, text, repository));
+        let pages = sources.iter().map(|(name, text)| Page::new(name, text, repository));
         let pages: Vec<Page> = pages.collect();
         let front_page = sources.iter().find(|(name, _)| name == FRONT_PAGE);
         let (_, front_page) =
@@ -85,9 +83,7 @@ impl Manual {
 
     /// Every page as HTML, with its folder relative to the site's `docs/`.
     pub(crate) fn rendered_pages(&self) -> impl Iterator<Item = (String, String)> {
-        self.pages
-            .iter()
-            .map(|page| (page_folder(&page.name), self.render_page(page)))
+        self.pages.iter().map(|page| (page_folder(&page.name), self.render_page(page)))
     }
 
     /// The images and other files that the pages link to, relative to `docs/`.
@@ -134,10 +130,7 @@ impl Manual {
              <nav aria-label=\"Manual\">{sidebar}</nav>\n  </div>\n",
             page.html
         );
-        let opening_text = page
-            .sections
-            .first()
-            .map_or("", |section| section.text.trim());
+        let opening_text = page.sections.first().map_or("", |section| section.text.trim());
         let page_info = PageInfo {
             folder: &format!("docs/{}", page_folder(&page.name)),
             title: page.title(),
@@ -149,11 +142,7 @@ impl Manual {
 
 /// The folder of a page, relative to the site's `docs/`.
 fn page_folder(name: &str) -> String {
-    if name == FRONT_PAGE {
-        String::new()
-    } else {
-        format!("{name}/")
-    }
+    if name == FRONT_PAGE { String::new() } else { format!("{name}/") }
 }
 
 /// The site root, relative to a page.
@@ -196,10 +185,7 @@ mod tests {
     fn the_front_page_lists_every_page() {
         let manual = Manual::read(&repository_root()).unwrap();
         for Page { name, .. } in &manual.pages {
-            assert!(
-                name == FRONT_PAGE || manual.contents.summary(name).is_some(),
-                "{name}"
-            );
+            assert!(name == FRONT_PAGE || manual.contents.summary(name).is_some(), "{name}");
         }
     }
 
@@ -223,15 +209,9 @@ mod tests {
         assert!(pages[0].contains("title=\"In the repository: Cargo.toml\">code</span>"));
         assert!(pages[1].contains("<a href=\"../../docs/\">up</a>"));
         assert!(pages[1].contains("<h2 id=\"use---set-1\">"));
-        assert!(
-            pages[1].contains("<td>1</td>"),
-            "the page's policy forbids inline styles"
-        );
+        assert!(pages[1].contains("<td>1</td>"), "the page's policy forbids inline styles");
         let entry = &manual.search_index()[1];
-        assert_eq!(
-            (&*entry.url, &*entry.text),
-            ("./c/#use---set", "Some text.")
-        );
+        assert_eq!((&*entry.url, &*entry.text), ("./c/#use---set", "Some text."));
     }
 
     #[test]
@@ -247,15 +227,9 @@ mod tests {
 
     #[test]
     fn broken_links_are_errors() {
-        for link in [
-            "d.md",
-            "c.md#nowhere",
-            "#nowhere",
-            "missing.png",
-            "../MISSING.md",
-            "../../x",
-            "/docs",
-        ] {
+        for link in
+            ["d.md", "c.md#nowhere", "#nowhere", "missing.png", "../MISSING.md", "../../x", "/docs"]
+        {
             let error = manual(&format!("# Manual\n[x]({link})")).err().unwrap();
             assert!(error.starts_with("docs/README.md: expected"), "{error}");
             assert!(error.ends_with(&format!("found \"{link}\"")), "{error}");

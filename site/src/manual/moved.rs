@@ -8,11 +8,9 @@ const RELEASED_SECTIONS: &str = include_str!("../../released-sections.txt");
 
 /// The former anchors of a page, each with its new link.
 pub(super) fn former_anchors(page: &str) -> impl Iterator<Item = (&'static str, &'static str)> {
-    RELEASED_SECTIONS.lines().filter_map(move |line| {
-        line.strip_prefix(page)?
-            .strip_prefix(".md#")?
-            .split_once(' ')
-    })
+    RELEASED_SECTIONS
+        .lines()
+        .filter_map(move |line| line.strip_prefix(page)?.strip_prefix(".md#")?.split_once(' '))
 }
 
 /// Renders a redirect link at each former anchor of a page. The style sheet shows only the link that the URL fragment targets, and `moved.js` follows
@@ -29,10 +27,7 @@ pub(super) fn render_redirects(page: &str) -> String {
     if links.is_empty() {
         return links;
     }
-    format!(
-        "{links}<script type=\"module\" src=\"{}moved.js\"></script>\n",
-        path_to_root(page)
-    )
+    format!("{links}<script type=\"module\" src=\"{}moved.js\"></script>\n", path_to_root(page))
 }
 
 #[cfg(test)]

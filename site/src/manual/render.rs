@@ -77,19 +77,12 @@ impl Page {
         }
         let mut text = String::new();
         html::push_html(&mut text, out.into_iter());
-        Self {
-            name: name.to_owned(),
-            html: text,
-            sections,
-            links,
-        }
+        Self { name: name.to_owned(), html: text, sections, links }
     }
 
     /// The first heading.
     pub(super) fn title(&self) -> &str {
-        self.sections
-            .first()
-            .map_or(&self.name, |section| &section.title)
+        self.sections.first().map_or(&self.name, |section| &section.title)
     }
 
     pub(super) fn has_anchor(&self, anchor: &str) -> bool {
@@ -155,10 +148,7 @@ fn split_sections(events: &[Event<'_>]) -> Vec<Section> {
             None => {}
         }
     }
-    let slugs: Vec<_> = sections
-        .iter()
-        .map(|section| slug(&section.title))
-        .collect();
+    let slugs: Vec<_> = sections.iter().map(|section| slug(&section.title)).collect();
     for (index, (section, slug)) in sections.iter_mut().zip(&slugs).enumerate() {
         section.anchor = match slugs[..index].iter().filter(|other| *other == slug).count() {
             0 => slug.clone(),

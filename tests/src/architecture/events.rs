@@ -15,10 +15,7 @@ impl ArchitectureBuilder {
     /// May add publishers and subscribers, without a cycle of events. Returns the faults to inject into them.
     pub(super) fn add_pub_sub(&mut self) -> Vec<Value> {
         let names = self.nodes.keys();
-        let services: Vec<_> = names
-            .filter(|name| name.starts_with("service"))
-            .cloned()
-            .collect();
+        let services: Vec<_> = names.filter(|name| name.starts_with("service")).cloned().collect();
         if services.is_empty() || self.rng.chance(0.3) {
             return Vec::new();
         }
@@ -32,10 +29,7 @@ impl ArchitectureBuilder {
         let event_topic = self.random_topic(&[&subscriber, "stock"]);
         let reply_topic = self.random_topic(&[&subscriber]);
         // Some subscribers publish a transactional reply. This is decided without a random draw, so that later draws are unaffected.
-        if event_topic["parallel"]
-            .as_u64()
-            .is_some_and(|parallel| parallel % 2 == 0)
-        {
+        if event_topic["parallel"].as_u64().is_some_and(|parallel| parallel % 2 == 0) {
             let reply_step = json!({ "publish": "answers", "to": BROKER, "transactional": true });
             let steps = self.nodes[&subscriber]["handlers"]["news"].as_array_mut();
             steps.expect("a list").push(reply_step);

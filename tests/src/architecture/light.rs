@@ -10,13 +10,8 @@ use serde_json::{Value, json};
 
 use crate::dice::Dice;
 
-const BALANCE_POLICIES: [&str; 5] = [
-    "round-robin",
-    "least-outstanding",
-    "nearest",
-    "two-choices",
-    "random",
-];
+const BALANCE_POLICIES: [&str; 5] =
+    ["round-robin", "least-outstanding", "nearest", "two-choices", "random"];
 
 /// The zone of clients and single-process nodes.
 const CLIENT_ZONE: &str = "eu/d";
@@ -32,11 +27,7 @@ pub struct LightDesign {
 impl LightDesign {
     /// Creates the design for a seed.
     pub fn new(seed: u64) -> Self {
-        Self {
-            seed,
-            is_renamed: false,
-            zones: ["eu/a", "eu/b", "eu/c"],
-        }
+        Self { seed, is_renamed: false, zones: ["eu/a", "eu/b", "eu/c"] }
     }
 
     /// The same design with other node names, which sort in the opposite order.
@@ -54,11 +45,7 @@ impl LightDesign {
     }
 
     fn node_name(&self, node: u32) -> String {
-        if self.is_renamed {
-            format!("part-{}", 9 - node)
-        } else {
-            format!("node-{node}")
-        }
+        if self.is_renamed { format!("part-{}", 9 - node) } else { format!("node-{node}") }
     }
 
     /// Generates the design's scenario as JSON.

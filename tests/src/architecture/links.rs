@@ -12,13 +12,8 @@ pub(super) const CALL_MESSAGES: [&str; 5] =
 pub(super) const CACHE_MESSAGES: [&str; 5] = ["read", "write", "drop", "success", "failure"];
 
 /// Kinds of messages between the replicas of a Raft group.
-pub(super) const RAFT_MESSAGES: [&str; 5] = [
-    "vote request",
-    "vote",
-    "heartbeat",
-    "entries",
-    "acknowledgement",
-];
+pub(super) const RAFT_MESSAGES: [&str; 5] =
+    ["vote request", "vote", "heartbeat", "entries", "acknowledgement"];
 
 /// Kinds of messages between a leader, its followers and their monitor.
 pub(super) const LEADER_FOLLOWER_MESSAGES: [&str; 4] =
@@ -28,26 +23,12 @@ pub(super) const LEADER_FOLLOWER_MESSAGES: [&str; 4] =
 pub(super) const MULTI_LEADER_MESSAGES: [&str; 2] = ["entries", "digest"];
 
 /// Kinds of messages between proposers and acceptors.
-pub(super) const PAXOS_MESSAGES: [&str; 7] = [
-    "prepare",
-    "promise",
-    "accept",
-    "accepted",
-    "overtaken",
-    "decided",
-    "inquiry",
-];
+pub(super) const PAXOS_MESSAGES: [&str; 7] =
+    ["prepare", "promise", "accept", "accepted", "overtaken", "decided", "inquiry"];
 
 /// Kinds of messages between Multi-Paxos replicas.
-pub(super) const MULTI_PAXOS_MESSAGES: [&str; 7] = [
-    "prepare",
-    "promise",
-    "accept",
-    "accepted",
-    "heartbeat",
-    "mismatch",
-    "overtaken",
-];
+pub(super) const MULTI_PAXOS_MESSAGES: [&str; 7] =
+    ["prepare", "promise", "accept", "accepted", "heartbeat", "mismatch", "overtaken"];
 
 /// Kinds of messages between coordinators and replicas.
 pub(super) const QUORUM_MESSAGES: [&str; 4] = ["write", "acknowledgement", "read", "value"];
@@ -63,16 +44,10 @@ impl ArchitectureBuilder {
     pub(super) fn random_link(&mut self, kinds: &[&str]) -> Value {
         let mut kind_latencies = Map::new();
         for _ in 0..self.rng.between(0, 2) {
-            kind_latencies.insert(
-                self.rng.pick(kinds).to_owned(),
-                json!(self.random_duration()),
-            );
+            kind_latencies.insert(self.rng.pick(kinds).to_owned(), json!(self.random_duration()));
         }
-        let latency = if self.rng.chance(0.5) {
-            json!(self.random_duration())
-        } else {
-            Value::Null
-        };
+        let latency =
+            if self.rng.chance(0.5) { json!(self.random_duration()) } else { Value::Null };
         json!({
             "latency": latency,
             "kinds": kind_latencies,

@@ -5,13 +5,8 @@ use serde_json::{Value, json};
 use super::{ArchitectureBuilder, LIMITER};
 
 /// The algorithms of a rate limiter node.
-const RATE_LIMITERS: [&str; 5] = [
-    "token-bucket",
-    "leaky-bucket",
-    "fixed-window",
-    "sliding-log",
-    "sliding-window",
-];
+const RATE_LIMITERS: [&str; 5] =
+    ["token-bucket", "leaky-bucket", "fixed-window", "sliding-log", "sliding-window"];
 
 /// The adaptive limit algorithms, which are available only as call policies.
 const ADAPTIVE_LIMITS: [&str; 3] = ["aimd", "gradient", "throttle"];
@@ -72,12 +67,8 @@ impl ArchitectureBuilder {
     }
 
     pub(super) fn random_policies(&mut self, callee: &str) -> Value {
-        let timeout = self
-            .rng
-            .pick(&[Value::Null, json!("5ms"), json!("40ms"), json!("300ms")]);
-        let deadline = self
-            .rng
-            .pick(&[Value::Null, Value::Null, json!("20ms"), json!("400ms")]);
+        let timeout = self.rng.pick(&[Value::Null, json!("5ms"), json!("40ms"), json!("300ms")]);
+        let deadline = self.rng.pick(&[Value::Null, Value::Null, json!("20ms"), json!("400ms")]);
         // The planner rejects a fallback for a write to a stateful callee.
         let has_fallback = callee.starts_with("service") && self.rng.chance(0.3);
         json!({

@@ -53,21 +53,16 @@ impl ArchitectureBuilder {
     fn add_writers(&mut self) {
         let [journal, view] = NODE_NAMES;
         let conditional_write = json!([{ "read": journal }, { "work": self.random_duration() }, { "compare_and_set": journal }]);
-        let write = self
-            .rng
-            .pick(&[conditional_write, json!([{ "call": journal }])]);
+        let write = self.rng.pick(&[conditional_write, json!([{ "call": journal }])]);
         let read_with_fallback =
             json!([{ "try": [{ "call": view }], "else": [{ "read": journal }] }]);
-        let read = self
-            .rng
-            .pick(&[read_with_fallback, json!([{ "call": view }])]);
+        let read = self.rng.pick(&[read_with_fallback, json!([{ "call": view }])]);
         for callee in NODE_NAMES {
             self.configure_call("writer", callee);
         }
         let writer = json!({ "kind": "service", "handlers": { "read": read, "write": write } });
         self.nodes.insert("writer".to_owned(), writer);
-        self.nodes
-            .insert("client-writer".to_owned(), json!({ "kind": "client" }));
+        self.nodes.insert("client-writer".to_owned(), json!({ "kind": "client" }));
         self.configure_call("client-writer", "writer");
         let mut load = self.closed_loop_workload("writer");
         load["tokens"] = json!(self.rng.chance(0.5));

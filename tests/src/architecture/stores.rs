@@ -10,9 +10,8 @@ use super::{ArchitectureBuilder, CACHE_ASIDE_NODE, ZONES};
 
 impl ArchitectureBuilder {
     pub(super) fn add_stores(&mut self) -> Vec<String> {
-        let names: Vec<_> = (0..self.rng.between(1, 3))
-            .map(|index| format!("store-{index}"))
-            .collect();
+        let names: Vec<_> =
+            (0..self.rng.between(1, 3)).map(|index| format!("store-{index}")).collect();
         for name in &names {
             let replication = self.random_replication();
             // A store's replicas communicate over a separate link, whose message kinds depend on the replication mode.
@@ -66,8 +65,7 @@ impl ArchitectureBuilder {
         for store in &stores {
             self.configure_call("router", store);
         }
-        self.nodes
-            .insert("client-owner".to_owned(), json!({ "kind": "client" }));
+        self.nodes.insert("client-owner".to_owned(), json!({ "kind": "client" }));
         self.configure_call("client-owner", "router");
         let mix = self.random_request_mix();
         self.workload.insert(
@@ -82,9 +80,8 @@ impl ArchitectureBuilder {
 
     /// Adds up to two inline caches and one cache-aside node. Returns the caches that can be called directly.
     pub(super) fn add_caches(&mut self) -> Vec<String> {
-        let names: Vec<_> = (0..self.rng.between(0, 2))
-            .map(|index| format!("cache-{index}"))
-            .collect();
+        let names: Vec<_> =
+            (0..self.rng.between(0, 2)).map(|index| format!("cache-{index}")).collect();
         for name in &names {
             let store = self.pick_store();
             self.configure_call(name, &store);

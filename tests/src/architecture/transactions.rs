@@ -49,8 +49,7 @@ impl ArchitectureBuilder {
         for (field, name, node) in [("store", "log", store), ("call", "risk", service)] {
             self.nodes.insert(name.to_owned(), node);
             self.nodes["bank-0"][field] = json!(name);
-            self.calls
-                .insert(format!("bank-0->{name}"), json!({ "timeout": "80ms" }));
+            self.calls.insert(format!("bank-0->{name}"), json!({ "timeout": "80ms" }));
         }
         let crash = |target| {
             let at = format!("{}ms", self.rng.between(500, 1500));

@@ -21,18 +21,12 @@ fn doc_comment(text: &str, level: usize) -> String {
 
 /// The TypeScript array type of `item`.
 fn array_type(item: &str) -> String {
-    if is_union(item) {
-        format!("({item})[]")
-    } else {
-        format!("{item}[]")
-    }
+    if is_union(item) { format!("({item})[]") } else { format!("{item}[]") }
 }
 
 /// True if a type has a `|` outside all brackets. Comment lines are ignored.
 fn is_union(ts_type: &str) -> bool {
-    let code = ts_type
-        .lines()
-        .filter(|line| !line.trim().starts_with("/**"));
+    let code = ts_type.lines().filter(|line| !line.trim().starts_with("/**"));
     let mut depth = 0;
     code.flat_map(str::chars).any(|letter| {
         match letter {

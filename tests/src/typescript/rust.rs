@@ -24,27 +24,21 @@ const RESTORED_FIELDS: [(&str, &str, &str, &str); 1] = [(
 /// # Panics
 /// If the sources are not Rust, a type is not defined in them, or one uses a feature that is not supported here.
 pub fn interfaces(sources: &[&str], roots: &[&str]) -> String {
-    let definitions: BTreeMap<String, Item> = sources
-        .iter()
-        .flat_map(|source| parse_items(source))
-        .collect();
+    let definitions: BTreeMap<String, Item> =
+        sources.iter().flat_map(|source| parse_items(source)).collect();
     let mut type_queue: Vec<String> = roots.iter().map(|root| (*root).to_owned()).collect();
     let mut text = String::new();
     let mut next_index = 0;
     while let Some(name) = type_queue.get(next_index).cloned() {
-        let item = definitions
-            .get(&name)
-            .unwrap_or_else(|| panic!("no source defines {name}"));
+        let item = definitions.get(&name).unwrap_or_else(|| panic!("no source defines {name}"));
         let (declaration, used_types) = match item {
             Item::Struct(item) => struct_to_interface(item),
             Item::Enum(item) => (enum_to_union(item), Vec::new()),
             _ => panic!("{name} is neither a struct nor an enum"),
         };
         text += &declaration;
-        let new_types: Vec<_> = used_types
-            .into_iter()
-            .filter(|name| !type_queue.contains(name))
-            .collect();
+        let new_types: Vec<_> =
+            used_types.into_iter().filter(|name| !type_queue.contains(name)).collect();
         type_queue.extend(new_types);
         next_index += 1;
     }
@@ -68,25 +62,16 @@ fn struct_to_interface(item: &ItemStruct) -> (String, Vec<String>) {
     };
     let struct_name = item.ident.to_string();
     let mut used_types = Vec::new();
-    let mut text = format!(
-        "\n{}export interface {struct_name} {{\n",
-        doc_comment(&doc_text(&item.attrs), 0)
-    );
+    let mut text =
+        format!("\n{}export interface {struct_name} {{\n", doc_comment(&doc_text(&item.attrs), 0));
     for field in &fields.named {
-        let name = field
-            .ident
-            .as_ref()
-            .map(ToString::to_string)
-            .unwrap_or_default();
+        let name = field.ident.as_ref().map(ToString::to_string).unwrap_or_default();
         let restored_field = RESTORED_FIELDS
             .iter()
             .find(|(parent, field, _, _)| *parent == struct_name && *field == name);
         let (help, ts_type) = match (restored_field, serde_arguments(&field.attrs).as_deref()) {
             (Some((_, _, help, kind)), Some("skip")) => ((*help).to_owned(), (*kind).to_owned()),
-            (None, None) => (
-                doc_text(&field.attrs),
-                to_typescript(&field.ty, &mut used_types),
-            ),
+            (None, None) => (doc_text(&field.attrs), to_typescript(&field.ty, &mut used_types)),
             (_, other) => panic!("{struct_name}.{name}: serde's {other:?} is not known here"),
         };
         text += &doc_comment(&help, 1);
@@ -104,21 +89,14 @@ fn enum_to_union(item: &ItemEnum) -> String {
         "{} is written otherwise than is known here",
         item.ident
     );
-    let mut text = format!(
-        "\n{}export type {} =\n",
-        doc_comment(&doc_text(&item.attrs), 0),
-        item.ident
-    );
+    let mut text =
+        format!("\n{}export type {} =\n", doc_comment(&doc_text(&item.attrs), 0), item.ident);
     let last_index = item.variants.len() - 1;
     for (index, variant) in item.variants.iter().enumerate() {
         assert_eq!(variant.fields, Fields::Unit, "{} holds values", item.ident);
         text += &doc_comment(&doc_text(&variant.attrs), 1);
         let terminator = if index == last_index { ";" } else { "" };
-        let _ = writeln!(
-            text,
-            "  | \"{}\"{terminator}",
-            snake_case(&variant.ident.to_string())
-        );
+        let _ = writeln!(text, "  | \"{}\"{terminator}", snake_case(&variant.ident.to_string()));
     }
     text
 }
@@ -139,11 +117,8 @@ fn to_typescript(rust_type: &Type, used_types: &mut Vec<String>) -> String {
     match rust_type {
         Type::Array(array) => array_type(&to_typescript(&array.elem, used_types)),
         Type::Tuple(tuple) => {
-            let parts: Vec<_> = tuple
-                .elems
-                .iter()
-                .map(|part| to_typescript(part, used_types))
-                .collect();
+            let parts: Vec<_> =
+                tuple.elems.iter().map(|part| to_typescript(part, used_types)).collect();
             format!("[{}]", parts.join(", "))
         }
         Type::Path(path) => {
@@ -195,17 +170,13 @@ fn doc_text(attributes: &[Attribute]) -> String {
     let lines: Vec<_> = attributes.iter().filter_map(line).collect();
     let text = lines.join(" ");
     // `None` in Rust is `null` in TypeScript.
-    text.replace("[`", "`")
-        .replace("`]", "`")
-        .replace("`None`", "`null`")
+    text.replace("[`", "`").replace("`]", "`").replace("`None`", "`null`")
 }
 
 /// Arguments of the serde attribute, if there is one.
 fn serde_arguments(attributes: &[Attribute]) -> Option<String> {
-    attributes
-        .iter()
-        .find_map(|attribute| match &attribute.meta {
-            Meta::List(list) if list.path.is_ident("serde") => Some(list.tokens.to_string()),
-            _ => None,
-        })
+    attributes.iter().find_map(|attribute| match &attribute.meta {
+        Meta::List(list) if list.path.is_ident("serde") => Some(list.tokens.to_string()),
+        _ => None,
+    })
 }

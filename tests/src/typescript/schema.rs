@@ -14,11 +14,7 @@ use super::{array_type, doc_comment};
 /// # Panics
 /// If the schema uses a keyword in a way that is not supported here.
 pub fn alias(name: &str, help: &str, schema: &Value) -> String {
-    format!(
-        "\n{}export type {name} = {};\n",
-        doc_comment(help, 0),
-        to_typescript(schema, 0)
-    )
+    format!("\n{}export type {name} = {};\n", doc_comment(help, 0), to_typescript(schema, 0))
 }
 
 fn to_typescript(schema: &Value, level: usize) -> String {
@@ -37,9 +33,7 @@ fn to_typescript(schema: &Value, level: usize) -> String {
     for keyword in ["anyOf", "oneOf"] {
         if let Some(Value::Array(alternatives)) = schema.get(keyword) {
             return union_type(
-                alternatives
-                    .iter()
-                    .map(|alternative| to_typescript(alternative, level)),
+                alternatives.iter().map(|alternative| to_typescript(alternative, level)),
             );
         }
     }
@@ -72,10 +66,9 @@ fn convert_type(kind: &Value, schema: &Map<String, Value>, level: usize) -> Stri
         Some("integer" | "number") => "number".to_owned(),
         Some("boolean") => "boolean".to_owned(),
         Some("null") => "null".to_owned(),
-        Some("array") => array_type(&to_typescript(
-            schema.get("items").unwrap_or(&Value::Bool(true)),
-            level,
-        )),
+        Some("array") => {
+            array_type(&to_typescript(schema.get("items").unwrap_or(&Value::Bool(true)), level))
+        }
         Some("object") => object_type(schema, level),
         None if schema.keys().all(|keyword| keyword == "description") => "unknown".to_owned(),
         other => panic!("a schema of type {other:?} is not known here"),
@@ -93,9 +86,7 @@ fn union_type(alternatives: impl Iterator<Item = String>) -> String {
 
 fn object_type(schema: &Map<String, Value>, level: usize) -> String {
     let Some(Value::Object(properties)) = schema.get("properties") else {
-        let value_schema = schema
-            .get("additionalProperties")
-            .unwrap_or(&Value::Bool(true));
+        let value_schema = schema.get("additionalProperties").unwrap_or(&Value::Bool(true));
         return format!("Record<string, {}>", to_typescript(value_schema, level));
     };
     let required = schema.get("required").and_then(Value::as_array);
@@ -105,21 +96,14 @@ fn object_type(schema: &Map<String, Value>, level: usize) -> String {
         let optional_mark = if is_required { "" } else { "?" };
         text += &doc_comment(&property_doc(property), level + 1);
         let ts_type = to_typescript(property, level + 1);
-        let _ = writeln!(
-            text,
-            "{}{name}{optional_mark}: {ts_type};",
-            "  ".repeat(level + 1)
-        );
+        let _ = writeln!(text, "{}{name}{optional_mark}: {ts_type};", "  ".repeat(level + 1));
     }
     text + &"  ".repeat(level) + "}"
 }
 
 /// Description of a property, with its default.
 fn property_doc(property: &Value) -> String {
-    let description = property
-        .get("description")
-        .and_then(Value::as_str)
-        .unwrap_or_default();
+    let description = property.get("description").and_then(Value::as_str).unwrap_or_default();
     match property.get("default") {
         Some(default) if !default.is_object() && !default.is_array() => {
             format!("{description} Default: `{default}`.")

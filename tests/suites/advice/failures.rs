@@ -19,21 +19,12 @@ fn assert_fix_passes_slos(document: &Document, failure: &Failure, remedy: &str) 
     let Some(cure) = &failure.cure else {
         panic!("no cure for {:?}: {:?}", failure.causes, failure.no_cure);
     };
-    assert!(
-        cure.advice.remedy.contains(remedy),
-        "{}",
-        cure.advice.remedy
-    );
+    assert!(cure.advice.remedy.contains(remedy), "{}", cure.advice.remedy);
     assert!(cure.advice.lab.is_empty() || presets::find(cure.advice.lab).is_some());
     let fixed_document = cure.advice.mend(document).expect("the cure applies");
     for seed in 1..=SEEDS {
-        let objectives = summarise(&fixed_document, seed)
-            .expect("it runs")
-            .objectives;
-        assert!(
-            objectives.iter().all(|slo| slo.holds == Holds::Yes),
-            "{objectives:?}"
-        );
+        let objectives = summarise(&fixed_document, seed).expect("it runs").objectives;
+        assert!(objectives.iter().all(|slo| slo.holds == Holds::Yes), "{objectives:?}");
     }
 }
 
@@ -57,21 +48,13 @@ fn common_failures_get_their_cause_and_a_fix() {
         );
         let causes = failure.causes.join("\n");
         for cause in case["causes"].as_array().expect("a list") {
-            assert!(
-                causes.contains(cause.as_str().expect("text")),
-                "{}: {causes}",
-                case["name"]
-            );
+            assert!(causes.contains(cause.as_str().expect("text")), "{}: {causes}", case["name"]);
         }
         if let Some(remedy) = case["cure"].as_str() {
             assert_fix_passes_slos(&document, &failure, remedy);
         } else {
             assert!(failure.cure.is_none(), "{}", case["name"]);
-            assert!(
-                failure
-                    .no_cure
-                    .is_some_and(|text| text.starts_with("No fix was found"))
-            );
+            assert!(failure.no_cure.is_some_and(|text| text.starts_with("No fix was found")));
         }
     }
 }
@@ -83,10 +66,7 @@ fn a_fault_that_does_not_matter_is_not_blamed() {
         { "name": "outage", "fault": "crash", "at": "4s", "target": "search/1" },
     ] })));
     let causes = failure.causes.join("\n");
-    assert!(
-        causes.contains("faults.outage") && !causes.contains("hiccup"),
-        "{causes}"
-    );
+    assert!(causes.contains("faults.outage") && !causes.contains("hiccup"), "{causes}");
 }
 
 #[test]
@@ -95,15 +75,8 @@ fn an_objective_with_nothing_to_measure_is_inconclusive() {
         "nodes.search.handlers.any": [{ "fail": { "400": "100%" } }],
         "objectives": [{ "want": "p99_success <= 1s" }],
     })));
-    assert_eq!(
-        (failure.rule, failure.holds),
-        ("inconclusive", Holds::Undecided)
-    );
-    assert!(
-        failure.causes.join("\n").contains("bad request"),
-        "{:?}",
-        failure.causes
-    );
+    assert_eq!((failure.rule, failure.holds), ("inconclusive", Holds::Undecided));
+    assert!(failure.causes.join("\n").contains("bad request"), "{:?}", failure.causes);
 }
 
 #[test]

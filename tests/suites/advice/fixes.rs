@@ -9,23 +9,12 @@ use serde_json::json;
 use super::{SEEDS, design_with, run, simulator};
 
 fn availability_per_seed(document: &Document) -> Vec<f64> {
-    let measure_seed = |seed| {
-        summarise(document, seed)
-            .ok()?
-            .metric("availability")?
-            .value
-    };
-    (1..=SEEDS)
-        .map(|seed| measure_seed(seed).expect("it is measured"))
-        .collect()
+    let measure_seed = |seed| summarise(document, seed).ok()?.metric("availability")?.value;
+    (1..=SEEDS).map(|seed| measure_seed(seed).expect("it is measured")).collect()
 }
 
 fn skipped_ratings(fixed: &Fixed) -> Vec<Rating> {
-    fixed
-        .skipped
-        .iter()
-        .map(|assessment| assessment.rating)
-        .collect()
+    fixed.skipped.iter().map(|assessment| assessment.rating).collect()
 }
 
 fn without_timeouts(work: &str) -> Document {
@@ -38,14 +27,8 @@ fn without_timeouts(work: &str) -> Document {
 #[test]
 fn a_timeout_is_made_long_enough_for_slow_work() {
     let fix_result = fix(&without_timeouts("2500ms"), &simulator()).expect("it runs");
-    assert_eq!(
-        availability_per_seed(&fix_result.document),
-        [1.0; SEEDS as usize]
-    );
-    assert_eq!(
-        fix_result.document.get("calls.api->search.timeout"),
-        Some(&json!("5s"))
-    );
+    assert_eq!(availability_per_seed(&fix_result.document), [1.0; SEEDS as usize]);
+    assert_eq!(fix_result.document.get("calls.api->search.timeout"), Some(&json!("5s")));
 }
 
 #[test]
@@ -55,18 +38,13 @@ fn a_harmful_fix_is_left_out_with_its_reason() {
     assert_eq!(fix_result.document, document);
     assert_eq!(skipped_ratings(&fix_result), [Rating::Harmful; 2]);
     let warning = fix_result.skipped[0].warning.as_deref().unwrap_or_default();
-    assert!(
-        warning.contains("availability 0.0 % instead of 100 %"),
-        "{warning}"
-    );
+    assert!(warning.contains("availability 0.0 % instead of 100 %"), "{warning}");
 }
 
 #[test]
 fn a_harmful_fix_is_detected_without_an_slo() {
     let mut document = without_timeouts("400s");
-    document
-        .set("objectives", json!([]))
-        .expect("the path exists");
+    document.set("objectives", json!([])).expect("the path exists");
     let fix_result = fix(&document, &simulator()).expect("it runs");
     assert_eq!(
         (skipped_ratings(&fix_result), fix_result.document),
@@ -87,10 +65,7 @@ fn fix_with_edited_summaries(document: &Document, edit: impl Fn(&mut Summary)) -
 #[test]
 fn nothing_is_applied_without_evidence() {
     let document = design_with(&json!({ "calls": {} }));
-    assert_eq!(
-        fix(&document, &simulator()).expect("it runs").applied.len(),
-        2
-    );
+    assert_eq!(fix(&document, &simulator()).expect("it runs").applied.len(), 2);
     let unmeasured = fix(&document, &Simulator::new(0, 4e7, &run)).expect("it is valid");
     assert_eq!(
         (skipped_ratings(&unmeasured), &unmeasured.document),
@@ -124,10 +99,7 @@ fn regressions_within_the_tolerance_do_not_add_up() {
     let fix_result = fix(&document, &Simulator::new(SEEDS, 4e7, &run_jobs)).expect("it runs");
     assert_eq!((fix_result.applied.len(), fix_result.skipped.len()), (1, 1));
     let warning = fix_result.skipped[0].warning.as_deref().unwrap_or_default();
-    assert!(
-        warning.starts_with("combined with the fixes already applied"),
-        "{warning}"
-    );
+    assert!(warning.starts_with("combined with the fixes already applied"), "{warning}");
 }
 
 #[test]
@@ -136,16 +108,8 @@ fn a_fix_for_a_failing_slo_is_applied() {
         design_with(&json!({ "faults": [{ "fault": "crash", "at": "3s", "target": "search/1" }] }));
     let fix_result = fix(&document, &simulator()).expect("it runs");
     assert_eq!(fix_result.applied[0].advice.rule, "slo-failed");
-    assert!(
-        availability_per_seed(&fix_result.document)
-            .iter()
-            .all(|value| *value >= 0.99)
-    );
-    assert!(
-        diagnose(&fix_result.document, &simulator())
-            .expect("it runs")
-            .is_empty()
-    );
+    assert!(availability_per_seed(&fix_result.document).iter().all(|value| *value >= 0.99));
+    assert!(diagnose(&fix_result.document, &simulator()).expect("it runs").is_empty());
 }
 
 #[test]
@@ -156,10 +120,7 @@ fn advice_is_ordered_by_benefit_not_by_rule() {
         "nodes.api.handlers.any": vec![json!({ "call": "search" }); 5],
     }));
     let advice = ranked(&document, &simulator()).expect("it runs");
-    let rules: Vec<_> = advice
-        .iter()
-        .map(|assessment| assessment.advice.rule)
-        .collect();
+    let rules: Vec<_> = advice.iter().map(|assessment| assessment.advice.rule).collect();
     assert_eq!(rules, ["calls-in-a-row", "no-timeout"]);
     assert_eq!(advice[0].rating, Rating::Improves);
 }

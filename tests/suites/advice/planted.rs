@@ -43,11 +43,7 @@ impl Design {
             "workload": { "users": { "loop": "open", "to": "s0", "rate": format!("{REQUEST_RATE}/s"), "mix": { "requests": ["browse", "pay"] } } },
             "objectives": [{ "want": "availability >= 99%" }, { "want": "p99 <= 800ms" }],
         });
-        let mut design = Self {
-            scenario,
-            caller: "users".to_owned(),
-            rng_state: seed,
-        };
+        let mut design = Self { scenario, caller: "users".to_owned(), rng_state: seed };
         for index in 0..design.random_between(1, 4) {
             design.add_service(&format!("s{index}"));
             design.caller = format!("s{}", design.random_between(0, index));
@@ -66,10 +62,8 @@ impl Design {
     }
 
     fn add_service(&mut self, name: &str) {
-        let (replicas, work) = (
-            self.random_between(3, 4),
-            format!("exp({}ms)", self.random_between(1, 4)),
-        );
+        let (replicas, work) =
+            (self.random_between(3, 4), format!("exp({}ms)", self.random_between(1, 4)));
         self.scenario["nodes"][name] = json!({
             "kind": "service", "replicas": replicas, "concurrency": 100, "handlers": { "any": [{ "work": work }] },
         });
@@ -95,24 +89,16 @@ impl Design {
 
     /// Sets the victim's work so that one server in each replica of `owner` saturates at 2.2 to 3.4 times the load.
     fn saturate(&mut self, owner: &str) {
-        let servers = self.scenario["nodes"][owner]["replicas"]
-            .as_u64()
-            .expect("a count");
-        let work = format!(
-            "{}us",
-            servers * 10_000_000 / REQUEST_RATE / self.random_between(22, 34)
-        );
+        let servers = self.scenario["nodes"][owner]["replicas"].as_u64().expect("a count");
+        let work =
+            format!("{}us", servers * 10_000_000 / REQUEST_RATE / self.random_between(22, 34));
         self.set_victim_field("handlers", json!({ "any": [{ "work": work }] }));
     }
 }
 
 fn inject_single_instance(design: &mut Design) -> ExpectedFinding {
     design.set_victim_field("replicas", json!(1));
-    (
-        Weakness::SinglePointOfFailure,
-        "victim".to_owned(),
-        "victim crashes",
-    )
+    (Weakness::SinglePointOfFailure, "victim".to_owned(), "victim crashes")
 }
 
 fn inject_rare_endpoint(design: &mut Design) -> ExpectedFinding {
@@ -133,10 +119,7 @@ fn inject_unresponsive_zone(design: &mut Design) -> ExpectedFinding {
         };
     }
     let calls = design.scenario["calls"].as_object_mut().expect("an object");
-    for (_, call) in calls
-        .iter_mut()
-        .filter(|(name, _)| !name.ends_with("victim"))
-    {
+    for (_, call) in calls.iter_mut().filter(|(name, _)| !name.ends_with("victim")) {
         call["timeout"] = json!("200ms");
         call["eject"] = json!({ "failures": 1, "lasts": "30s", "most": "50%" });
     }
@@ -170,9 +153,7 @@ fn inject_pool_bottleneck(design: &mut Design) -> ExpectedFinding {
 
 fn inject_worker_bottleneck(design: &mut Design) -> ExpectedFinding {
     design.caller_steps().pop();
-    design
-        .caller_steps()
-        .push(json!({ "publish": "jobs", "to": "bus" }));
+    design.caller_steps().push(json!({ "publish": "jobs", "to": "bus" }));
     design.scenario["nodes"]["bus"] = json!({
         "kind": "broker", "replicated": { "heartbeat": "50ms", "lag": "200ms", "timeout": "200ms" },
         "topics": { "jobs": { "to": ["victim"], "delivery": "queue", "parallel": 64, "deliveries": 20, "pause": "10ms" } },
@@ -186,11 +167,7 @@ fn inject_worker_bottleneck(design: &mut Design) -> ExpectedFinding {
 }
 
 fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
-    let design_count = if netsplit_tests::is_full() {
-        100
-    } else {
-        WEAKNESS_INJECTORS.len()
-    };
+    let design_count = if netsplit_tests::is_full() { 100 } else { WEAKNESS_INJECTORS.len() };
     let mut misranked_designs = Vec::new();
     for (seed, plant) in
         sample.select((0..).zip(WEAKNESS_INJECTORS.iter().cycle().take(design_count)))
@@ -199,10 +176,7 @@ fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
         let (weakness, target, title) = plant(&mut design);
         with_report(design.scenario, |report, simulator| {
             assert!(
-                !report
-                    .survived
-                    .iter()
-                    .any(|survived| survived.starts_with(title)),
+                !report.survived.iter().any(|survived| survived.starts_with(title)),
                 "design {seed}"
             );
             let top_finding = &report.findings[0];
@@ -214,20 +188,11 @@ fn a_planted_weakness_ranks_first_and_is_never_harmless(sample: Sample) {
             } else if weakness == Weakness::Bottleneck {
                 let (fix, _) = top_finding.fix(simulator).expect("more capacity helps");
                 let (path, _) = &fix.advice.fix[0];
-                assert!(
-                    path.contains(&format!(".{target}.")),
-                    "design {seed}: {path}"
-                );
+                assert!(path.contains(&format!(".{target}.")), "design {seed}: {path}");
             }
         });
     }
-    println!(
-        "ranked first: {} of {design_count}",
-        design_count - misranked_designs.len()
-    );
-    assert!(
-        20 * misranked_designs.len() <= design_count,
-        "{misranked_designs:#?}"
-    );
+    println!("ranked first: {} of {design_count}", design_count - misranked_designs.len());
+    assert!(20 * misranked_designs.len() <= design_count, "{misranked_designs:#?}");
 }
 property_test!(a_planted_weakness_ranks_first_and_is_never_harmless);

@@ -29,18 +29,11 @@ pub(super) fn with_report<T>(
     let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
     let simulator = Simulator::new(1, 3e5, &run_jobs);
     let document = Document::from_value(scenario).expect("it is a scenario");
-    check(
-        stress_test(&document, &simulator).expect("it runs"),
-        &simulator,
-    )
+    check(stress_test(&document, &simulator).expect("it runs"), &simulator)
 }
 
 fn findings_of_kind(report: &StressReport, weakness: Weakness) -> Vec<&Finding> {
-    report
-        .findings
-        .iter()
-        .filter(|finding| finding.weakness == weakness)
-        .collect()
+    report.findings.iter().filter(|finding| finding.weakness == weakness).collect()
 }
 
 #[test]
@@ -52,10 +45,7 @@ fn only_a_required_single_instance_is_a_single_point_of_failure() {
         assert_eq!(db_finding.target, "db");
         // `db` is down for 4 of the 12 measured seconds. Amplification covers all 13 seconds, and calls make three attempts during 4 of them.
         assert!((db_finding.harm - 1.0 / 3.0).abs() < 0.03, "{db_finding:?}");
-        assert!(
-            (db_finding.amplification.unwrap() - 21.0 / 13.0).abs() < 0.05,
-            "{db_finding:?}"
-        );
+        assert!((db_finding.amplification.unwrap() - 21.0 / 13.0).abs() < 0.05, "{db_finding:?}");
         assert!(report.survived.contains(&"ads crashes".to_owned()));
         assert!(db_finding.fix(simulator).is_some_and(|(_, passes)| passes));
     });
@@ -101,21 +91,12 @@ fn a_write_gets_no_fallback_hedge_or_blind_retry() {
     (scenario["duration"], scenario["calls"]) = (json!("4s"), json!({}));
     scenario["workload"]["users"]["mix"] = json!({ "reads": "0%" });
     with_report(scenario, |report, simulator| {
-        let findings = report
-            .findings
-            .iter()
-            .filter(|finding| finding.target == "db");
+        let findings = report.findings.iter().filter(|finding| finding.target == "db");
         let fixes = findings.filter_map(|finding| finding.fix(simulator));
         let changes: Vec<_> = fixes.flat_map(|(fix, _)| fix.advice.fix).collect();
-        assert!(
-            changes.iter().any(|(path, _)| path.ends_with(".reconnect")),
-            "{changes:?}"
-        );
+        assert!(changes.iter().any(|(path, _)| path.ends_with(".reconnect")), "{changes:?}");
         for (path, _) in &changes {
-            assert!(
-                !path.contains("fallback") && !path.contains("hedge"),
-                "{path}"
-            );
+            assert!(!path.contains("fallback") && !path.contains("hedge"), "{path}");
             if let Some(retry) = path.strip_suffix(".attempts") {
                 assert!(changes.contains(&(format!("{retry}.idempotent_only"), json!(true))));
             }
@@ -164,10 +145,7 @@ fn a_cpu_limit_is_a_bottleneck_although_threads_are_free() {
     with_report(scenario, |report, _| {
         let bottleneck = findings_of_kind(&report, Weakness::Bottleneck)[0];
         assert_eq!(bottleneck.target, "db");
-        assert!(
-            bottleneck.evidence.concat().contains("the CPU of db"),
-            "{bottleneck:?}"
-        );
+        assert!(bottleneck.evidence.concat().contains("the CPU of db"), "{bottleneck:?}");
     });
 }
 
@@ -191,31 +169,18 @@ fn a_fix_passes_only_if_every_broken_slo_does() {
                 continue;
             };
             let fixed_document = fix.advice.mend(&finding.document).unwrap();
-            let summary = netsplit_core::experiment::run(&fixed_document, 1)
-                .unwrap()
-                .summary;
-            let failing_slos = summary
-                .objectives
-                .iter()
-                .filter(|slo| slo.holds != Holds::Yes);
-            let failing_slos: Vec<_> = failing_slos
-                .filter(|slo| finding.broken.contains(&slo.want))
-                .collect();
+            let summary = netsplit_core::experiment::run(&fixed_document, 1).unwrap().summary;
+            let failing_slos = summary.objectives.iter().filter(|slo| slo.holds != Holds::Yes);
+            let failing_slos: Vec<_> =
+                failing_slos.filter(|slo| finding.broken.contains(&slo.want)).collect();
             let warning = fix.warning.unwrap_or_default();
             let is_harmless = failing_slos.is_empty() && !warning.contains("some harm remains");
             assert_eq!(passes, is_harmless, "{finding:?}");
-            assert!(
-                failing_slos.iter().all(|slo| warning.contains(&slo.want)),
-                "{warning}"
-            );
+            assert!(failing_slos.iter().all(|slo| warning.contains(&slo.want)), "{warning}");
             outcomes.insert(passes);
         }
     });
-    assert_eq!(
-        outcomes.len(),
-        2,
-        "some fixes are complete, and some partial"
-    );
+    assert_eq!(outcomes.len(), 2, "some fixes are complete, and some partial");
 }
 
 #[test]
@@ -230,16 +195,10 @@ fn a_traced_operation_gets_a_fallback_only_if_its_name_says_that_it_reads() {
         scenario["nodes"]["db"] = json!({ "kind": "service", "replicas": 2, "handlers": { operation: [{ "work": "10ms" }] } });
         with_report(scenario, |report, simulator| {
             let outages = findings_of_kind(&report, Weakness::HardDependency);
-            let outage = outages
-                .iter()
-                .find(|finding| finding.target == "db")
-                .expect("db is required");
+            let outage =
+                outages.iter().find(|finding| finding.target == "db").expect("db is required");
             let changes = outage.fix(simulator).map(|(fix, _)| fix.advice.fix);
-            assert_eq!(
-                format!("{changes:?}").contains("fallback"),
-                is_read,
-                "{changes:?}"
-            );
+            assert_eq!(format!("{changes:?}").contains("fallback"), is_read, "{changes:?}");
         });
     }
 }
@@ -263,10 +222,8 @@ fn dropped_asynchronous_writes_are_reported() {
         scenario["nodes"]["web"]["handlers"]["any"][1] = json!({ "async": [async_callee] });
         with_report(scenario, |report, _| {
             let findings = findings_of_kind(&report, Weakness::SinglePointOfFailure);
-            let audit_finding = findings
-                .iter()
-                .find(|finding| finding.target == "audit")
-                .expect(async_callee);
+            let audit_finding =
+                findings.iter().find(|finding| finding.target == "audit").expect(async_callee);
             // The outage loses 4 of the 13 seconds of writes, at 50 requests/s.
             let words: Vec<_> = audit_finding.evidence[0].split(' ').collect();
             let completed_writes: f64 = words[1].parse().expect(&audit_finding.evidence[0]);
@@ -298,11 +255,7 @@ fn asynchronous_work_that_overflows_its_queue_is_an_overload() {
     });
     with_report(scenario, |report, _| {
         let top_finding = &report.findings[0];
-        assert_eq!(
-            (&*top_finding.target, top_finding.load),
-            ("ads", Some(1.0)),
-            "{report:?}"
-        );
+        assert_eq!((&*top_finding.target, top_finding.load), ("ads", Some(1.0)), "{report:?}");
     });
 }
 
@@ -315,15 +268,8 @@ fn an_outage_that_ends_before_a_deep_probe_fails_is_not_harmless() {
         with_report(scenario, |report, _| {
             let title = "ads crashes";
             let did_harm = report.findings.iter().any(|finding| finding.title == title);
-            let is_untested = report
-                .not_tested
-                .iter()
-                .any(|untested| untested.title == title);
-            assert_eq!(
-                (did_harm, is_untested),
-                (is_tested, !is_tested),
-                "{report:?}"
-            );
+            let is_untested = report.not_tested.iter().any(|untested| untested.title == title);
+            assert_eq!((did_harm, is_untested), (is_tested, !is_tested), "{report:?}");
         });
     }
 }

@@ -8,19 +8,14 @@ const CURRENT_DIGESTS: &str = include_str!("../digests.txt");
 
 fn digests_by_run(digests: &str) -> BTreeMap<&str, &str> {
     let lines = digests.lines();
-    lines
-        .map(|line| line.rsplit_once(' ').expect("a run and its digest"))
-        .collect()
+    lines.map(|line| line.rsplit_once(' ').expect("a run and its digest")).collect()
 }
 
 /// Checks an engine version and its digests against a release. Runs that only one of them has are ignored.
 fn check_against_release(engine: u32, digests: &str, release: &Release) -> Result<(), String> {
     let name = &release.name;
     if engine < release.engine_version {
-        return Err(format!(
-            "ENGINE is {engine}, but {name} has {}",
-            release.engine_version
-        ));
+        return Err(format!("ENGINE is {engine}, but {name} has {}", release.engine_version));
     }
     let (current, released) = (digests_by_run(digests), release.digests());
     let changed_runs: Vec<_> = digests_by_run(&released)
@@ -57,10 +52,7 @@ fn changed_digests_need_a_higher_engine_version() {
     let (first, second) = (&releases[0], &releases[1]);
     let problem =
         check_against_release(1, &second.digests(), first).expect_err("the digests differ");
-    assert!(
-        problem.contains("Raise ENGINE in core/engine/src/lib.rs to 2"),
-        "{problem}"
-    );
+    assert!(problem.contains("Raise ENGINE in core/engine/src/lib.rs to 2"), "{problem}");
     assert_eq!(check_against_release(2, &second.digests(), first), Ok(()));
     assert_eq!(check_against_release(1, &second.digests(), second), Ok(()));
     assert!(check_against_release(0, &second.digests(), second).is_err());

@@ -15,10 +15,8 @@ use super::release;
 const PROSE_SECTIONS: [&str; 3] = ["controls", "claims", "story"];
 
 /// The file with `ENGINE` and the folder of labs, for a core of several crates and for a core of one.
-const REPOSITORY_LAYOUTS: [(&str, &str); 2] = [
-    ("core/engine/src/lib.rs", "core/model/presets"),
-    ("core/src/lib.rs", "core/presets"),
-];
+const REPOSITORY_LAYOUTS: [(&str, &str); 2] =
+    [("core/engine/src/lib.rs", "core/model/presets"), ("core/src/lib.rs", "core/presets")];
 
 #[test]
 #[ignore = "writes files; run it once for each release, as compatibility.rs describes"]
@@ -28,9 +26,7 @@ fn freeze() {
     assert!(is_new, "{name} is frozen already");
     let git_show = |path: &str| git(&["show", &format!("{name}:{path}")]);
     let list_files = |path: &str| git(&["ls-tree", "-r", "--name-only", &name, path]);
-    let layout = REPOSITORY_LAYOUTS
-        .into_iter()
-        .find(|(_, labs)| !list_files(labs).is_empty());
+    let layout = REPOSITORY_LAYOUTS.into_iter().find(|(_, labs)| !list_files(labs).is_empty());
     let (engine_file, labs_folder) = layout.expect("the commit has labs in one of LAYOUTS");
     let source = git_show(engine_file);
     let (_, after) = source.split_once("ENGINE: &str = \"").expect("ENGINE");
@@ -44,21 +40,13 @@ fn freeze() {
         labs.push('\n');
     }
 
-    let (folder, index) = (
-        release::releases_folder().join(&name),
-        release::releases_folder().join("index.txt"),
-    );
+    let (folder, index) =
+        (release::releases_folder().join(&name), release::releases_folder().join("index.txt"));
     fs::create_dir_all(&folder).expect("the folder can be created");
     for (file, text) in [
         (folder.join("labs.jsonl"), labs),
-        (
-            folder.join("digests.txt"),
-            git_show("tests/suites/digests.txt"),
-        ),
-        (
-            index.clone(),
-            format!("{}{name} {engine}\n", release::read_file(&index)),
-        ),
+        (folder.join("digests.txt"), git_show("tests/suites/digests.txt")),
+        (index.clone(), format!("{}{name} {engine}\n", release::read_file(&index))),
     ] {
         fs::write(file, text).expect("the file can be written");
     }
@@ -66,9 +54,7 @@ fn freeze() {
 
 fn git(arguments: &[&str]) -> String {
     let mut command = Command::new("git");
-    command
-        .current_dir(release::repository_root())
-        .args(arguments);
+    command.current_dir(release::repository_root()).args(arguments);
     let output = command.output().expect("git is installed");
     let stderr = String::from_utf8_lossy(&output.stderr);
     assert!(output.status.success(), "git {arguments:?}: {stderr}");
@@ -83,10 +69,8 @@ fn frozen_lab_row(document: &Document, fields: &mut BTreeSet<String>) -> Value {
             let mut changed = document.clone();
             apply(&mut changed, &control.name, text).is_ok() && experiment::plan(&changed).is_ok()
         };
-        let accepted_values: BTreeSet<String> = sample_values(&control)
-            .into_iter()
-            .filter(is_runnable)
-            .collect();
+        let accepted_values: BTreeSet<String> =
+            sample_values(&control).into_iter().filter(is_runnable).collect();
         values.insert(control.name, accepted_values.into_iter().collect());
     }
     let story_steps = document.get("story.tries").and_then(Value::as_array);

@@ -19,10 +19,7 @@ use super::release::{self, FrozenLab, Release};
 fn released_scenarios_open_whole_as_files() {
     for release in release::all() {
         for lab in release.labs() {
-            let file = Source::File {
-                name: lab.file.clone(),
-                text: lab.document.pretty(),
-            };
+            let file = Source::File { name: lab.file.clone(), text: lab.document.pretty() };
             let opened = file.open();
             let opened =
                 opened.unwrap_or_else(|issues| panic!("{}:{}: {issues}", release.name, lab.file));
@@ -53,9 +50,8 @@ fn released_links_apply_to_their_labs() {
     let releases = release::all();
     let mut failures = Vec::new();
     for release in &releases {
-        let same_engine = releases
-            .iter()
-            .rfind(|other| other.engine_version == release.engine_version);
+        let same_engine =
+            releases.iter().rfind(|other| other.engine_version == release.engine_version);
         let last_release = same_engine.unwrap_or(release);
         let failure = |lab: &FrozenLab| {
             let link_problems = broken_links(lab, release.engine_version, &Link::follow);
@@ -108,63 +104,34 @@ fn broken_links(lab: &FrozenLab, engine: u32, follow: LinkOpener<'_>) -> Vec<Str
     };
     let mut settings = Vec::new();
     for (name, values) in &lab.controls {
-        settings.extend(
-            values
-                .iter()
-                .map(|value| format!("{name}={}", percent_encode(value))),
-        );
+        settings.extend(values.iter().map(|value| format!("{name}={}", percent_encode(value))));
     }
     settings.extend((lab.step_count > 0).then(|| format!("step={}", lab.step_count)));
     let refusal_for = |setting: &String| Some(format!("{setting}: {}", open(setting).err()?));
     let (before, now) = (addressable_names(&lab.document), addressable_names(&opened));
-    let gone = before
-        .difference(&now)
-        .map(|name| format!("{name} is gone"));
+    let gone = before.difference(&now).map(|name| format!("{name} is gone"));
     let refused = settings.iter().filter_map(refusal_for);
-    refused
-        .chain(gone)
-        .chain(moved_faults(&lab.document, &opened))
-        .collect()
+    refused.chain(gone).chain(moved_faults(&lab.document, &opened)).collect()
 }
 
 fn percent_encode(value: &str) -> String {
-    value
-        .replace('%', "%25")
-        .replace('+', "%2B")
-        .replace('&', "%26")
-        .replace('#', "%23")
+    value.replace('%', "%25").replace('+', "%2B").replace('&', "%26").replace('#', "%23")
 }
 
 /// The parameter paths of a scenario, and the processes and calls that interventions and `select=` can name.
 fn addressable_names(document: &Document) -> BTreeSet<String> {
     let mut parameters = Vec::new();
-    document
-        .scenario()
-        .expect("a lab is valid")
-        .list("", &mut parameters);
-    let is_prose = |path: &str| {
-        ["controls", "claims", "story"]
-            .iter()
-            .any(|part| path.starts_with(part))
-    };
+    document.scenario().expect("a lab is valid").list("", &mut parameters);
+    let is_prose =
+        |path: &str| ["controls", "claims", "story"].iter().any(|part| path.starts_with(part));
     let paths = parameters.into_iter().map(|(path, _)| path);
     // Faults are compared by `moved_faults`: their paths change when they gain a name.
     let paths = paths.filter(|path| !is_prose(path) && !path.starts_with("faults."));
     let plan = experiment::plan(document).expect("a lab runs");
     let topology = &plan.shape.topology;
-    let processes = topology
-        .processes
-        .iter()
-        .map(|process| format!("process {}", process.name));
-    let calls = topology
-        .routes
-        .iter()
-        .map(|route| format!("call {}", route.name));
-    paths
-        .map(|path| format!("path {path}"))
-        .chain(processes)
-        .chain(calls)
-        .collect()
+    let processes = topology.processes.iter().map(|process| format!("process {}", process.name));
+    let calls = topology.routes.iter().map(|route| format!("call {}", route.name));
+    paths.map(|path| format!("path {path}")).chain(processes).chain(calls).collect()
 }
 
 /// Links name a fault by its index or by its name, so each must keep its index, name and kind.
@@ -174,10 +141,7 @@ fn moved_faults(before: &Document, now: &Document) -> Vec<String> {
     for index in 0..faults.map_or(0, Vec::len) {
         for field in ["fault", "name"] {
             let path = format!("faults.{index}.{field}");
-            if let Some(value) = before
-                .get(&path)
-                .filter(|value| now.get(&path) != Some(value))
-            {
+            if let Some(value) = before.get(&path).filter(|value| now.get(&path) != Some(value)) {
                 moved.push(format!("{path} is no longer {value}"));
             }
         }
@@ -216,10 +180,6 @@ fn each_kind_of_breaking_change_is_found_and_a_revision_fixes_it() {
             problems.iter().any(|problem| problem.starts_with(finding)),
             "{path}: {problems:?}"
         );
-        assert_eq!(
-            broken_links_with(&[(1, released.clone())]),
-            [""; 0],
-            "{path}"
-        );
+        assert_eq!(broken_links_with(&[(1, released.clone())]), [""; 0], "{path}");
     }
 }

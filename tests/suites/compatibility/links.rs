@@ -12,9 +12,7 @@ use super::release;
 
 fn frozen_link_rows() -> Vec<Value> {
     let lines = include_str!("links.jsonl").lines();
-    lines
-        .map(|line| serde_json::from_str(line).expect("a line is JSON"))
-        .collect()
+    lines.map(|line| serde_json::from_str(line).expect("a line is JSON")).collect()
 }
 
 fn address(row: &Value) -> &str {
@@ -23,9 +21,7 @@ fn address(row: &Value) -> &str {
 
 /// The frozen link with this name.
 pub(super) fn frozen_link(name: &str) -> String {
-    let row = frozen_link_rows()
-        .into_iter()
-        .find(|row| row["name"] == name);
+    let row = frozen_link_rows().into_iter().find(|row| row["name"] == name);
     address(&row.expect("a link of this name")).to_owned()
 }
 
@@ -35,15 +31,8 @@ fn released_links_open_with_all_their_settings() {
         let name = &row["name"];
         let link = Link::follow(address(&row)).unwrap_or_else(|issues| panic!("{name}: {issues}"));
         experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
-        let view = link
-            .view
-            .iter()
-            .map(|(name, value)| (name.clone(), json!(value)));
-        assert_eq!(
-            Value::from(view.collect::<Map<_, _>>()),
-            row["view"],
-            "{name}"
-        );
+        let view = link.view.iter().map(|(name, value)| (name.clone(), json!(value)));
+        assert_eq!(Value::from(view.collect::<Map<_, _>>()), row["view"], "{name}");
         assert_eq!(
             json!([link.lab, link.seed, link.at]),
             json!([row["lab"], row["seed"], row["at"]]),
@@ -53,11 +42,7 @@ fn released_links_open_with_all_their_settings() {
             assert_eq!(link.document.get(path), Some(value), "{name}: {path}");
         }
         let reopened_link = Link::follow(&link.address()).expect("its own address opens");
-        assert_eq!(
-            reopened_link.document.scenario(),
-            link.document.scenario(),
-            "{name}"
-        );
+        assert_eq!(reopened_link.document.scenario(), link.document.scenario(), "{name}");
         assert_eq!(reopened_link.baseline(), link.baseline(), "{name}");
     }
 }
@@ -68,14 +53,9 @@ fn every_link_parameter_is_in_a_frozen_link() {
     for name in RESERVED_NAMES.iter().chain(&VIEW_NAMES) {
         let has_parameter = |row: &Value| {
             let (query, _) = Link::parts(address(row));
-            query
-                .split('&')
-                .any(|pair| pair.starts_with(&format!("{name}=")))
+            query.split('&').any(|pair| pair.starts_with(&format!("{name}=")))
         };
-        assert!(
-            rows.iter().any(has_parameter),
-            "add a link with {name}= to links.jsonl"
-        );
+        assert!(rows.iter().any(has_parameter), "add a link with {name}= to links.jsonl");
     }
 }
 
@@ -83,65 +63,39 @@ fn every_link_parameter_is_in_a_frozen_link() {
 fn a_released_baseline_opens() {
     let link = Link::follow(&frozen_link("comparison of 9019ed6")).expect("it opens");
     let (document, seed) = link.baseline().expect("it has a baseline");
-    assert_eq!(
-        (document.get("workload.users.rate"), seed),
-        (Some(&json!("50/s")), 9)
-    );
+    assert_eq!((document.get("workload.users.rate"), seed), (Some(&json!("50/s")), 9));
 }
 
 /// The first release allowed these control names; later ones use them for view settings too.
 #[test]
 fn a_control_may_have_the_name_of_a_later_view_setting() {
-    for name in [
-        "stretch", "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step",
-    ] {
+    for name in ["stretch", "proof", "chart", "baseline", "name-a", "name-b", "tiles", "step"] {
         let mut document = super::revisions::released_start_lab();
-        document
-            .set("controls.0.name", json!(name))
-            .expect("it has a control");
+        document.set("controls.0.name", json!(name)).expect("it has a control");
         experiment::plan(&document).unwrap_or_else(|issues| panic!("{name}: {issues}"));
         let packed_url = Link::to(document).address();
         let link = Link::follow(&packed_url.replacen('?', &format!("?{name}=50/s&"), 1))
             .expect("it opens");
-        assert_eq!(
-            link.document.get("workload.users.rate"),
-            Some(&json!("50/s")),
-            "{name}"
-        );
+        assert_eq!(link.document.get("workload.users.rate"), Some(&json!("50/s")), "{name}");
         assert_eq!(link.view, [], "{name}");
     }
 }
 
 #[test]
 fn a_link_from_an_older_engine_opens_with_a_notice() {
-    for text in [
-        "?lab=quorum&seed=7&e=1".to_owned(),
-        frozen_link("packed start of 9019ed6"),
-    ] {
+    for text in ["?lab=quorum&seed=7&e=1".to_owned(), frozen_link("packed start of 9019ed6")] {
         let link = Link::follow(&text).expect("it opens");
-        assert_eq!(
-            (link.older_engine(), &link.problems[..]),
-            (Some(1), &[][..])
-        );
+        assert_eq!((link.older_engine(), &link.problems[..]), (Some(1), &[][..]));
         let notices = link.notices();
-        assert!(notices[0].contains(&format!(
-            "engine version 1 but now runs on version {ENGINE}"
-        )));
-        assert_eq!(
-            Opened::of(&link).expect("the page opens it").problems,
-            notices
-        );
+        assert!(notices[0].contains(&format!("engine version 1 but now runs on version {ENGINE}")));
+        assert_eq!(Opened::of(&link).expect("the page opens it").problems, notices);
     }
 }
 
 #[test]
 fn a_link_from_this_engine_or_without_one_has_no_notice() {
     for text in [format!("?lab=quorum&e={ENGINE}"), "?lab=quorum".to_owned()] {
-        assert_eq!(
-            Link::follow(&text).expect("it opens").notices(),
-            [""; 0],
-            "{text}"
-        );
+        assert_eq!(Link::follow(&text).expect("it opens").notices(), [""; 0], "{text}");
     }
 }
 
@@ -158,11 +112,7 @@ fn a_link_from_a_newer_or_unreadable_engine_is_shown_but_not_followed() {
         assert!(refusal.to_string().contains(words), "{refusal}");
         let opened_link = Link::open(&query, "");
         assert_eq!(
-            (
-                opened_link.lab.as_deref(),
-                opened_link.seed,
-                opened_link.problems
-            ),
+            (opened_link.lab.as_deref(), opened_link.seed, opened_link.problems),
             (Some("quorum"), 7, refusal.0)
         );
     }

@@ -99,10 +99,7 @@ impl FrozenLab {
 fn the_first_two_releases_are_frozen_whole() {
     let counts = |release: &Release| (release.labs().len(), release.digests().lines().count());
     let releases = all();
-    let names: Vec<_> = releases
-        .iter()
-        .map(|release| release.name.as_str())
-        .collect();
+    let names: Vec<_> = releases.iter().map(|release| release.name.as_str()).collect();
     assert_eq!(names[..2], ["4c37c88", "9019ed6"]);
     assert_eq!(counts(&releases[0]), (8, 160));
     assert_eq!(counts(&releases[1]), (67, 435));

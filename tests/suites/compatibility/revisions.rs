@@ -21,21 +21,14 @@ pub(super) fn released_start_lab() -> Document {
 /// A lab whose first control, the request rate, has this name.
 fn lab_with_control(control: &str) -> Document {
     let mut document = released_start_lab();
-    document
-        .set("controls.0.name", json!(control))
-        .expect("it has a control");
-    document
-        .set("title", json!(control))
-        .expect("it has a title");
+    document.set("controls.0.name", json!(control)).expect("it has a control");
+    document.set("title", json!(control)).expect("it has a title");
     document
 }
 
 /// Opens a link to a lab whose control is called `oldest` up to engine 0, `older` in engine 1, and `current` since.
 fn open_revised_lab(settings: &str) -> Link {
-    let revisions = [
-        (0, lab_with_control("oldest")),
-        (1, lab_with_control("older")),
-    ];
+    let revisions = [(0, lab_with_control("oldest")), (1, lab_with_control("older"))];
     let query = format!("lab=start&{settings}");
     Link::open_with_revisions(&query, "", |_| Ok(lab_with_control("current")), &revisions)
 }
@@ -55,10 +48,7 @@ fn the_engine_of_a_link_selects_the_revision() {
         let link = open_revised_lab(settings);
         assert_eq!(link.problems, [], "{settings}");
         assert_eq!(link.original, lab_with_control(title), "{settings}");
-        assert_eq!(
-            link.document.get("workload.users.rate"),
-            Some(&json!("50/s"))
-        );
+        assert_eq!(link.document.get("workload.users.rate"), Some(&json!("50/s")));
         assert_eq!(link.lab.as_deref(), Some("start"));
         assert_eq!(link.revision(), revision, "{settings}");
         assert_eq!(link.notices().len(), notices, "{settings}");
@@ -80,14 +70,8 @@ fn a_revision_serves_every_earlier_engine() {
 fn a_link_that_fits_no_revision_reports_the_current_lab() {
     for settings in ["unknown=50/s".to_owned(), format!("older=50/s&e={ENGINE}")] {
         let link = open_revised_lab(&settings);
-        assert_eq!(
-            (&link.document, link.revision()),
-            (&lab_with_control("current"), None)
-        );
-        assert!(
-            link.problems[0].problem.contains("expected current, "),
-            "{settings}"
-        );
+        assert_eq!((&link.document, link.revision()), (&lab_with_control("current"), None));
+        assert!(link.problems[0].problem.contains("expected current, "), "{settings}");
     }
 }
 
@@ -101,18 +85,12 @@ fn a_packed_scenario_ignores_revisions() {
         |_| Ok(lab_with_control("current")),
         &[(1, lab_with_control("older"))],
     );
-    assert_eq!(
-        (link.revision(), link.document),
-        (None, lab_with_control("own"))
-    );
+    assert_eq!((link.revision(), link.document), (None, lab_with_control("own")));
 }
 
 #[test]
 fn a_link_to_a_revision_is_shared_with_its_engine() {
-    assert_eq!(
-        open_revised_lab("older=50/s").address(),
-        "?lab=start&older=50/s&e=1"
-    );
+    assert_eq!(open_revised_lab("older=50/s").address(), "?lab=start&older=50/s&e=1");
 }
 
 #[test]
@@ -123,10 +101,7 @@ fn the_page_opens_a_revision_and_shares_it_whole() {
         lab: lab_with_control("current").text(),
         revisions: vec![(1, lab_with_control("older").text())],
     };
-    let (opened, expected) = (
-        source.open().expect("it opens"),
-        open_revised_lab("older=50/s&e=1"),
-    );
+    let (opened, expected) = (source.open().expect("it opens"), open_revised_lab("older=50/s&e=1"));
     assert_eq!(opened.problems, expected.notices());
     let link_request = WantedLink {
         lab: opened.lab,
@@ -134,31 +109,16 @@ fn the_page_opens_a_revision_and_shares_it_whole() {
         scenario: opened.first.0.text().to_owned(),
         baseline: None,
     };
-    let shared_url = link_request
-        .link(&Documents::default())
-        .expect("a link")
-        .address();
-    assert_eq!(
-        Link::follow(&shared_url).expect("it opens").document,
-        expected.document
-    );
+    let shared_url = link_request.link(&Documents::default()).expect("a link").address();
+    assert_eq!(Link::follow(&shared_url).expect("it opens").document, expected.document);
 }
 
 #[test]
 fn every_revision_is_listed_once_and_runs() {
     let files = fs::read_dir(release::repository_root().join("core/model/revisions"));
-    let names = files
-        .into_iter()
-        .flatten()
-        .flatten()
-        .map(|file| file.file_name());
-    let files: BTreeSet<_> = names
-        .map(|name| name.to_string_lossy().into_owned())
-        .collect();
-    let mut listed_files: Vec<_> = presets::revisions()
-        .iter()
-        .map(Revision::file_name)
-        .collect();
+    let names = files.into_iter().flatten().flatten().map(|file| file.file_name());
+    let files: BTreeSet<_> = names.map(|name| name.to_string_lossy().into_owned()).collect();
+    let mut listed_files: Vec<_> = presets::revisions().iter().map(Revision::file_name).collect();
     listed_files.sort();
     assert_eq!(
         listed_files,
@@ -167,18 +127,11 @@ fn every_revision_is_listed_once_and_runs() {
     );
     for revision in presets::revisions() {
         let (file, engine) = (revision.file_name(), revision.engine);
-        assert!(
-            engine < release::current_engine(),
-            "{file}: ENGINE must be higher than {engine}"
-        );
+        assert!(engine < release::current_engine(), "{file}: ENGINE must be higher than {engine}");
         let link = Link::follow(&format!("?lab={}&e={engine}", revision.lab));
         let link = link.unwrap_or_else(|issues| panic!("{file}: {issues}"));
         assert_eq!(link.revision(), Some(engine), "{file}");
-        assert_eq!(
-            link.document.get("id"),
-            Some(&json!(revision.lab)),
-            "{file}"
-        );
+        assert_eq!(link.document.get("id"), Some(&json!(revision.lab)), "{file}");
         experiment::plan(&link.document).unwrap_or_else(|issues| panic!("{file}: {issues}"));
     }
 }

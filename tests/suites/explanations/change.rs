@@ -12,17 +12,13 @@ fn explain_both_ways(lab: &str, (name, value): (&str, &str), focus: &str) -> [St
 
     let focus = [focus.to_owned()];
     [(&before, &after), (&after, &before)].map(|(old, new)| {
-        ChangeStudy::explain([old, new], Scope::Runs([1, 1]), &focus)
-            .expect("the lab runs")
-            .says
+        ChangeStudy::explain([old, new], Scope::Runs([1, 1]), &focus).expect("the lab runs").says
     })
 }
 
 fn assert_each_contains(sentences: &[String; 2], expected: [&str; 2]) {
-    let all_match = sentences
-        .iter()
-        .zip(expected)
-        .all(|(sentence, phrase)| sentence.contains(phrase));
+    let all_match =
+        sentences.iter().zip(expected).all(|(sentence, phrase)| sentence.contains(phrase));
     assert!(all_match, "expected {expected:?}, found {sentences:?}");
 }
 
@@ -38,9 +34,7 @@ fn change_is_attributed_to_packet_loss_not_to_a_crash_in_both_runs() {
         ],
     );
     assert!(
-        sentences
-            .iter()
-            .all(|sentence| sentence.contains("queue") && !sentence.contains("App 2")),
+        sentences.iter().all(|sentence| sentence.contains("queue") && !sentence.contains("App 2")),
         "{sentences:?}"
     );
 }
@@ -51,10 +45,7 @@ fn availability_gain_is_attributed_to_a_retry_that_masks_a_crash() {
     let sentences = explain_both_ways("start", ("attempts", "2"), "availability");
     assert_each_contains(
         &sentences,
-        [
-            "More requests succeed on another replica",
-            "Fewer requests succeed on another replica",
-        ],
+        ["More requests succeed on another replica", "Fewer requests succeed on another replica"],
     );
 }
 
@@ -88,24 +79,15 @@ fn duplicates_are_attributed_to_broker_redelivery() {
 #[ignore = "slow: cargo xtask test"]
 fn saga_latency_is_attributed_to_the_slow_network() {
     let sentences = explain_both_ways("saga-orchestration", ("global.latency", "10ms"), "saga_p99");
-    assert_each_contains(
-        &sentences,
-        ["longer on the network", "less time on the network"],
-    );
+    assert_each_contains(&sentences, ["longer on the network", "less time on the network"]);
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_changed_store_verdict_is_reported_with_its_cause() {
-    let sentences = explain_both_ways(
-        "raft-partition",
-        ("nodes.db.replication.reads", "leader-local"),
-        "p99",
-    );
-    assert_each_contains(
-        &sentences,
-        ["\u{201c}Linearizability\u{201d} now fails.", "now passes."],
-    );
+    let sentences =
+        explain_both_ways("raft-partition", ("nodes.db.replication.reads", "leader-local"), "p99");
+    assert_each_contains(&sentences, ["\u{201c}Linearizability\u{201d} now fails.", "now passes."]);
     assert!(
         sentences
             .iter()
@@ -126,12 +108,7 @@ fn a_negligible_change_is_reported_as_having_no_effect() {
 #[ignore = "slow: cargo xtask test"]
 fn a_shifted_median_is_not_attributed_to_processing_time() {
     let sentences = explain_both_ways("load-balancing", ("global.loss", "10%"), "p50");
-    assert!(
-        sentences
-            .iter()
-            .all(|sentence| !sentence.contains("processed")),
-        "{sentences:?}"
-    );
+    assert!(sentences.iter().all(|sentence| !sentence.contains("processed")), "{sentences:?}");
 }
 
 #[test]
@@ -144,17 +121,11 @@ fn packet_loss_that_acts_as_jitter_shortens_the_backoff() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_largest_effect_is_reported_before_the_displayed_metric() {
-    let sentences = explain_both_ways(
-        "rolling-deployment",
-        ("global.latency", "150ms"),
-        "availability",
-    );
+    let sentences =
+        explain_both_ways("rolling-deployment", ("global.latency", "150ms"), "availability");
     assert_each_contains(
         &sentences,
-        [
-            "spend longer on the network",
-            "spend less time on the network",
-        ],
+        ["spend longer on the network", "spend less time on the network"],
     );
 }
 
@@ -177,10 +148,7 @@ fn a_seed_dependent_verdict_is_never_reported_as_fixed() {
     let sentences = explain_both_ways("raft-membership", ("global.errors", "10%"), "availability");
     assert_each_contains(
         &sentences,
-        [
-            "fails in this run, which may be chance",
-            "passes in this run, which may be chance",
-        ],
+        ["fails in this run, which may be chance", "passes in this run, which may be chance"],
     );
 }
 
@@ -202,10 +170,7 @@ fn a_queue_limit_is_reported_before_the_retries_that_it_causes() {
 #[ignore = "slow: cargo xtask test"]
 fn latency_is_attributed_to_connection_setup() {
     let sentences = explain_both_ways("fallacies", ("tls", "new connections"), "p50");
-    assert_each_contains(
-        &sentences,
-        ["for a connection to Shop", "for a connection to Shop"],
-    );
+    assert_each_contains(&sentences, ["for a connection to Shop", "for a connection to Shop"]);
 }
 
 #[test]
@@ -213,163 +178,43 @@ fn latency_is_attributed_to_connection_setup() {
 fn a_lagging_follower_is_not_reported_as_a_lost_quorum() {
     let sentences = explain_both_ways("raft-replication", ("batch", "64"), "availability");
     assert_each_contains(&sentences, ["lagging follower"; 2]);
-    assert!(
-        sentences
-            .iter()
-            .all(|sentence| !sentence.contains("quorum")),
-        "{sentences:?}"
-    );
+    assert!(sentences.iter().all(|sentence| !sentence.contains("quorum")), "{sentences:?}");
 }
 
 /// Each case has a lab, a setting change, the displayed metric, and the expected words for the mechanism.
 const MECHANISM_CASES: &[(&str, &str, &str, &str)] = &[
-    (
-        "raft-election",
-        "timeout=13ms",
-        "leaderless",
-        "between two heartbeats",
-    ),
-    (
-        "raft-membership",
-        "transition=joint",
-        "writes_lost",
-        "two disjoint majorities",
-    ),
-    (
-        "multi-paxos",
-        "quorums=1 write and 5 elect",
-        "availability",
-        "too few replicas are up",
-    ),
-    (
-        "pacelc",
-        "wait=writers",
-        "stale_reads",
-        "reached only some replicas",
-    ),
-    (
-        "rate-limiting",
-        "rate=20/s",
-        "availability",
-        "the limit that Limiter enforces",
-    ),
+    ("raft-election", "timeout=13ms", "leaderless", "between two heartbeats"),
+    ("raft-membership", "transition=joint", "writes_lost", "two disjoint majorities"),
+    ("multi-paxos", "quorums=1 write and 5 elect", "availability", "too few replicas are up"),
+    ("pacelc", "wait=writers", "stale_reads", "reached only some replicas"),
+    ("rate-limiting", "rate=20/s", "availability", "the limit that Limiter enforces"),
     ("multi-leader", "clock=2s", "writes_lost", "clock skew"),
-    (
-        "shopping-cart",
-        "conflicts=crdt",
-        "items_back",
-        "merge concurrent versions",
-    ),
-    (
-        "shard-coordinator",
-        "fencing=true",
-        "availability",
-        "stale fencing token",
-    ),
-    (
-        "shard-coordinator",
-        "shards=81",
-        "lock_wait",
-        "behind other holders",
-    ),
-    (
-        "saga-orchestration",
-        "compensations=3",
-        "availability",
-        "attempts to compensate",
-    ),
-    (
-        "outbox",
-        "broker=3s",
-        "rows_untold",
-        "without its event when calls get refused by Events",
-    ),
-    (
-        "outbox",
-        "way=a row with an outbox",
-        "backlog",
-        "in one burst",
-    ),
-    (
-        "out-of-order-events",
-        "takes=when it is paid",
-        "phantoms",
-        "out of order",
-    ),
-    (
-        "event-sourcing",
-        "replay=0.4ms",
-        "availability",
-        "replaying events",
-    ),
-    (
-        "double-spend",
-        "how=lock and fencing",
-        "aborts",
-        "only some of their transactions",
-    ),
+    ("shopping-cart", "conflicts=crdt", "items_back", "merge concurrent versions"),
+    ("shard-coordinator", "fencing=true", "availability", "stale fencing token"),
+    ("shard-coordinator", "shards=81", "lock_wait", "behind other holders"),
+    ("saga-orchestration", "compensations=3", "availability", "attempts to compensate"),
+    ("outbox", "broker=3s", "rows_untold", "without its event when calls get refused by Events"),
+    ("outbox", "way=a row with an outbox", "backlog", "in one burst"),
+    ("out-of-order-events", "takes=when it is paid", "phantoms", "out of order"),
+    ("event-sourcing", "replay=0.4ms", "availability", "replaying events"),
+    ("double-spend", "how=lock and fencing", "aborts", "only some of their transactions"),
     (
         "outbox",
         "way=a row, captured from the log",
         "duplicates",
         "sent again when Database restarts",
     ),
-    (
-        "liveness-cascade",
-        "check=tcp",
-        "availability",
-        "liveness probes",
-    ),
-    (
-        "two-phase-commit",
-        "rate=10/s",
-        "availability",
-        "share of requests",
-    ),
-    (
-        "saga-choreography",
-        "declined=30%",
-        "phantoms_passing",
-        "rejected by Payment",
-    ),
-    (
-        "two-phase-commit",
-        "down=4s",
-        "availability of payment",
-        "in-doubt transaction holds",
-    ),
-    (
-        "retry-rules",
-        "global.latency=51ms",
-        "duplicates",
-        "network uses up",
-    ),
-    (
-        "cache-stampede",
-        "jitter=56%",
-        "mean",
-        "calls reach Database",
-    ),
-    (
-        "retry-jitter",
-        "jitter=additive",
-        "availability",
-        "fail when their attempts",
-    ),
-    (
-        "two-is-not-enough",
-        "power=100s",
-        "availability",
-        "a replica of Database",
-    ),
+    ("liveness-cascade", "check=tcp", "availability", "liveness probes"),
+    ("two-phase-commit", "rate=10/s", "availability", "share of requests"),
+    ("saga-choreography", "declined=30%", "phantoms_passing", "rejected by Payment"),
+    ("two-phase-commit", "down=4s", "availability of payment", "in-doubt transaction holds"),
+    ("retry-rules", "global.latency=51ms", "duplicates", "network uses up"),
+    ("cache-stampede", "jitter=56%", "mean", "calls reach Database"),
+    ("retry-jitter", "jitter=additive", "availability", "fail when their attempts"),
+    ("two-is-not-enough", "power=100s", "availability", "a replica of Database"),
     ("retry-jitter", "jitter=equal", "availability", "itter"),
     ("hedged-requests", "after=6ms", "p90", "hedge budget"),
-    (
-        "cpu-throttling",
-        "pods=11",
-        "p99",
-        "throttled by the CPU limit",
-    ),
+    ("cpu-throttling", "pods=11", "p99", "throttled by the CPU limit"),
 ];
 
 #[test]
@@ -389,19 +234,11 @@ fn explanations_mention_the_lab_mechanism_in_both_directions() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_shorter_timeout_is_not_reported_as_a_speedup() {
-    let sentences = explain_both_ways(
-        "timeouts-and-deadlines",
-        ("user_timeout", "390ms"),
-        "p99_success",
-    );
-    assert_each_contains(
-        &sentences,
-        ["More requests time out", "Fewer requests time out"],
-    );
+    let sentences =
+        explain_both_ways("timeouts-and-deadlines", ("user_timeout", "390ms"), "p99_success");
+    assert_each_contains(&sentences, ["More requests time out", "Fewer requests time out"]);
     assert!(
-        sentences
-            .iter()
-            .all(|sentence| !sentence.contains("successful requests spend")),
+        sentences.iter().all(|sentence| !sentence.contains("successful requests spend")),
         "{sentences:?}"
     );
 }
@@ -416,16 +253,9 @@ fn a_problem_that_remains_on_some_seed_is_not_reported_as_fixed() {
         let design = Design::new(document).unwrap();
         (1..=4).map(|seed| design.run(seed)).collect::<Vec<_>>()
     });
-    assert!(
-        runs[1]
-            .iter()
-            .any(|run| run.value("two_majorities") > Some(0.0))
-    );
+    assert!(runs[1].iter().any(|run| run.value("two_majorities") > Some(0.0)));
     let change = ChangeStudy::explain([&before, &after], Scope::Means(runs), &[]).unwrap();
-    assert!(
-        change.says.contains("disjoint majorities for less time"),
-        "{change:?}"
-    );
+    assert!(change.says.contains("disjoint majorities for less time"), "{change:?}");
 }
 
 #[test]
@@ -438,18 +268,8 @@ fn the_sentence_names_what_has_changed_behind_a_harm() {
             "availability of orders",
             "\u{201c}analytics\u{201d} requests no",
         ),
-        (
-            "raft-membership",
-            ("rate", "50/s"),
-            "writes_lost",
-            "in proportion to the request rate",
-        ),
-        (
-            "two-phase-commit",
-            ("cut", "4s"),
-            "availability of payment",
-            "network partition",
-        ),
+        ("raft-membership", ("rate", "50/s"), "writes_lost", "in proportion to the request rate"),
+        ("two-phase-commit", ("cut", "4s"), "availability of payment", "network partition"),
     ] {
         assert_each_contains(&explain_both_ways(lab, setting, metric), [phrase; 2]);
     }
@@ -458,10 +278,8 @@ fn the_sentence_names_what_has_changed_behind_a_harm() {
 /// The explanation that `compare LAB --with SETTING --seeds SEEDS` prints.
 fn explain_means(lab: &str, setting: &str, seeds: u32) -> String {
     let before = presets::find(lab).expect("the case is valid").document();
-    let (mut after, (name, value)) = (
-        before.clone(),
-        setting.split_once('=').expect("the case is valid"),
-    );
+    let (mut after, (name, value)) =
+        (before.clone(), setting.split_once('=').expect("the case is valid"));
     scenario::apply(&mut after, name, value).expect("the case is valid");
     let runs = [&before, &after].map(|document| {
         let design = Design::new(document).expect("the case is valid");
@@ -488,11 +306,7 @@ fn the_cause_of_means_is_pooled_over_their_seeds() {
     assert_means_say(
         4,
         &[
-            (
-                "out-of-order-events",
-                "refused=46%",
-                "out of order, among other causes",
-            ),
+            ("out-of-order-events", "refused=46%", "out of order, among other causes"),
             ("paxos", "backoff=470ms", "in backoff after a proposer"),
             ("two-phase-commit", "protocol=saga", "over several hops"),
         ],
@@ -503,11 +317,7 @@ fn the_cause_of_means_is_pooled_over_their_seeds() {
 #[ignore = "slow: cargo xtask test"]
 fn a_part_that_cannot_account_for_a_change_is_not_blamed() {
     for (lab, setting, phrase) in [
-        (
-            "two-is-not-enough",
-            "power=33s",
-            "succeed on another replica",
-        ),
+        ("two-is-not-enough", "power=33s", "succeed on another replica"),
         ("circuit-breaker", "slow=40", "being processed"),
         ("out-of-order-events", "refused=18%", "twice"),
         ("out-of-order-events", "refused=18%", "executed again"),
@@ -522,25 +332,13 @@ fn a_part_that_cannot_account_for_a_change_is_not_blamed() {
 fn an_unconfirmed_effect_agrees_with_the_table() {
     assert_means_say(
         12,
-        &[(
-            "rate-limiting",
-            "rate=150/s",
-            "65.0 % over 12 seeds, but the evidence is too weak",
-        )],
+        &[("rate-limiting", "rate=150/s", "65.0 % over 12 seeds, but the evidence is too weak")],
     );
     assert_means_say(
         4,
         &[
-            (
-                "idempotency-keys",
-                "attempts=6",
-                "No clear effect: over 4 seeds",
-            ),
-            (
-                "rate-limiting",
-                "arrivals=constant",
-                "over 4 seeds, but 8 seeds do not confirm it",
-            ),
+            ("idempotency-keys", "attempts=6", "No clear effect: over 4 seeds"),
+            ("rate-limiting", "arrivals=constant", "over 4 seeds, but 8 seeds do not confirm it"),
         ],
     );
 }
@@ -551,16 +349,8 @@ fn a_second_large_effect_is_stated() {
     assert_means_say(
         4,
         &[
-            (
-                "exactly-once",
-                "who=the broker",
-                "Availability\u{201d} falls",
-            ),
-            (
-                "idempotency-keys",
-                "timeout=69ms",
-                "Duplicate writes\u{201d} rises",
-            ),
+            ("exactly-once", "who=the broker", "Availability\u{201d} falls"),
+            ("idempotency-keys", "timeout=69ms", "Duplicate writes\u{201d} rises"),
             ("cqrs", "reads=14%", "p50"),
             ("hedged-requests", "leaves=5", "p50"),
             ("flash-sale", "acknowledge=sync", "reprice"),

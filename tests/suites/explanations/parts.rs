@@ -49,31 +49,17 @@ fn attributed_causes_add_up_to_their_metric() {
         .filter(|lab| netsplit_tests::is_full() || sampled_labs.contains(&lab.id))
         .map(presets::Preset::document);
     let random_designs = (1..=40 * u64::from(netsplit_tests::seeds(1))).map(architecture);
-    let planted_designs = planted_weaknesses()
-        .into_iter()
-        .map(|plant| plant.before_and_after()[1].clone());
+    let planted_designs =
+        planted_weaknesses().into_iter().map(|plant| plant.before_and_after()[1].clone());
     let mut uncovered_metrics: Vec<_> = Harm::ALL.iter().filter_map(|(_, id)| *id).collect();
-    for document in planted_designs
-        .chain(labs)
-        .chain(variants)
-        .chain(random_designs)
-    {
+    for document in planted_designs.chain(labs).chain(variants).chain(random_designs) {
         let run = labs::run(&document, 1);
         let profile = profile(&run);
-        for metric in run
-            .summary
-            .metrics
-            .iter()
-            .filter(|_| run.recording.truncated.is_none())
-        {
+        for metric in run.summary.metrics.iter().filter(|_| run.recording.truncated.is_none()) {
             let (Some(harm), Some(value)) = (Harm::of(&metric.id), metric.value) else {
                 continue;
             };
-            let expected = if harm == Harm::Failures {
-                1.0 - value
-            } else {
-                value
-            };
+            let expected = if harm == Harm::Failures { 1.0 - value } else { value };
             let sum: f64 = profile.parts(harm).map(|part| part.amount).sum();
             assert!(
                 (sum - expected).abs() < 1e-6,
@@ -83,10 +69,7 @@ fn attributed_causes_add_up_to_their_metric() {
             uncovered_metrics.retain(|id| *id != metric.id || sum == 0.0);
         }
     }
-    assert!(
-        uncovered_metrics.is_empty(),
-        "no design has {uncovered_metrics:?}"
-    );
+    assert!(uncovered_metrics.is_empty(), "no design has {uncovered_metrics:?}");
 }
 
 #[test]
@@ -112,21 +95,13 @@ fn a_later_fault_changes_no_earlier_cause() {
             let profile = profile(&labs::run(&document, 1));
             // Requests from before 3.9 s have finished or timed out when the fault starts.
             let is_early = |part: &&Part| part.witness.at < Instant::from_secs(3.9);
-            let parts = harms
-                .iter()
-                .flat_map(|harm| profile.parts(*harm))
-                .filter(is_early);
-            parts
-                .map(|part| (part.cause, part.witness))
-                .collect::<Vec<_>>()
+            let parts = harms.iter().flat_map(|harm| profile.parts(*harm)).filter(is_early);
+            parts.map(|part| (part.cause, part.witness)).collect::<Vec<_>>()
         });
         assert_eq!(baseline_causes, faulty_causes, "{:?}", plant.setting);
         compared_count += faulty_causes.len();
     }
-    assert!(
-        compared_count > 500,
-        "only {compared_count} causes were compared"
-    );
+    assert!(compared_count > 500, "only {compared_count} causes were compared");
 }
 
 /// Key 0 is stored on the first three nodes. A write needs all three, but the second node is too slow.
@@ -168,12 +143,8 @@ fn render_frames(scenario: &Value, figure: &str) -> String {
     let run = labs::run(&document(scenario), 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     netsplit_core::internal::measure_causes(&replay, &run);
-    let query = netsplit_core::internal::Query {
-        id: figure,
-        is_playing: true,
-        focus: None,
-    }
-    .to_string();
+    let query =
+        netsplit_core::internal::Query { id: figure, is_playing: true, focus: None }.to_string();
     let frames =
         (8..20).map(|quarter| replay.figure(&query, Instant::from_secs(f64::from(quarter) / 4.0)));
     format!("{:?}", frames.collect::<Vec<_>>())
@@ -181,10 +152,8 @@ fn render_frames(scenario: &Value, figure: &str) -> String {
 
 #[test]
 fn a_figure_blames_the_policy_that_rejects_at_that_instant() {
-    let mut scenario = design(
-        &json!([{ "call": "target" }]),
-        &service(&json!([{ "work": "500ms" }])),
-    );
+    let mut scenario =
+        design(&json!([{ "call": "target" }]), &service(&json!([{ "work": "500ms" }])));
     scenario["calls"] = json!({ "app->target": { "bulkhead": { "permits": 2 }, "breaker": {} } });
     scenario["faults"] = json!([{ "fault": "crash", "target": "target", "at": "8s" }]);
     let frames = render_frames(&scenario, "system");
@@ -197,19 +166,14 @@ fn a_figure_blames_the_policy_that_rejects_at_that_instant() {
 #[test]
 fn the_name_of_a_request_type_changes_no_drawing() {
     let [plain_frames, keyword_frames] = ["plain-order", "hedge-crashed"].map(|name| {
-        let mut scenario = design(
-            &json!([{ "work": "20ms" }, { "call": "target" }]),
-            &json!({ "kind": "store" }),
-        );
+        let mut scenario =
+            design(&json!([{ "work": "20ms" }, { "call": "target" }]), &json!({ "kind": "store" }));
         scenario["requests"] = json!({ name: {} });
         scenario["workload"]["users"]["mix"] = json!({ "requests": [name] });
         render_frames(&scenario, "request")
     });
     assert!(plain_frames.contains("plain-order"));
-    assert_eq!(
-        plain_frames.replace("plain-order", "hedge-crashed"),
-        keyword_frames
-    );
+    assert_eq!(plain_frames.replace("plain-order", "hedge-crashed"), keyword_frames);
 }
 
 #[test]
@@ -223,11 +187,7 @@ fn lock_holder_messages_do_not_count_as_waiter_network_time() {
         "workload": { "users": { "loop": "open", "to": "front", "rate": "20/s", "mix": { "reads": "0%", "keys": 2 } } }
     });
     let breakdown = experiment::why(&labs::run(&document(&scenario), 1), 1);
-    assert!(
-        breakdown.says.contains("waiting for a lock"),
-        "{}",
-        breakdown.says
-    );
+    assert!(breakdown.says.contains("waiting for a lock"), "{}", breakdown.says);
 }
 
 #[test]
@@ -241,10 +201,7 @@ fn a_forward_saga_retry_is_named() {
     scenario["faults"] =
         json!([{ "fault": "crash", "target": "pay", "at": "3s", "duration": "200ms" }]);
     let says = experiment::why(&labs::run(&document(&scenario), 1), 1).says;
-    assert!(
-        says.contains("waiting for target to retry a saga step"),
-        "{says}"
-    );
+    assert!(says.contains("waiting for target to retry a saga step"), "{says}");
 }
 
 #[test]
@@ -260,10 +217,5 @@ fn a_lock_holder_in_doubt_does_not_wait_for_its_own_lock() {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "40/s", "mix": { "reads": "0%" } } }
     });
     let cause = profile(&labs::run(&document(&scenario), 1)).main_cause("in_doubt");
-    assert!(
-        cause
-            .as_ref()
-            .is_some_and(|text| text.contains("b while it is paused")),
-        "{cause:?}"
-    );
+    assert!(cause.as_ref().is_some_and(|text| text.contains("b while it is paused")), "{cause:?}");
 }

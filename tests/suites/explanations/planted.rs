@@ -27,22 +27,14 @@ fn design(front: &Value, node: &Value, read_ratio: &str, rng: &mut Dice) -> Valu
 
 fn store_design(replication: &Value, read_ratio: &str, rng: &mut Dice) -> Value {
     let front = super::service(&json!([{ "parallel": ["sound", "weak"] }]));
-    design(
-        &front,
-        &json!({ "kind": "store", "replication": replication }),
-        read_ratio,
-        rng,
-    )
+    design(&front, &json!({ "kind": "store", "replication": replication }), read_ratio, rng)
 }
 
 /// Adds a fault to the same replica of both nodes.
 fn with_fault(mut scenario: Value, mut fault: Value, replica: u32) -> Value {
     for node in ["weak", "sound"] {
         fault["target"] = json!(format!("{node}/{replica}"));
-        scenario["faults"]
-            .as_array_mut()
-            .expect("it is a list")
-            .push(fault.clone());
+        scenario["faults"].as_array_mut().expect("it is a list").push(fault.clone());
     }
     scenario
 }
@@ -53,11 +45,7 @@ fn planted_weakness(
     value: &str,
     words: &'static str,
 ) -> PlantedWeakness {
-    PlantedWeakness {
-        scenario,
-        setting: (path, value.to_owned()),
-        expected_phrase: words,
-    }
+    PlantedWeakness { scenario, setting: (path, value.to_owned()), expected_phrase: words }
 }
 
 fn crash_fault() -> Value {
@@ -75,11 +63,8 @@ fn consensus_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let mut short_election_timeout = store_design(&slow_election, "0%", rng);
     short_election_timeout["nodes"]["weak"]["replication"]["election_timeout"] = json!("60ms");
     short_election_timeout["nodes"]["weak"]["replication"]["election_spread"] = json!("20ms");
-    let mut duelling_proposers = store_design(
-        &json!({ "mode": "paxos", "proposers": 1, "backoff": "0s" }),
-        "0%",
-        rng,
-    );
+    let mut duelling_proposers =
+        store_design(&json!({ "mode": "paxos", "proposers": 1, "backoff": "0s" }), "0%", rng);
     duelling_proposers["nodes"]["weak"]["fsync"] = json!("5ms");
     let fsync = format!("{}ms", rng.between(15, 30));
     vec![
@@ -89,12 +74,7 @@ fn consensus_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
             "3",
             "too few replicas are up",
         ),
-        planted_weakness(
-            short_election_timeout,
-            "global.latency",
-            "55ms",
-            "votes take longer",
-        ),
+        planted_weakness(short_election_timeout, "global.latency", "55ms", "votes take longer"),
         planted_weakness(
             store_design(&slow_election, "0%", rng),
             "nodes.weak.replication.election_spread",
@@ -107,12 +87,7 @@ fn consensus_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
             &fsync,
             "disk",
         ),
-        planted_weakness(
-            duelling_proposers,
-            "nodes.weak.replication.proposers",
-            "5",
-            "preempt",
-        ),
+        planted_weakness(duelling_proposers, "nodes.weak.replication.proposers", "5", "preempt"),
     ]
 }
 
@@ -128,12 +103,7 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let slow_fault = json!({ "fault": "slow", "at": "0s", "factor": rng.between(30, 60) });
     let async_replication = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
     vec![
-        planted_weakness(
-            large_read_quorum,
-            "nodes.weak.replication.read",
-            "1",
-            "does not overlap",
-        ),
+        planted_weakness(large_read_quorum, "nodes.weak.replication.read", "1", "does not overlap"),
         planted_weakness(
             with_fault(store_design(&quorum, "60%", rng), clock_fault, 2),
             "faults.0.offset",
@@ -204,12 +174,7 @@ fn workflow_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
         planted_weakness(saga, "nodes.weak.refuse", "50%", "rejected by"),
         planted_weakness(two_phase_commit, "nodes.weak.refuse", "50%", "rejected by"),
         planted_weakness(events, "nodes.weak.handlers.any.0.work", "90ms", "back up"),
-        planted_weakness(
-            with_bulkhead,
-            "calls.front->weak.bulkhead.permits",
-            "1",
-            "full bulkhead",
-        ),
+        planted_weakness(with_bulkhead, "calls.front->weak.bulkhead.permits", "1", "full bulkhead"),
     ]
 }
 
@@ -217,16 +182,9 @@ fn workflow_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
 pub(super) fn planted_weaknesses() -> Vec<PlantedWeakness> {
     let weaknesses_for_seed = |seed: u32| {
         let rng = &mut Dice::new(seed.into());
-        [
-            consensus_weaknesses(rng),
-            replication_weaknesses(rng),
-            workflow_weaknesses(rng),
-        ]
+        [consensus_weaknesses(rng), replication_weaknesses(rng), workflow_weaknesses(rng)]
     };
-    (1..=netsplit_tests::seeds(1))
-        .flat_map(weaknesses_for_seed)
-        .flatten()
-        .collect()
+    (1..=netsplit_tests::seeds(1)).flat_map(weaknesses_for_seed).flatten().collect()
 }
 
 fn with_setting(document: &Document, path: &str, value: &str) -> Document {
@@ -298,10 +256,7 @@ fn a_trade_off_reports_both_the_gain_and_the_cost() {
     let [fresh, stale] = weakness.before_and_after();
     let explanation = explain(&stale, &fresh).says;
     let (gain, cost) = explanation.split_once(". But ").expect(&explanation);
-    assert!(
-        gain.contains("no longer return stale data"),
-        "{explanation}"
-    );
+    assert!(gain.contains("no longer return stale data"), "{explanation}");
     assert!(
         cost.contains("longer waiting for round trips between the replicas of weak"),
         "{explanation}"
@@ -314,17 +269,10 @@ fn a_regression_from_two_interacting_settings_is_attributed_to_both() {
         &json!([{ "call": "target" }]),
         &super::service(&json!([{ "work": "10ms" }])),
     ));
-    let paths = [
-        "calls.app->target.timeout",
-        "nodes.target.handlers.any.0.work",
-    ];
+    let paths = ["calls.app->target.timeout", "nodes.target.handlers.any.0.work"];
     let mut change = explain(
         &healthy_document,
-        &with_setting(
-            &with_setting(&healthy_document, paths[0], "15ms"),
-            paths[1],
-            "20ms",
-        ),
+        &with_setting(&with_setting(&healthy_document, paths[0], "15ms"), paths[1], "20ms"),
     );
     change.settings.sort();
     assert_eq!(change.settings, paths, "{change:?}");
@@ -344,23 +292,16 @@ fn a_truncated_run_is_not_explained() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn reported_effects_of_one_percent_more_load_hold_over_thirty_seeds() {
-    let sampled_labs = [
-        "raft-election",
-        "raft-partition",
-        "saga-orchestration",
-        "circuit-breaker",
-        "multi-paxos",
-    ];
+    let sampled_labs =
+        ["raft-election", "raft-partition", "saga-orchestration", "circuit-breaker", "multi-paxos"];
     let labs: Vec<_> = presets::all()
         .iter()
         .filter(|lab| netsplit_tests::is_full() || sampled_labs.contains(&lab.id))
         .collect();
     let unconfirmed_effects = labs.par_iter().filter_map(|lab| {
         let before = lab.document();
-        let (after, tiles) = (
-            with_setting(&before, "global.load", "1.01"),
-            &before.scenario().unwrap().story.tiles,
-        );
+        let (after, tiles) =
+            (with_setting(&before, "global.load", "1.01"), &before.scenario().unwrap().story.tiles);
         let change = ChangeStudy::explain(
             [&before, &after],
             Scope::Runs([1, 1]),
@@ -372,21 +313,15 @@ fn reported_effects_of_one_percent_more_load_hold_over_thirty_seeds() {
             let design = Design::new(document).unwrap();
             (101..=130).map(|seed| design.run(seed)).collect::<Vec<_>>()
         });
-        let expected_rating =
-            change.is_better.map_or(
-                "differs",
-                |is_better| if is_better { "better" } else { "worse" },
-            );
+        let expected_rating = change
+            .is_better
+            .map_or("differs", |is_better| if is_better { "better" } else { "worse" });
         let is_confirmed = seeds::compare(&old, &new)
             .iter()
             .any(|row| row.id == subject && row.word() == expected_rating);
         (!is_confirmed).then(|| format!("{}: {}", lab.id, change.says))
     });
     let unconfirmed: Vec<_> = unconfirmed_effects.collect();
-    println!(
-        "{} of {} labs: {unconfirmed:#?}",
-        unconfirmed.len(),
-        labs.len()
-    );
+    println!("{} of {} labs: {unconfirmed:#?}", unconfirmed.len(), labs.len());
     assert!(unconfirmed.len() <= labs.len() * 3 / 71);
 }

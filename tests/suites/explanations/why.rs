@@ -7,27 +7,18 @@ use serde_json::{Value, json};
 use super::{broker_design, design, document, one_design_per_step, service};
 
 fn run_and_explain(scenario: &Value) -> Explanation {
-    experiment::explain(
-        &experiment::run(&document(scenario), 1).expect("the test sets it up"),
-        1,
-    )
+    experiment::explain(&experiment::run(&document(scenario), 1).expect("the test sets it up"), 1)
 }
 
 fn assert_near(actual: f64, expected: f64, tolerance: f64) {
-    assert!(
-        (actual - expected).abs() <= tolerance,
-        "found {actual}, expected {expected}"
-    );
+    assert!((actual - expected).abs() <= tolerance, "found {actual}, expected {expected}");
 }
 
 #[test]
 fn the_waterfall_shows_the_node_behind_every_kind_of_step() {
     for (step, scenario) in one_design_per_step() {
         let rows = &run_and_explain(&scenario).latency.shown[0].rows;
-        assert!(
-            rows.iter().any(|row| row.says == "target"),
-            "{step}: {rows:?}"
-        );
+        assert!(rows.iter().any(|row| row.says == "target"), "{step}: {rows:?}");
     }
 }
 
@@ -36,10 +27,8 @@ fn failures_are_traced_through_every_step_kind_that_propagates_them() {
     for (step, mut scenario) in one_design_per_step() {
         scenario["faults"] = json!([{ "fault": "crash", "at": "0s", "target": "target" }]);
         let causes = run_and_explain(&scenario).failures.causes;
-        let causes: Vec<_> = causes
-            .iter()
-            .map(|cause| (cause.says.as_str(), cause.share))
-            .collect();
+        let causes: Vec<_> =
+            causes.iter().map(|cause| (cause.says.as_str(), cause.share)).collect();
         if ["async", "async steps", "try", "cached"].contains(&step) {
             assert_eq!(causes, [], "{step}");
         } else {
@@ -55,21 +44,11 @@ fn failures_are_grouped_by_origin() {
     scenario["workload"]["users"]["rate"] = json!("500/s");
     let failures = run_and_explain(&scenario).failures;
     assert!(failures.followed < failures.failed, "it is a sample");
-    assert_near(
-        f64::from(failures.failed) / f64::from(failures.requests),
-        0.4,
-        0.03,
-    );
-    let mut origins: Vec<_> = failures
-        .causes
-        .iter()
-        .map(|cause| (&*cause.at, &*cause.outcome))
-        .collect();
+    assert_near(f64::from(failures.failed) / f64::from(failures.requests), 0.4, 0.03);
+    let mut origins: Vec<_> =
+        failures.causes.iter().map(|cause| (&*cause.at, &*cause.outcome)).collect();
     origins.sort_unstable();
-    assert_eq!(
-        origins,
-        [("app", "not found"), ("target", "service unavailable")]
-    );
+    assert_eq!(origins, [("app", "not found"), ("target", "service unavailable")]);
     assert_near(failures.causes[0].share, 0.5, 0.06);
 }
 
@@ -80,49 +59,28 @@ fn a_timeout_is_attributed_to_its_call_and_the_source_of_the_delay() {
     for (call, faults, expected_suffix) in [
         ("app->target", json!([]), "mostly processing at target"),
         ("users->app", json!([]), "mostly processing at target"),
-        (
-            "app->target",
-            host_down,
-            "mostly downtime or pauses of target",
-        ),
-        (
-            "app->target",
-            partition,
-            "mostly waiting on a network partition between app and target",
-        ),
+        ("app->target", host_down, "mostly downtime or pauses of target"),
+        ("app->target", partition, "mostly waiting on a network partition between app and target"),
     ] {
-        let mut scenario = design(
-            &json!([{ "call": "target" }]),
-            &service(&json!([{ "work": "300ms" }])),
-        );
+        let mut scenario =
+            design(&json!([{ "call": "target" }]), &service(&json!([{ "work": "300ms" }])));
         scenario["calls"] = json!({ call: { "timeout": "100ms" } });
         scenario["faults"] = faults;
         let cause = &run_and_explain(&scenario).failures.causes[0];
-        assert_eq!(
-            (&*cause.at, &*cause.outcome, cause.share),
-            (call, "timeout", 1.0)
-        );
+        assert_eq!((&*cause.at, &*cause.outcome, cause.share), (call, "timeout", 1.0));
         assert!(cause.says.ends_with(expected_suffix), "{}", cause.says);
     }
 }
 
 #[test]
 fn an_open_breaker_is_reported_as_a_separate_cause() {
-    let mut scenario = design(
-        &json!([{ "call": "target" }]),
-        &service(&json!([{ "fail": { "500": "100%" } }])),
-    );
+    let mut scenario =
+        design(&json!([{ "call": "target" }]), &service(&json!([{ "fail": { "500": "100%" } }])));
     scenario["calls"] = json!({ "app->target": { "breaker": {} } });
     let causes = run_and_explain(&scenario).failures.causes;
-    let mut causes: Vec<_> = causes
-        .iter()
-        .map(|cause| (&*cause.at, &*cause.outcome))
-        .collect();
+    let mut causes: Vec<_> = causes.iter().map(|cause| (&*cause.at, &*cause.outcome)).collect();
     causes.sort_unstable();
-    assert_eq!(
-        causes,
-        [("app->target", "breaker open"), ("target", "error")]
-    );
+    assert_eq!(causes, [("app->target", "breaker open"), ("target", "error")]);
 }
 
 /// The time that slow events spend in a stage.
@@ -133,9 +91,8 @@ fn time_in_stage(events: &EventDelays, stage: EventStage) -> f64 {
 
 #[test]
 fn an_undisturbed_event_takes_the_time_of_the_broker_and_the_handler() {
-    let events = run_and_explain(&broker_design(json!({}), &json!([{ "work": "10ms" }])))
-        .events
-        .unwrap();
+    let events =
+        run_and_explain(&broker_design(json!({}), &json!([{ "work": "10ms" }]))).events.unwrap();
     // The broker stage is one network hop, work and an fsync. The handler stage is one hop and the handler's work.
     assert_near(time_in_stage(&events, EventStage::Broker), 0.005, 1e-6);
     assert_near(time_in_stage(&events, EventStage::Handler), 0.011, 1e-6);
@@ -156,10 +113,7 @@ fn each_cause_of_event_delay_lands_in_its_stage() {
             EventStage::Backlog,
         ),
         (
-            broker_design(
-                json!({ "parallel": 100, "delivery": "queue" }),
-                &flaky_handler,
-            ),
+            broker_design(json!({ "parallel": 100, "delivery": "queue" }), &flaky_handler),
             EventStage::Redelivery,
         ),
         (
@@ -171,54 +125,31 @@ fn each_cause_of_event_delay_lands_in_its_stage() {
         ),
     ] {
         let events = run_and_explain(&scenario).events.unwrap();
-        assert!(
-            time_in_stage(&events, expected) > 0.9 * events.slow,
-            "{expected:?}: {events:?}"
-        );
+        assert!(time_in_stage(&events, expected) > 0.9 * events.slow, "{expected:?}: {events:?}");
     }
 }
 
 #[test]
 fn dead_letters_have_no_delay() {
-    let scenario = broker_design(
-        json!({ "deliveries": 1 }),
-        &json!([{ "fail": { "500": "100%" } }]),
-    );
+    let scenario =
+        broker_design(json!({ "deliveries": 1 }), &json!([{ "fail": { "500": "100%" } }]));
     let events = run_and_explain(&scenario).events.unwrap();
     assert!(events.dropped > 150, "{events:?}");
-    assert_eq!(
-        (events.handled, events.pending, events.parts.len()),
-        (0, 0, 0)
-    );
+    assert_eq!((events.handled, events.pending, events.parts.len()), (0, 0, 0));
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn explanations_agree_with_the_metrics_of_labs_with_events() {
-    let labs = presets::all()
-        .iter()
-        .filter(|lab| lab.document().text().contains("\"broker\""));
+    let labs = presets::all().iter().filter(|lab| lab.document().text().contains("\"broker\""));
     let mut compared_count = 0;
     for lab in labs {
         let run = experiment::run(&lab.document(), 1).unwrap();
-        let metric = |id: &str| {
-            run.summary
-                .metrics
-                .iter()
-                .find(|metric| metric.id == id)?
-                .value
-        };
-        let Explanation {
-            failures, events, ..
-        } = experiment::explain(&run, 1);
+        let metric = |id: &str| run.summary.metrics.iter().find(|metric| metric.id == id)?.value;
+        let Explanation { failures, events, .. } = experiment::explain(&run, 1);
         let failure_ratio = f64::from(failures.failed) / f64::from(failures.requests);
         assert_near(1.0 - failure_ratio, metric("availability").unwrap(), 1e-9);
-        assert_eq!(
-            events.is_some(),
-            metric("event_p99").is_some(),
-            "{}",
-            lab.id
-        );
+        assert_eq!(events.is_some(), metric("event_p99").is_some(), "{}", lab.id);
         if let Some((events, p99)) = events.zip(metric("event_p99")) {
             assert!(events.slow >= p99, "{}: {p99} {events:?}", lab.id);
             compared_count += 1;

@@ -14,17 +14,13 @@ use serde_json::json;
 use super::drawings::{drawing_at, playback_query, run_lab};
 
 fn timeline_value(summary: &Summary, metric: &str, seconds: f64) -> f64 {
-    let (chart, line) = summary
-        .line_of(summary.metric(metric).expect("measured"))
-        .expect("plotted");
+    let (chart, line) =
+        summary.line_of(summary.metric(metric).expect("measured")).expect("plotted");
     line.values[chart.place(seconds).expect("in the run")]
 }
 
 fn failure_percent(drawing: &Drawing) -> f64 {
-    let note = drawing.cards[0]
-        .notes
-        .first()
-        .and_then(|note| note.text.split_once(" % "));
+    let note = drawing.cards[0].notes.first().and_then(|note| note.text.split_once(" % "));
     match note {
         Some((percent, "fail" | "time out")) => percent.parse().expect("a number"),
         _ => 0.0,
@@ -35,16 +31,8 @@ fn failure_percent(drawing: &Drawing) -> f64 {
 #[ignore = "slow: cargo xtask test"]
 fn a_client_fails_as_often_as_the_timeline_says() {
     for (lab, settings, times) in [
-        (
-            "retry-jitter",
-            &[("breaker", "true")][..],
-            [2.241, 2.281, 2.401],
-        ),
-        (
-            "circuit-breaker",
-            &[("breaker", "false"), ("timeout", "500ms")],
-            [40.0, 70.5, 71.6],
-        ),
+        ("retry-jitter", &[("breaker", "true")][..], [2.241, 2.281, 2.401]),
+        ("circuit-breaker", &[("breaker", "false"), ("timeout", "500ms")], [40.0, 70.5, 71.6]),
     ] {
         let (run, replay) = run_lab(lab, settings);
         for seconds in times {
@@ -63,10 +51,9 @@ fn a_client_fails_as_often_as_the_timeline_says() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_failed_witness_leaves_with_its_cause() {
-    for (lab, setting, failed_by, recovered) in [
-        ("cap", ("third", "east"), 12.9, 15.0),
-        ("circuit-breaker", ("open", "5s"), 59.5, 62.0),
-    ] {
+    for (lab, setting, failed_by, recovered) in
+        [("cap", ("third", "east"), 12.9, 15.0), ("circuit-breaker", ("open", "5s"), 59.5, 62.0)]
+    {
         let (run, replay) = run_lab(lab, &[setting]);
         let mut requests = run.recording.operations.iter();
         let id = requests
@@ -78,11 +65,8 @@ fn a_failed_witness_leaves_with_its_cause() {
             focus: Focus::request(&run.recording, id as u32),
         };
         for step in 0..10 {
-            let drawing = drawing_at(
-                &replay,
-                &query.to_string(),
-                recovered + 0.3 * f64::from(step),
-            );
+            let drawing =
+                drawing_at(&replay, &query.to_string(), recovered + 0.3 * f64::from(step));
             assert!(
                 drawing.focus.is_none() && drawing.callout.style != Style::Bad,
                 "{lab}, {step}: {:?}",
@@ -127,14 +111,8 @@ fn only_a_deposed_leader_is_marked_for_stale_reads() {
             .filter(|card| card.notes.iter().any(|note| note.text == "stale reads"));
         let terms: Vec<_> = marked.map(|card| card.notes[0].text.as_str()).collect();
         assert_eq!(terms, vec!["term 1"; usize::from(is_stale)]);
-        assert_eq!(
-            drawing.callout.text.ends_with("serves stale reads"),
-            is_stale
-        );
-        assert_eq!(
-            timeline_value(&run.summary, "stale_reads", seconds) > 0.0,
-            is_stale
-        );
+        assert_eq!(drawing.callout.text.ends_with("serves stale reads"), is_stale);
+        assert_eq!(timeline_value(&run.summary, "stale_reads", seconds) > 0.0, is_stale);
     }
 }
 
@@ -152,48 +130,32 @@ fn the_line_of_a_request_type_covers_only_that_type() {
 fn the_selected_example_is_the_request_that_is_drawn() {
     let (_, replay) = run_lab("outbox", &[]);
     for seconds in [3.3, 8.95, 18.5] {
-        let Body::Request(trace) = replay
-            .figure("request", Instant::from_secs(seconds))
-            .unwrap()
-            .body
+        let Body::Request(trace) =
+            replay.figure("request", Instant::from_secs(seconds)).unwrap().body
         else {
             panic!("no request")
         };
         let (_, entry) = &trace.examples[trace.position as usize];
-        assert!(
-            entry.contains(&format!("#{},", trace.requests[0])),
-            "{entry}"
-        );
+        assert!(entry.contains(&format!("#{},", trace.requests[0])), "{entry}");
     }
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_event_waits_in_the_outbox_while_the_broker_is_down() {
-    let (run, replay) = run_lab(
-        "outbox",
-        &[("way", "a row with an outbox"), ("broker", "8s")],
-    );
-    let request = run
-        .recording
-        .operations
-        .partition_point(|request| request.arrived.as_secs() < 8.68);
+    let (run, replay) = run_lab("outbox", &[("way", "a row with an outbox"), ("broker", "8s")]);
+    let request =
+        run.recording.operations.partition_point(|request| request.arrived.as_secs() < 8.68);
     let query = Query {
         id: "request",
         is_playing: true,
         focus: Focus::request(&run.recording, request as u32),
     };
-    let figure = replay
-        .figure(&query.to_string(), Instant::from_secs(10.0))
-        .unwrap();
+    let figure = replay.figure(&query.to_string(), Instant::from_secs(10.0)).unwrap();
     let scene = netsplit_picture::figure::draw(&figure, 840.0, 380.0);
     let texts = super::text_boxes(&scene.elements);
     let (_, label) = texts.iter().find(|(text, _)| *text == "queued").unwrap();
-    let tokens = scene
-        .elements
-        .iter()
-        .find(|layer| layer.class == "f-tokens")
-        .unwrap();
+    let tokens = scene.elements.iter().find(|layer| layer.class == "f-tokens").unwrap();
     assert!(tokens.children().iter().any(|token| matches!(token.shape, Shape::Circle { center, .. } if (label.y..label.bottom()).contains(&center.y))));
 }
 

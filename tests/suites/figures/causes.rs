@@ -25,32 +25,19 @@ fn replay_with_fault(policy: &Value, mut fault: Value) -> Replay {
 #[test]
 fn a_callout_ends_with_its_fault() {
     for (fault, cause) in [
-        (
-            json!({ "fault": "cut", "from": ["app"] }),
-            "network is partitioned",
-        ),
+        (json!({ "fault": "cut", "from": ["app"] }), "network is partitioned"),
         (
             json!({ "fault": "loss", "from": ["users"], "to": ["app"], "ratio": "70%" }),
             "network loses packets",
         ),
-        (
-            json!({ "fault": "slow", "target": "app", "factor": 300 }),
-            "app is too slow",
-        ),
-        (
-            json!({ "fault": "pause", "target": "app" }),
-            "app is paused",
-        ),
+        (json!({ "fault": "slow", "target": "app", "factor": 300 }), "app is too slow"),
+        (json!({ "fault": "pause", "target": "app" }), "app is paused"),
         (json!({ "fault": "crash", "target": "app" }), "app is down"),
     ] {
         let replay = replay_with_fault(&json!({ "timeout": "1s" }), fault);
         for seconds in [6.0, 7.9, 8.2, 8.6, 9.1] {
             let callout = drawing_at(&replay, "system", seconds).callout.text;
-            assert_eq!(
-                callout.contains(cause),
-                seconds < 8.0,
-                "{cause} at {seconds}: {callout}"
-            );
+            assert_eq!(callout.contains(cause), seconds < 8.0, "{cause} at {seconds}: {callout}");
         }
         let callout = drawing_at(&replay, "request:failed", 6.5).callout.text;
         assert!(
@@ -83,9 +70,7 @@ fn the_replicas_of_a_minority_are_equally_far_behind() {
     for tenths in 50..75 {
         let cards = drawing_at(&replay, "consensus", f64::from(tenths) / 10.0).cards;
         let notes = cards.iter().flat_map(|card| &card.notes);
-        let lags: Vec<_> = notes
-            .filter(|note| note.text.ends_with("entries behind"))
-            .collect();
+        let lags: Vec<_> = notes.filter(|note| note.text.ends_with("entries behind")).collect();
         if let [first, second] = lags[..] {
             assert_eq!(first.text, second.text, "{tenths}");
             compared += 1;
@@ -97,15 +82,11 @@ fn the_replicas_of_a_minority_are_equally_far_behind() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_write_that_is_executed_again_makes_no_read_stale() {
-    let (run, replay) = run_lab(
-        "own-architecture",
-        &[("cut", "two of orders"), ("breaker", "false")],
-    );
+    let (run, replay) =
+        run_lab("own-architecture", &[("cut", "two of orders"), ("breaker", "false")]);
     assert_eq!(run.summary.metric("stale_reads").unwrap().value, Some(0.0));
     for halves in 16..36 {
-        let text = drawing_at(&replay, "system", f64::from(halves) / 2.0)
-            .callout
-            .text;
+        let text = drawing_at(&replay, "system", f64::from(halves) / 2.0).callout.text;
         assert!(!text.contains("stale"), "{halves}: {text}");
     }
 }

@@ -21,28 +21,14 @@ fn a_paused_system_has_the_requests_and_queues_of_that_instant() {
     let (run, replay) = run_lab("start", &[("rate", "500/s")]);
     let (mut tokens, mut queued) = (0, 0);
     for seconds in sample_times(1.0, 25.0) {
-        let (drawing, at) = (
-            drawing_at(&replay, "system", seconds),
-            Instant::from_secs(seconds),
-        );
-        for token in drawing
-            .tokens
-            .iter()
-            .filter(|token| token.label.style == Style::Active)
-        {
+        let (drawing, at) = (drawing_at(&replay, "system", seconds), Instant::from_secs(seconds));
+        for token in drawing.tokens.iter().filter(|token| token.label.style == Style::Active) {
             let request = &run.recording.operations[token.serial as usize];
-            assert!(
-                (request.arrived..=request.completed).contains(&at),
-                "{seconds}: {token:?}"
-            );
+            assert!((request.arrived..=request.completed).contains(&at), "{seconds}: {token:?}");
             tokens += 1;
         }
-        for (process, state) in run
-            .summary
-            .topology
-            .processes
-            .iter()
-            .zip(replay.frame(at).processes)
+        for (process, state) in
+            run.summary.topology.processes.iter().zip(replay.frame(at).processes)
         {
             for card in drawing.cards.iter().filter(|card| card.id == process.name) {
                 assert_eq!(
@@ -69,10 +55,7 @@ fn no_failure_is_drawn_before_a_crash_or_after_the_restart() {
             .tokens
             .iter()
             .filter(|token| !token.is_on_wire && drawing.cards[token.place as usize].id == "app/2");
-        assert!(
-            tokens_in_replica.all(|token| token.label.style != Style::Bad),
-            "{seconds}"
-        );
+        assert!(tokens_in_replica.all(|token| token.label.style != Style::Bad), "{seconds}");
         assert_ne!(drawing.callout.style, Style::Bad, "{seconds}");
     }
 }
@@ -87,27 +70,14 @@ fn the_raft_figure_matches_the_recorded_messages_and_logs() {
         };
         let recorded_messages = replay.frame(at).messages.into_iter();
         let progress: Vec<_> = drawing.tokens.iter().map(|token| token.progress).collect();
-        assert_eq!(
-            progress,
-            recorded_messages
-                .map(|flight| flight.progress)
-                .collect::<Vec<_>>()
-        );
+        assert_eq!(progress, recorded_messages.map(|flight| flight.progress).collect::<Vec<_>>());
         total += progress.len();
         for (card, member) in drawing.cards.iter().zip(&state.members) {
-            let terms: Vec<u32> = card.rows[0]
-                .chips
-                .iter()
-                .filter_map(|chip| chip.text.parse().ok())
-                .collect();
+            let terms: Vec<u32> =
+                card.rows[0].chips.iter().filter_map(|chip| chip.text.parse().ok()).collect();
             let hidden_entry_count = (drawing.logs.first - state.first_index) as usize;
-            let recorded_terms: Vec<_> = member
-                .log
-                .iter()
-                .skip(hidden_entry_count)
-                .take(10)
-                .map(|entry| entry.0)
-                .collect();
+            let recorded_terms: Vec<_> =
+                member.log.iter().skip(hidden_entry_count).take(10).map(|entry| entry.0).collect();
             assert_eq!((&card.id, &terms), (&member.id, &recorded_terms), "{at:?}");
             assert!(
                 drawing.logs.first + terms.len() as u32
@@ -130,12 +100,7 @@ fn the_cursor_is_on_the_axis_while_a_request_is_in_flight() {
     ] {
         let (run, replay) = run_lab(id, &[]);
         let is_drawn = |id: &u32| {
-            episode(
-                &replay,
-                figure,
-                Focus::request(&run.recording, *id).unwrap(),
-            )
-            .is_some()
+            episode(&replay, figure, Focus::request(&run.recording, *id).unwrap()).is_some()
         };
         let mut missed = Vec::new();
         for number in (20..).step_by(7).filter(is_drawn).take(10) {
@@ -160,21 +125,14 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
         arrows
             .any(|bar| bar.label.text == "compensate" && (bar.from..bar.to).contains(&drawing.now))
     };
-    let seconds = (1000..7000)
-        .map(|millis| f64::from(millis) / 1e3)
-        .find(awaits_refund)
-        .unwrap();
+    let seconds = (1000..7000).map(|millis| f64::from(millis) / 1e3).find(awaits_refund).unwrap();
     let focus = drawing_at(&replay, "transaction", seconds).focus;
 
     let mut document = presets::find("saga-orchestration").unwrap().document();
     document.intervene(json!({ "fault": "crash", "target": "a", "at": Span::from_secs(seconds).to_string(), "lasts": "1s" }));
     let run = labs::run(&document, 1);
     let replay = Replay::new(run.plan, run.recording);
-    let query = Query {
-        id: "transaction",
-        is_playing: false,
-        focus,
-    };
+    let query = Query { id: "transaction", is_playing: false, focus };
     let stuck_drawing = drawing_at(&replay, &query.to_string(), seconds + 0.5);
     assert_eq!(stuck_drawing.focus, focus);
     let callout = &stuck_drawing.callout.text;
@@ -183,10 +141,6 @@ fn a_crash_at_the_cursor_hits_the_saga_that_is_drawn() {
         "{callout}"
     );
     assert!(
-        episode(&replay, "transaction", focus.unwrap())
-            .unwrap()
-            .still
-            .as_secs()
-            > seconds + 1.0
+        episode(&replay, "transaction", focus.unwrap()).unwrap().still.as_secs() > seconds + 1.0
     );
 }

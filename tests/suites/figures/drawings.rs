@@ -15,47 +15,26 @@ use netsplit_tests::labs;
 use serde_json::json;
 
 pub(super) fn run_lab(id: &str, settings: &[(&str, &str)]) -> (Run, Replay) {
-    let settings = settings
-        .iter()
-        .map(|(name, value)| ((*name).to_owned(), (*value).into()));
-    let document = changed(
-        &presets::find(id).expect("a lab").document(),
-        &settings.collect(),
-    )
-    .expect("its controls");
+    let settings = settings.iter().map(|(name, value)| ((*name).to_owned(), (*value).into()));
+    let document = changed(&presets::find(id).expect("a lab").document(), &settings.collect())
+        .expect("its controls");
     let run = labs::run(&document, 1);
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     (run, replay)
 }
 
 pub(super) fn drawing_at(replay: &Replay, id: &str, seconds: f64) -> Drawing {
-    drawing::of(
-        &replay
-            .figure(id, Instant::from_secs(seconds))
-            .expect("offered"),
-    )
-    .clone()
+    drawing::of(&replay.figure(id, Instant::from_secs(seconds)).expect("offered")).clone()
 }
 
 pub(super) fn playback_query(id: &str) -> String {
-    Query {
-        id,
-        is_playing: true,
-        focus: None,
-    }
-    .to_string()
+    Query { id, is_playing: true, focus: None }.to_string()
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
-    for id in [
-        "start",
-        "load-balancing",
-        "backpressure",
-        "circuit-breaker",
-        "scaling-cost",
-    ] {
+    for id in ["start", "load-balancing", "backpressure", "circuit-breaker", "scaling-cost"] {
         let (run, replay) = run_lab(id, &[]);
         let requests = &run.recording.operations;
         // By request: true if its token last rests at its client as a success.
@@ -66,10 +45,8 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
                 &playback_query("system"),
                 run.summary.duration * f64::from(step) / 1e3,
             );
-            for token in drawing
-                .tokens
-                .iter()
-                .filter(|token| token.attempt > 0 && !token.is_on_wire)
+            for token in
+                drawing.tokens.iter().filter(|token| token.attempt > 0 && !token.is_on_wire)
             {
                 let is_at_client =
                     drawing.cards[token.place as usize].column == 0 && token.way == [Stop::Exit; 2];
@@ -80,22 +57,14 @@ fn animated_requests_have_their_recorded_outcomes_in_fair_proportions() {
         }
         assert!(drawn_outcomes.len() >= 20, "{id}: {}", drawn_outcomes.len());
         for (request, is_good) in &drawn_outcomes {
-            assert_eq!(
-                *is_good,
-                requests[*request as usize].is_success(),
-                "{id}: {request}"
-            );
+            assert_eq!(*is_good, requests[*request as usize].is_success(), "{id}: {request}");
         }
         let completed_requests = requests.iter().filter(|request| request.outcome.is_some());
-        let recorded_success_ratio = completed_requests
-            .clone()
-            .filter(|request| request.is_success())
-            .count() as f64
-            / completed_requests.count() as f64;
-        let drawn_success_ratio = drawn_outcomes
-            .values()
-            .filter(|succeeded| **succeeded)
-            .count() as f64
+        let recorded_success_ratio =
+            completed_requests.clone().filter(|request| request.is_success()).count() as f64
+                / completed_requests.count() as f64;
+        let drawn_success_ratio = drawn_outcomes.values().filter(|succeeded| **succeeded).count()
+            as f64
             / drawn_outcomes.len() as f64;
         assert!(
             (drawn_success_ratio - recorded_success_ratio).abs() < 0.1,
@@ -112,10 +81,7 @@ fn the_callout_follows_the_run() {
         drawing_at(&replay, figure, seconds).callout.text
     };
     assert_eq!(callout("start", &[], "system", 8.0), "All requests succeed");
-    assert_eq!(
-        callout("start", &[], "system", 15.0),
-        "App 2 is down, so requests fail"
-    );
+    assert_eq!(callout("start", &[], "system", 15.0), "App 2 is down, so requests fail");
     assert_eq!(
         callout("start", &[("attempts", "2")], "system", 15.0),
         "App 2 is down, but retries succeed"
@@ -125,12 +91,7 @@ fn the_callout_follows_the_run() {
         "Retries arrive together, in waves"
     );
     assert_eq!(
-        callout(
-            "retry-jitter",
-            &[("jitter", "full")],
-            "timeline:retries",
-            2.0
-        ),
+        callout("retry-jitter", &[("jitter", "full")], "timeline:retries", 2.0),
         "Retries are spread over time"
     );
 }
@@ -194,15 +155,8 @@ fn five_nodes_fit_a_blog_column_and_a_phone() {
         );
         let texts = super::text_boxes(&scene.elements);
         for node in &topology.nodes {
-            let (_, rect) = texts
-                .iter()
-                .find(|text| text.0 == node.label)
-                .expect("a whole name");
-            assert!(
-                rect.height * fitted.scale >= 11.0,
-                "{size:?}: {}",
-                node.label
-            );
+            let (_, rect) = texts.iter().find(|text| text.0 == node.label).expect("a whole name");
+            assert!(rect.height * fitted.scale >= 11.0, "{size:?}: {}", node.label);
         }
     }
 }

@@ -30,9 +30,7 @@ fn step_through_messages(
     forward: bool,
 ) -> Vec<Message> {
     let next = || {
-        let message = drawing_at(replay, figure, cursor)
-            .adjacent_message(cursor, forward)?
-            .clone();
+        let message = drawing_at(replay, figure, cursor).adjacent_message(cursor, forward)?.clone();
         cursor = message.stop().as_secs();
         Some(message)
     };
@@ -46,21 +44,11 @@ fn stepping_draws_each_message_and_is_reversible() {
     let forward_messages = step_through_messages(&replay, "consensus", 1.0, true);
     for message in &forward_messages {
         let drawing = drawing_at(&replay, "consensus", message.stop().as_secs());
-        let mut tokens = drawing
-            .tokens
-            .iter()
-            .filter_map(|token| token.message.as_ref());
-        assert!(
-            tokens.any(|token| token.key() == message.key()),
-            "{message:?}"
-        );
+        let mut tokens = drawing.tokens.iter().filter_map(|token| token.message.as_ref());
+        assert!(tokens.any(|token| token.key() == message.key()), "{message:?}");
     }
-    let backward_messages = step_through_messages(
-        &replay,
-        "consensus",
-        forward_messages[99].stop().as_secs(),
-        false,
-    );
+    let backward_messages =
+        step_through_messages(&replay, "consensus", forward_messages[99].stop().as_secs(), false);
     assert!(
         forward_messages[..99]
             .iter()
@@ -81,13 +69,8 @@ fn losing_a_message_drops_only_that_one_and_only_a_stream_resends_it() {
         let run = labs::run(&document, 1);
         let messages =
             step_through_messages(&Replay::new(run.plan, run.recording), figure, 1.0, true);
-        let message = messages
-            .iter()
-            .find(|message| message.delivery == delivery)
-            .unwrap();
-        let [from, to] = message
-            .ends
-            .map(|end| &run.summary.topology.processes[end as usize].name);
+        let message = messages.iter().find(|message| message.delivery == delivery).unwrap();
+        let [from, to] = message.ends.map(|end| &run.summary.topology.processes[end as usize].name);
         let (at, lasts) = message.loss();
         document.intervene(json!({
             "fault": "cut", "at": Span(at.0).to_string(), "lasts": lasts.to_string(), "from": [from], "to": [to], "one_way": true

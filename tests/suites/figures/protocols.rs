@@ -30,38 +30,24 @@ fn still_frames((run, replay): &(Run, Replay), id: &str) -> Vec<Drawing> {
     let still = |request| {
         let focus = Focus::request(&run.recording, request);
         let at = episode(replay, id, focus?)?.still.as_secs();
-        let drawing = drawing_at(
-            replay,
-            &Query {
-                id,
-                is_playing: false,
-                focus,
-            }
-            .to_string(),
-            at,
-        );
+        let drawing = drawing_at(replay, &Query { id, is_playing: false, focus }.to_string(), at);
         for message in drawing.all_messages() {
             assert_ne!(message.delivery, Delivery::Untraced, "{message:?}");
         }
         Some(drawing)
     };
-    (0..run.recording.operations.len() as u32)
-        .filter_map(still)
-        .collect()
+    (0..run.recording.operations.len() as u32).filter_map(still).collect()
 }
 
 fn has_bar_label(lane: &Lane, start: &str) -> bool {
-    lane.bars
-        .iter()
-        .any(|bar| bar.label.text.starts_with(start))
+    lane.bars.iter().any(|bar| bar.label.text.starts_with(start))
 }
 
 #[test]
 fn a_write_commits_with_the_second_of_four_acknowledgements() {
-    for (mode, append, ack) in [
-        ("raft", "AppendEntries", "ack"),
-        ("multi-paxos", "accept", "accepted"),
-    ] {
+    for (mode, append, ack) in
+        [("raft", "AppendEntries", "ack"), ("multi-paxos", "accept", "accepted")]
+    {
         let run = run_store(
             &json!({ "mode": mode, "replicas": 5 }),
             "uniform(1ms, 2ms)",
@@ -69,17 +55,12 @@ fn a_write_commits_with_the_second_of_four_acknowledgements() {
             &json!([]),
         );
         let is_textbook = |drawing: &&Drawing| {
-            let messages_named = |name| {
-                drawing
-                    .messages
-                    .iter()
-                    .filter(move |message| message.name == name)
-            };
+            let messages_named =
+                |name| drawing.messages.iter().filter(move |message| message.name == name);
             let mut acks: Vec<_> = messages_named(ack).collect();
             acks.sort_by_key(|ack| ack.arrives);
-            let quorum_ack_index = acks
-                .iter()
-                .position(|ack| ack.sentence().contains("completes the quorum"));
+            let quorum_ack_index =
+                acks.iter().position(|ack| ack.sentence().contains("completes the quorum"));
             (
                 messages_named(append).count(),
                 acks.len(),
@@ -98,17 +79,9 @@ fn a_write_commits_with_the_second_of_four_acknowledgements() {
 #[test]
 fn servers_keep_their_places_in_a_partition() {
     let partition = json!([{ "fault": "cut", "at": "1s", "from": ["db/2", "db/4"] }]);
-    let (_, replay) = run_store(
-        &json!({ "mode": "raft", "replicas": 5 }),
-        "2ms",
-        "0%",
-        &partition,
-    );
+    let (_, replay) = run_store(&json!({ "mode": "raft", "replicas": 5 }), "2ms", "0%", &partition);
     let cards = drawing_at(&replay, "consensus", 2.0).cards;
-    let cut_off: Vec<_> = cards
-        .iter()
-        .map(|card| (&*card.id, card.side > 1))
-        .collect();
+    let cut_off: Vec<_> = cards.iter().map(|card| (&*card.id, card.side > 1)).collect();
     assert_eq!(
         cut_off,
         [
@@ -130,12 +103,8 @@ fn a_leader_without_followers_names_the_measured_cause() {
         (crashes, "Too few replicas are up for a quorum"),
         (partitions, "No side of the partition has a quorum"),
     ] {
-        let (_, replay) = run_store(
-            &json!({ "mode": "raft", "replicas": 3 }),
-            "2ms",
-            "0%",
-            &faults,
-        );
+        let (_, replay) =
+            run_store(&json!({ "mode": "raft", "replicas": 3 }), "2ms", "0%", &faults);
         let callout = drawing_at(&replay, "consensus", 2.0).callout;
         assert_eq!((callout.style, &*callout.text), (Style::Bad, text));
     }
@@ -145,18 +114,13 @@ fn a_leader_without_followers_names_the_measured_cause() {
 fn a_proposer_adopts_only_a_value_that_a_promise_reported() {
     let replication = json!({ "mode": "paxos", "replicas": 3, "proposers": 3, "backoff": "20ms" });
     let mut adoptions = 0;
-    for drawing in still_frames(
-        &run_store(&replication, "exp(8ms)", "0%", &json!([])),
-        "consensus",
-    ) {
+    for drawing in still_frames(&run_store(&replication, "exp(8ms)", "0%", &json!([])), "consensus")
+    {
         if let Some((_, rest)) = drawing.callout.text.split_once(" has adopted ") {
             let adopted_value = &rest[..1];
             let promise_text = format!("has accepted {adopted_value}.");
             assert!(
-                drawing
-                    .messages
-                    .iter()
-                    .any(|message| message.sentence().ends_with(&promise_text)),
+                drawing.messages.iter().any(|message| message.sentence().ends_with(&promise_text)),
                 "{drawing:?}"
             );
             assert!(
@@ -176,35 +140,21 @@ fn a_read_is_stale_only_if_its_set_misses_the_write_set() {
     for (nodes, write, read) in [(3, 1, 1), (3, 2, 2), (6, 1, 1), (6, 2, 2)] {
         let replication = json!({ "mode": "quorum", "nodes": nodes, "replicas": 3, "write": write, "read": read });
         let (mut reads, mut stale) = (0, 0);
-        for drawing in still_frames(
-            &run_store(&replication, "exp(40ms)", "60%", &json!([])),
-            "replicas",
-        ) {
+        for drawing in
+            still_frames(&run_store(&replication, "exp(40ms)", "60%", &json!([])), "replicas")
+        {
             if let [writers, readers] = &drawing.quorums[..]
                 && readers.is_complete
             {
                 assert_eq!((writers.lanes.len(), readers.lanes.len()), (write, read));
-                let overlaps = writers
-                    .lanes
-                    .iter()
-                    .any(|lane| readers.lanes.contains(lane));
+                let overlaps = writers.lanes.iter().any(|lane| readers.lanes.contains(lane));
                 let is_stale =
                     drawing.callout.text == "Stale read: the read set misses the write set";
-                assert!(
-                    if overlaps {
-                        !is_stale
-                    } else {
-                        write + read <= 3
-                    },
-                    "{drawing:?}"
-                );
+                assert!(if overlaps { !is_stale } else { write + read <= 3 }, "{drawing:?}");
                 (reads, stale) = (reads + 1, stale + u32::from(is_stale));
             }
         }
-        assert!(
-            reads > 20 && (stale > 0) == (write == 1),
-            "{replication}: {stale} of {reads}"
-        );
+        assert!(reads > 20 && (stale > 0) == (write == 1), "{replication}: {stale} of {reads}");
     }
 }
 
@@ -216,14 +166,7 @@ fn lost_writes_differ_from_the_new_writes_at_their_positions() {
     assert!(untraced.starts_with("The new leader lacks"), "{untraced}");
     measure_causes(&replay, &run);
     let drawing = drawing_at(&replay, "replicas", 12.0);
-    let log_row = |tag| {
-        &drawing
-            .cards
-            .iter()
-            .find(|card| card.tag.text == tag)
-            .unwrap()
-            .rows[0]
-    };
+    let log_row = |tag| &drawing.cards.iter().find(|card| card.tag.text == tag).unwrap().rows[0];
     let (old, new) = (log_row("was leader"), log_row("leader"));
     for (index, chip) in old.chips.iter().enumerate() {
         let is_shared = index < 2;
@@ -241,38 +184,17 @@ fn lost_writes_differ_from_the_new_writes_at_their_positions() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
-    let drawing = drawing_at(
-        &run_lab("two-phase-commit", &[]).1,
-        "transaction:transfer",
-        15.0,
-    );
+    let drawing = drawing_at(&run_lab("two-phase-commit", &[]).1, "transaction:transfer", 15.0);
     let lane_names: Vec<_> = drawing.lanes.iter().map(|lane| &lane.name.text).collect();
-    assert_eq!(
-        lane_names,
-        ["Coordinator 1", "Service A", "Service B", "Coordinator 2"]
-    );
+    assert_eq!(lane_names, ["Coordinator 1", "Service A", "Service B", "Coordinator 2"]);
     assert!(
         has_bar_label(&drawing.lanes[0], "down")
             && has_bar_label(&drawing.lanes[3], "waits for the lock")
     );
-    assert!(
-        drawing
-            .callout
-            .text
-            .ends_with("Coordinator 2 waits for a lock")
-    );
+    assert!(drawing.callout.text.ends_with("Coordinator 2 waits for a lock"));
 
-    let (run, _) = run_lab(
-        "two-phase-commit",
-        &[("protocol", "the same, three coordinators")],
-    );
-    assert!(
-        run.summary
-            .topology
-            .processes
-            .iter()
-            .any(|process| process.label == "Coordinator 1b")
-    );
+    let (run, _) = run_lab("two-phase-commit", &[("protocol", "the same, three coordinators")]);
+    assert!(run.summary.topology.processes.iter().any(|process| process.label == "Coordinator 1b"));
 }
 
 #[test]
@@ -280,18 +202,8 @@ fn the_manuals_figure_8_overwrites_an_entry_that_a_majority_held() {
     let mut blocks = include_str!("../../../docs/consensus.md")
         .split("```")
         .filter_map(|block| block.strip_prefix("netsplit"));
-    let text = blocks
-        .find(|block| block.contains("majority is overwritten"))
-        .unwrap();
-    let run = labs::run(
-        &Block::parse(text)
-            .unwrap()
-            .resolve("")
-            .unwrap()
-            .link
-            .document,
-        1,
-    );
+    let text = blocks.find(|block| block.contains("majority is overwritten")).unwrap();
+    let run = labs::run(&Block::parse(text).unwrap().resolve("").unwrap().link.document, 1);
     let replay = Replay::new(run.plan, run.recording);
     for (seconds, terms, callout) in [
         (4.162, ["1", "2", "1"], "Entry 1 is on a majority"),
@@ -302,11 +214,7 @@ fn the_manuals_figure_8_overwrites_an_entry_that_a_majority_held() {
             [0, 1, 2].map(|server| drawing.cards[server].rows[0].chips[0].text.as_str()),
             terms
         );
-        assert!(
-            drawing.callout.text.starts_with(callout),
-            "{:?}",
-            drawing.callout
-        );
+        assert!(drawing.callout.text.starts_with(callout), "{:?}", drawing.callout);
     }
 }
 
@@ -316,11 +224,7 @@ fn an_acceptor_rejects_only_while_it_shows_a_higher_promise() {
     let (replay, mut rejections) = (run_lab("paxos", &[]).1, 0);
     for seconds in [6.0, 7.3, 9.1, 12.7] {
         let drawing = drawing_at(&replay, "consensus", seconds);
-        for arrow in drawing
-            .arrows
-            .iter()
-            .filter(|arrow| arrow.bar.label.style == Style::Bad)
-        {
+        for arrow in drawing.arrows.iter().filter(|arrow| arrow.bar.label.style == Style::Bad) {
             let mut states = drawing.lanes[arrow.lanes[0] as usize].bars.iter();
             let state = states.rfind(|bar| bar.from <= arrow.bar.from).unwrap();
             assert_eq!(state.label.style, Style::Waiting, "{seconds}: {state:?}");

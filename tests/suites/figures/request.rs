@@ -28,9 +28,7 @@ struct RequestFigure(Figure, RequestTrace);
 
 impl RequestFigure {
     fn at(replay: &Replay, id: &str, seconds: f64) -> Self {
-        let figure = replay
-            .figure(id, Instant::from_secs(seconds))
-            .expect("offered");
+        let figure = replay.figure(id, Instant::from_secs(seconds)).expect("offered");
         assert_eq!(drawing_problems(&figure), [""; 0]);
         let Body::Request(trace) = figure.body.clone() else {
             panic!("{id} is not a request figure");
@@ -62,16 +60,9 @@ impl RequestFigure {
             .find(document, &run, before, &Brief::default())
             .expect("a lab is valid");
         let (clip, replay) = (finding.clip, Replay::new(run.plan, run.recording));
-        let request_figure = Self::at(
-            &replay,
-            &clip.query(&finding.figure, clip.still, false),
-            clip.still,
-        );
-        assert!(
-            request_figure.1.caption.headline.starts_with(headline),
-            "{:#?}",
-            request_figure.1
-        );
+        let request_figure =
+            Self::at(&replay, &clip.query(&finding.figure, clip.still, false), clip.still);
+        assert!(request_figure.1.caption.headline.starts_with(headline), "{:#?}", request_figure.1);
         request_figure
     }
 
@@ -96,35 +87,21 @@ fn assert_near(actual: f64, expected: f64) {
 #[ignore = "slow: cargo xtask test"]
 fn key_labels_are_drawn_at_phone_width() {
     let labs: [(&str, &[&str]); 6] = [
-        (
-            "idempotency-keys",
-            &["timed out", "write committed", "same write committed again"],
-        ),
-        (
-            "serializable-transfer",
-            &["read savings = 100", "overwrites the other"],
-        ),
+        ("idempotency-keys", &["timed out", "write committed", "same write committed again"]),
+        ("serializable-transfer", &["read savings = 100", "overwrites the other"]),
         ("hedged-requests", &["cancelled", "hedge"]),
         ("cpu-throttling", &["CPU throttled"]),
-        (
-            "shard-coordinator",
-            &["paused", "lease expired", "stale, write accepted"],
-        ),
+        ("shard-coordinator", &["paused", "lease expired", "stale, write accepted"]),
         ("outbox", &["write committed", "never published"]),
     ];
     for (lab, words) in labs {
         let request_figure = RequestFigure::on_open(lab, &[], "");
         for (width, height) in [(340.0, 260.0), (700.0, 300.0)] {
             let scene = figure::draw(&request_figure.0, width, height);
-            let lines = text_boxes(&scene.elements)
-                .into_iter()
-                .map(|(text, _)| text.trim());
+            let lines = text_boxes(&scene.elements).into_iter().map(|(text, _)| text.trim());
             let drawn_text = lines.collect::<Vec<_>>().join(" ");
             for word in words {
-                assert!(
-                    drawn_text.contains(word),
-                    "{lab}, {width}: {word} in {drawn_text}"
-                );
+                assert!(drawn_text.contains(word), "{lab}, {width}: {word} in {drawn_text}");
             }
         }
     }
@@ -152,20 +129,11 @@ fn a_retry_commits_twice_unless_its_key_is_known() {
 fn a_lost_update_reads_the_same_value_twice() {
     let lab = "serializable-transfer";
     let request_figure = RequestFigure::on_open(lab, &[], "Lost update");
-    let (reads, commits) = (
-        request_figure.rows_containing("read "),
-        request_figure.rows_containing("commit "),
-    );
-    assert_eq!(
-        (reads.len(), commits.len(), request_figure.1.requests.len()),
-        (2, 2, 2)
-    );
+    let (reads, commits) =
+        (request_figure.rows_containing("read "), request_figure.rows_containing("commit "));
+    assert_eq!((reads.len(), commits.len(), request_figure.1.requests.len()), (2, 2, 2));
     assert_eq!(reads[0].text, reads[1].text);
-    assert!(
-        ["checking", "savings"]
-            .iter()
-            .any(|account| reads[0].text.contains(account))
-    );
+    assert!(["checking", "savings"].iter().any(|account| reads[0].text.contains(account)));
     assert!(reads[1].from < commits[0].to);
     RequestFigure::on_open(lab, &[("isolation", "snapshot")], "Write skew");
     RequestFigure::on_open(lab, &[("isolation", "serializable")], "Deadlock")
@@ -178,14 +146,8 @@ fn a_hedge_leaves_after_its_delay_for_another_replica() {
         let request_figure =
             RequestFigure::on_open("hedged-requests", &[("after", after)], "Hedged");
         let hedge = request_figure.row_containing("hedge:");
-        assert_near(
-            hedge.from - request_figure.row_containing("100 calls").from,
-            seconds,
-        );
-        assert_ne!(
-            hedge.label,
-            request_figure.row_containing("cancelled").label
-        );
+        assert_near(hedge.from - request_figure.row_containing("100 calls").from, seconds);
+        assert_ne!(hedge.label, request_figure.row_containing("cancelled").label);
     }
 }
 
@@ -218,10 +180,7 @@ fn a_stale_token_is_lower_and_is_rejected_only_with_fencing() {
             request_figure.row_containing("lease expired"),
             request_figure.row_containing("released"),
         );
-        assert_eq!(
-            parse_token(old),
-            parse_token(request_figure.row_containing(result))
-        );
+        assert_eq!(parse_token(old), parse_token(request_figure.row_containing(result)));
         assert!(parse_token(old) < parse_token(new) && old.to < new.to);
         request_figure.row_containing("paused 3");
     }
@@ -234,11 +193,8 @@ fn a_dual_write_loses_the_event_that_an_outbox_keeps() {
         dual_write.row_containing("write committed").to < dual_write.row_containing("refused").from
     );
     dual_write.row_containing("never published");
-    let with_outbox = RequestFigure::after_change(
-        "outbox",
-        &[("way", "a row with an outbox")],
-        "Event relayed",
-    );
+    let with_outbox =
+        RequestFigure::after_change("outbox", &[("way", "a row with an outbox")], "Event relayed");
     assert!(
         with_outbox.row_containing("write committed").to < 9.0
             && 9.0 < with_outbox.row_containing("event published").to
@@ -248,11 +204,9 @@ fn a_dual_write_loses_the_event_that_an_outbox_keeps() {
 
 #[test]
 fn all_calls_of_a_chatty_page_are_drawn() {
-    for (calls, count, rows) in [
-        ("47, six at a time", 47, 8),
-        ("47, one by one", 47, 1),
-        ("12, all at once", 12, 1),
-    ] {
+    for (calls, count, rows) in
+        [("47, six at a time", 47, 8), ("47, one by one", 47, 1), ("12, all at once", 12, 1)]
+    {
         let request_figure = RequestFigure::on_open(
             "chatty-services",
             &[("calls", calls)],
@@ -263,35 +217,21 @@ fn all_calls_of_a_chatty_page_are_drawn() {
         let call = &call_rows[0].calls[0];
         let network_segments = call.iter().filter(|&&(_, _, spent)| spent == Spent::Travel);
         assert!(
-            network_segments
-                .map(|&(start, end, _)| end - start)
-                .sum::<f64>()
+            network_segments.map(|&(start, end, _)| end - start).sum::<f64>()
                 > 0.5 * (call[0].1 - call[0].0)
         );
-        assert_eq!(
-            call_rows.iter().map(|lane| lane.calls.len()).sum::<usize>(),
-            count
-        );
+        assert_eq!(call_rows.iter().map(|lane| lane.calls.len()).sum::<usize>(), count);
     }
 }
 
 #[test]
 fn a_lost_packet_is_followed_by_its_retransmission() {
     let RequestFigure(_, trace) = RequestFigure::on_open("fallacies", &[], "");
-    let lane_start = |text| {
-        trace
-            .lanes
-            .iter()
-            .find(|lane| lane.text.contains(text))
-            .unwrap()
-            .from
-    };
+    let lane_start = |text| trace.lanes.iter().find(|lane| lane.text.contains(text)).unwrap().from;
     assert!(lane_start("retransmitted") - lane_start("lost") >= 0.2);
     let slow_network = [("reliable", "yes"), ("network.latency", "210ms")];
     assert!(
-        RequestFigure::on_open("fallacies", &slow_network, "")
-            .rows_containing("lost")
-            .is_empty()
+        RequestFigure::on_open("fallacies", &slow_network, "").rows_containing("lost").is_empty()
     );
 }
 
@@ -301,17 +241,11 @@ fn a_lost_packet_is_followed_by_its_retransmission() {
 fn every_example_is_reachable_and_agrees_with_the_recording() {
     for (lab, seed) in [("idempotency-keys", 7), ("outbox", 2), ("double-spend", 3)] {
         let replay = replay_lab(lab, seed);
-        for id in [
-            "request",
-            "request:slow",
-            "request:failed",
-            "request:typical",
-        ] {
+        for id in ["request", "request:slow", "request:failed", "request:typical"] {
             let examples = RequestFigure::at(&replay, id, 0.0).1.examples;
             let operations = &replay.recording().operations;
-            let has_failure = operations
-                .iter()
-                .any(|request| request.outcome.is_some() && !request.is_success());
+            let has_failure =
+                operations.iter().any(|request| request.outcome.is_some() && !request.is_success());
             assert_eq!(examples.is_empty(), id == "request:failed" && !has_failure);
             for ((at, _), position) in examples.iter().zip(0..) {
                 let RequestFigure(_, trace) = RequestFigure::at(&replay, id, *at);
@@ -336,13 +270,7 @@ fn every_example_is_reachable_and_agrees_with_the_recording() {
 fn two_leases_of_one_request_are_told_apart() {
     let RequestFigure(_, trace) =
         RequestFigure::on_open("double-spend", &[], "Stale write accepted");
-    let row = |text| {
-        trace
-            .lanes
-            .iter()
-            .find(|lane| lane.text.contains(text))
-            .unwrap()
-    };
+    let row = |text| trace.lanes.iter().find(|lane| lane.text.contains(text)).unwrap();
     let (token, _) = row("balance = -100").text.split_once(':').unwrap();
     assert!(row("lease expired").text.contains(token));
     RequestFigure::on_open("double-spend", &[("how", "no lock")], "Invariant violated");

@@ -38,30 +38,15 @@ fn run_with_policies(policies: &Value, fault: Option<Value>) -> (Run, Replay) {
 }
 
 fn find_card<'a>(drawing: &'a Drawing, node: &str) -> &'a Card {
-    drawing
-        .cards
-        .iter()
-        .find(|card| card.id.starts_with(node))
-        .expect("drawn")
+    drawing.cards.iter().find(|card| card.id.starts_with(node)).expect("drawn")
 }
 
 fn draw_scene(replay: &Replay, id: &str, seconds: f64, (width, height): (f64, f64)) -> Scene {
-    figure::draw(
-        &replay
-            .figure(id, Instant::from_secs(seconds))
-            .expect("offered"),
-        width,
-        height,
-    )
+    figure::draw(&replay.figure(id, Instant::from_secs(seconds)).expect("offered"), width, height)
 }
 
 fn layer_elements<'a>(scene: &'a Scene, class: &str) -> &'a [Element] {
-    scene
-        .elements
-        .iter()
-        .find(|layer| layer.class == class)
-        .expect("a layer")
-        .children()
+    scene.elements.iter().find(|layer| layer.class == class).expect("a layer").children()
 }
 
 #[test]
@@ -71,17 +56,9 @@ fn a_callout_blames_only_the_measured_cause() {
         json!({ "timeout": "30s", "bulkhead": { "permits": 5 }, "breaker": { "failures": 1000 } });
     let pause = json!({ "fault": "pause", "target": "fast", "at": "7s", "duration": "400ms" });
     let (run, replay) = run_with_policies(&policies, Some(pause));
-    assert!(
-        drawing_at(&replay, "system", 7.39)
-            .callout
-            .text
-            .ends_with(" % of requests fail")
-    );
+    assert!(drawing_at(&replay, "system", 7.39).callout.text.ends_with(" % of requests fail"));
     measure_causes(&replay, &run);
-    assert_eq!(
-        experiment::explain(&run, 1).failures.causes[0].outcome,
-        "bulkhead full"
-    );
+    assert_eq!(experiment::explain(&run, 1).failures.causes[0].outcome, "bulkhead full");
     for id in ["system", "queue:app", "timeline:replicas"] {
         assert_eq!(
             drawing_at(&replay, id, 7.39).callout.text,
@@ -105,12 +82,7 @@ fn a_bulkhead_row_shows_its_permits_and_its_queue() {
         (row.content, row.slots[0], row.queue[0]),
         (Content::Compartment, (5, style), (3, style))
     );
-    assert!(
-        drawing
-            .tokens
-            .iter()
-            .any(|token| token.label.style == style && token.initial == "s")
-    );
+    assert!(drawing.tokens.iter().any(|token| token.label.style == style && token.initial == "s"));
 }
 
 #[test]
@@ -124,11 +96,7 @@ fn a_breaker_counts_failures_and_then_time() {
     for millis in (4_000..5_500).chain((5_500..15_000).step_by(100)) {
         let wires = drawing_at(&replay, "system", f64::from(millis) / 1e3).wires;
         let gate = wires.into_iter().find_map(|wire| wire.gate).unwrap();
-        let state = gate
-            .states
-            .iter()
-            .find(|state| state.style != Style::Idle)
-            .unwrap();
+        let state = gate.states.iter().find(|state| state.style != Style::Idle).unwrap();
         seen_states.push(format!("{}: {}", state.text, gate.gauges[0].0.text));
         if millis == 8_700 {
             assert_eq!(gate.gauges[1].0.text, "probe in 4 s");
@@ -155,19 +123,9 @@ fn breaker_lab_labels_appear_once_at_every_screen_size() {
     for size in [(1360.0, 480.0), (680.0, 300.0), (350.0, 340.0)] {
         let scene = draw_scene(&replay, &playback_query("system"), 20.0, size);
         let count = |word: &str| {
-            text_boxes(&scene.elements)
-                .iter()
-                .filter(|(text, _)| text.starts_with(word))
-                .count()
+            text_boxes(&scene.elements).iter().filter(|(text, _)| text.starts_with(word)).count()
         };
-        for word in [
-            "closed",
-            "open",
-            "half-open",
-            "5 of 5 failures",
-            "probe in",
-            "20 threads",
-        ] {
+        for word in ["closed", "open", "half-open", "5 of 5 failures", "probe in", "20 threads"] {
             assert_eq!(count(word), 1, "{size:?}: {word}");
         }
         assert!(count("queue") > 0, "{size:?}");
@@ -194,12 +152,7 @@ fn a_client_whose_requests_hang_does_not_look_healthy() {
     let drawing = drawing_at(&replay, "system", 5.7);
     let users = find_card(&drawing, "users");
     assert!(
-        users.notes[0]
-            .text
-            .strip_suffix(" overdue")
-            .unwrap()
-            .parse::<usize>()
-            .unwrap()
+        users.notes[0].text.strip_suffix(" overdue").unwrap().parse::<usize>().unwrap()
             >= hanging_requests.count()
     );
     assert_eq!(users.rows[0].chips[0].style, Style::Waiting);
@@ -210,20 +163,11 @@ fn a_client_whose_requests_hang_does_not_look_healthy() {
 fn the_retries_on_a_card_are_its_rate_less_the_arrivals() {
     let (run, replay) = run_lab("metastable-retry", &[]);
     let arrival_rate = run.recording.operations.len() as f64 / run.summary.duration;
-    let leading_number = |text: &str| {
-        text.split([' ', '/'])
-            .next()
-            .unwrap()
-            .parse::<f64>()
-            .unwrap()
-    };
+    let leading_number =
+        |text: &str| text.split([' ', '/']).next().unwrap().parse::<f64>().unwrap();
     for seconds in [10.4, 11.0, 30.0] {
         let users_card = &drawing_at(&replay, "system", seconds).cards[0];
-        let retry_note = users_card
-            .notes
-            .iter()
-            .find(|note| note.style == Style::Repeat)
-            .unwrap();
+        let retry_note = users_card.notes.iter().find(|note| note.style == Style::Repeat).unwrap();
         assert!(
             (leading_number(&retry_note.text) / 100.0
                 + arrival_rate / leading_number(&users_card.tag.text)
@@ -238,20 +182,12 @@ fn the_retries_on_a_card_are_its_rate_less_the_arrivals() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn requests_cover_no_label() {
-    for id in [
-        "start",
-        "bulkhead",
-        "circuit-breaker",
-        "metastable-retry",
-        "cap",
-        "sync-or-events",
-    ] {
+    for id in ["start", "bulkhead", "circuit-breaker", "metastable-retry", "cap", "sync-or-events"]
+    {
         let (run, replay) = run_lab(id, &[]);
-        for (step, size) in (1..60).zip(
-            [(1360.0, 480.0), (680.0, 220.0), (350.0, 340.0)]
-                .into_iter()
-                .cycle(),
-        ) {
+        for (step, size) in
+            (1..60).zip([(1360.0, 480.0), (680.0, 220.0), (350.0, 340.0)].into_iter().cycle())
+        {
             let seconds = run.summary.duration * f64::from(step) / 60.0;
             let scene = draw_scene(&replay, &playback_query("system"), seconds, size);
             for (text, bounds) in [
@@ -277,15 +213,10 @@ fn requests_cover_no_label() {
 fn each_topic_queue_is_aligned_with_its_subscriber() {
     let (_, replay) = run_lab("sync-or-events", &[("style", "publish an event")]);
     let drawing = drawing_at(&replay, "log", 15.0);
-    let row_labels: Vec<_> = find_card(&drawing, "events")
-        .rows
-        .iter()
-        .map(|row| &row.label)
-        .collect();
-    let subscribers: Vec<_> = drawing.cards[drawing.cards.len() - 4..]
-        .iter()
-        .map(|card| &card.name.text)
-        .collect();
+    let row_labels: Vec<_> =
+        find_card(&drawing, "events").rows.iter().map(|row| &row.label).collect();
+    let subscribers: Vec<_> =
+        drawing.cards[drawing.cards.len() - 4..].iter().map(|card| &card.name.text).collect();
     assert_eq!(row_labels, subscribers);
 }
 
@@ -294,9 +225,8 @@ fn a_relayed_event_and_a_crash_are_on_the_lane_of_the_broker() {
     let (_, replay) = run_lab("outbox", &[("way", "a row with an outbox")]);
     let lanes = drawing_at(&replay, "request", 8.9).lanes;
     let names = |text: &str| {
-        let marked_lanes = lanes
-            .iter()
-            .filter(|lane| lane.bars.iter().any(|bar| bar.label.text == text));
+        let marked_lanes =
+            lanes.iter().filter(|lane| lane.bars.iter().any(|bar| bar.label.text == text));
         let mut names: Vec<_> = marked_lanes.map(|lane| lane.name.text.as_str()).collect();
         names.dedup();
         names
@@ -310,27 +240,12 @@ fn a_relayed_event_and_a_crash_are_on_the_lane_of_the_broker() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn retry_lanes_show_only_real_backoff_and_include_a_failure() {
-    let lanes = |setting| {
-        drawing_at(
-            &run_lab("retry-jitter", &[setting]).1,
-            "timeline:retries",
-            1.0,
-        )
-        .lanes
-    };
-    assert!(
-        lanes(("backoff", "none"))
-            .iter()
-            .all(|lane| lane.strands[0].is_empty())
-    );
+    let lanes =
+        |setting| drawing_at(&run_lab("retry-jitter", &[setting]).1, "timeline:retries", 1.0).lanes;
+    assert!(lanes(("backoff", "none")).iter().all(|lane| lane.strands[0].is_empty()));
     let jittered = lanes(("jitter", "full"));
     assert!(jittered.iter().all(|lane| !lane.strands[0].is_empty()));
-    assert!(
-        jittered
-            .iter()
-            .flat_map(|lane| &lane.bars)
-            .any(|bar| bar.label.text == "gives up")
-    );
+    assert!(jittered.iter().flat_map(|lane| &lane.bars).any(|bar| bar.label.text == "gives up"));
 }
 
 #[test]
@@ -338,18 +253,9 @@ fn retry_lanes_show_only_real_backoff_and_include_a_failure() {
 fn a_red_band_covers_only_the_loss_of_a_majority() {
     let (run, replay) = run_lab("two-is-not-enough", &[("replicas", "3")]);
     let mut band_count = 0;
-    for request in run
-        .recording
-        .operations
-        .iter()
-        .filter(|request| !request.is_success())
-        .take(20)
+    for request in run.recording.operations.iter().filter(|request| !request.is_success()).take(20)
     {
-        let drawing = drawing_at(
-            &replay,
-            "timeline:replicas",
-            request.arrived.as_secs() + 1e-3,
-        );
+        let drawing = drawing_at(&replay, "timeline:replicas", request.arrived.as_secs() + 1e-3);
         for band in &drawing.bands {
             let bars = drawing.lanes.iter().flat_map(|lane| &lane.bars);
             assert!(
@@ -382,17 +288,11 @@ fn raft_replay(faults: &Value) -> Replay {
 #[test]
 fn a_role_is_never_written_in_another_card() {
     let (replay, mut written) = (raft_replay(&json!([])), 0);
-    for size in [
-        (624.0, 220.0),
-        (624.0, 260.0),
-        (500.0, 220.0),
-        (840.0, 380.0),
-    ] {
+    for size in [(624.0, 220.0), (624.0, 260.0), (500.0, 220.0), (840.0, 380.0)] {
         let scene = draw_scene(&replay, "system", 2.0, size);
         let texts = text_boxes(&scene.elements);
-        let cards = layer_elements(&scene, "f-shapes")
-            .iter()
-            .filter(|shape| shape.class == "f-card");
+        let cards =
+            layer_elements(&scene, "f-shapes").iter().filter(|shape| shape.class == "f-card");
         for (_, role) in texts.iter().filter(|(text, _)| *text == "leader") {
             written += 1;
             for (shape, card) in cards.clone().zip(drawing_at(&replay, "system", 2.0).cards) {
@@ -423,8 +323,5 @@ fn a_partition_moves_no_server() {
 #[test]
 fn an_earlier_burst_of_successes_hides_no_outage() {
     let (_, replay) = run_lab("retry-jitter", &[("breaker", "true")]);
-    assert_eq!(
-        drawing_at(&replay, "system", 2.41).cards[0].notes[0].text,
-        "100 % fail"
-    );
+    assert_eq!(drawing_at(&replay, "system", 2.41).cards[0].notes[0].text, "100 % fail");
 }

@@ -39,34 +39,21 @@ fn has_impossible_count(text: &str) -> bool {
 
 fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
     let scene = figure::draw(shown, 840.0, 380.0);
-    let drawn_texts = super::text_boxes(&scene.elements)
-        .into_iter()
-        .map(|text| text.0);
+    let drawn_texts = super::text_boxes(&scene.elements).into_iter().map(|text| text.0);
     for text in drawn_texts.chain([shown.description.as_str()]) {
         assert!(!has_impossible_count(text), "{place}: {text}");
     }
     let is_empty = shown.description.contains(", 0 queued.");
-    assert!(
-        !(is_empty && shown.description.contains("queued request")),
-        "{place}"
-    );
+    assert!(!(is_empty && shown.description.contains("queued request")), "{place}");
     let names = match &shown.body {
         Body::Consensus(state) => state.members.iter().map(|member| &member.name).collect(),
         Body::Replicas(state) => state.replicas.iter().map(|replica| &replica.name).collect(),
-        Body::Queue(state) => state
-            .node
-            .replicas
-            .iter()
-            .map(|replica| &replica.label)
-            .collect(),
+        Body::Queue(state) => state.node.replicas.iter().map(|replica| &replica.label).collect(),
         _ => Vec::new(),
     };
     for name in names {
         let mut processes = summary.topology.processes.iter();
-        assert!(
-            processes.any(|process| process.label == *name),
-            "{place}: {name}"
-        );
+        assert!(processes.any(|process| process.label == *name), "{place}: {name}");
     }
 }
 
@@ -74,15 +61,9 @@ fn check_run(document: &Document, place: &str) {
     let (run, replay) = run_with_narration(document, 2);
     let summary = &run.summary;
     let (events, cues) = (narration::events(summary), narration::cues(summary));
-    assert!(
-        events.is_sorted_by(|event, next| event.from < next.from),
-        "{place}"
-    );
+    assert!(events.is_sorted_by(|event, next| event.from < next.from), "{place}");
     assert!(cues.iter().all(|cue| events.contains(cue)), "{place}");
-    assert!(
-        !events.iter().any(|event| has_impossible_count(&event.says)),
-        "{place}"
-    );
+    assert!(!events.iter().any(|event| has_impossible_count(&event.says)), "{place}");
     let mut requests = run.recording.operations.iter();
     let has_failures = requests.any(|request| request.outcome.is_some() && !request.is_success());
     let narration_mentions = |words| events.iter().any(|event| event.says.contains(words));
@@ -92,11 +73,7 @@ fn check_run(document: &Document, place: &str) {
         "{place}"
     );
     let story = &document.scenario().expect("a lab is valid").story;
-    for at in cues
-        .iter()
-        .map(|cue| cue.to + 0.01)
-        .chain([summary.duration / 2.0])
-    {
+    for at in cues.iter().map(|cue| cue.to + 0.01).chain([summary.duration / 2.0]) {
         if let Some(shown) = replay.figure(&story.figure, Instant::from_secs(at)) {
             check_figure(&shown, summary, &format!("{place} at {at} s"));
         }
@@ -128,23 +105,9 @@ fn retried_attempts_are_not_failed_requests() {
         assert_eq!(queue.failures.unwrap().1, tone);
         assert_eq!(queue.traffic.contains("retries/s"), retries);
         assert_eq!(queue.retried.iter().any(|count| *count > 0), retries);
-        let mut messages = queue
-            .node
-            .replicas
-            .iter()
-            .flat_map(|replica| &replica.messages);
-        assert_eq!(
-            messages.any(|&(message, _)| message == Message::Retry),
-            retries
-        );
-        assert_eq!(
-            replay
-                .frame(at)
-                .routes
-                .iter()
-                .any(|route| route.mark.is_some()),
-            retries
-        );
+        let mut messages = queue.node.replicas.iter().flat_map(|replica| &replica.messages);
+        assert_eq!(messages.any(|&(message, _)| message == Message::Retry), retries);
+        assert_eq!(replay.frame(at).routes.iter().any(|route| route.mark.is_some()), retries);
     }
 }
 
@@ -158,10 +121,7 @@ fn the_narration_and_the_figure_name_the_same_leader() {
                 let consensus_figure =
                     replay.figure("consensus", Instant::from_secs(event.from + 1e-6));
                 let text = consensus_figure.unwrap().description;
-                assert!(
-                    text.starts_with(&format!("{leader} is the leader {term}")),
-                    "{text}"
-                );
+                assert!(text.starts_with(&format!("{leader} is the leader {term}")), "{text}");
                 elections += 1;
             }
         }
@@ -176,10 +136,5 @@ fn labels_and_checks_fit_the_scenario() {
     assert_eq!(faults[1].label, "recreate deployment of Pod");
     let ring = run_link("lab=partitioning&by=on%20a%20ring").0.summary;
     assert_eq!(ring.violated().count(), 0);
-    assert!(
-        ring.topology
-            .nodes
-            .iter()
-            .any(|node| node.detail.contains("4 shards"))
-    );
+    assert!(ring.topology.nodes.iter().any(|node| node.detail.contains("4 shards")));
 }

@@ -76,9 +76,8 @@ pub(super) fn audit(design: &Design, seed: u32, judged_run: &Recording) -> Audit
         net_changes: BTreeMap::new(),
         findings: AuditFindings::default(),
     };
-    audit.findings.is_unsettled = later_observations
-        .iter()
-        .any(|observation| audit.is_progress(observation));
+    audit.findings.is_unsettled =
+        later_observations.iter().any(|observation| audit.is_progress(observation));
     for (name, counters) in &design.counters_by_database {
         audit.check_database(name, counters);
     }
@@ -102,10 +101,9 @@ impl<'a> Audit<'a> {
         match observation.what {
             Observed::Saga { .. } | Observed::Commitment { .. } => true,
             Observed::Transaction { request, .. }
-            | Observed::Event {
-                change: EventChange::Published { request },
-                ..
-            } => self.is_from_user(request),
+            | Observed::Event { change: EventChange::Published { request }, .. } => {
+                self.is_from_user(request)
+            }
             _ => false,
         }
     }
@@ -122,12 +120,7 @@ impl<'a> Audit<'a> {
     }
 
     fn record_change(&mut self, request: u32, name: &str, amount: i64) {
-        *self
-            .net_changes
-            .entry(request)
-            .or_default()
-            .entry(name.to_owned())
-            .or_default() += amount;
+        *self.net_changes.entry(request).or_default().entry(name.to_owned()).or_default() += amount;
     }
 
     /// Returns a database's commits by version, excluding read-only transactions.
@@ -147,10 +140,7 @@ impl<'a> Audit<'a> {
                 }
                 TransactionChange::Committed { commit } => {
                     let duplicate = commits.insert(commit, std::mem::take(&mut pending_commit));
-                    assert!(
-                        commit == 0 || duplicate.is_none(),
-                        "{name} reuses version {commit}"
-                    );
+                    assert!(commit == 0 || duplicate.is_none(), "{name} reuses version {commit}");
                 }
                 _ => {}
             }
@@ -164,9 +154,7 @@ impl<'a> Audit<'a> {
         let mut commits = self.commits_by_version(name);
         let mut surviving_versions = BTreeSet::new();
         for item in 0..ROW_COUNT * columns {
-            let last_write = commits
-                .iter()
-                .rfind(|(_, commit)| commit.writes.contains_key(&item));
+            let last_write = commits.iter().rfind(|(_, commit)| commit.writes.contains_key(&item));
             if last_write.is_none_or(|(_, commit)| {
                 self.recording.operations[commit.request as usize].arrived.0
                     < u64::from(DURATION_MS) * 1_000_000
@@ -208,10 +196,7 @@ impl<'a> Audit<'a> {
                     [change, -change][column % 2],
                 );
                 let row_net_counts = net_counts(&rows[row]);
-                if row_net_counts
-                    .iter()
-                    .any(|net| !(0..=row_net_counts[0]).contains(net))
-                {
+                if row_net_counts.iter().any(|net| !(0..=row_net_counts[0]).contains(net)) {
                     self.record_violation(
                         "rules-hold",
                         format!("row {row} of {name} was {row_net_counts:?}"),
@@ -236,11 +221,7 @@ impl<'a> Audit<'a> {
             counts.entry(commit.request).or_default().0 += 1;
         }
         for observed in self.node_observations(broker) {
-            if let Observed::Event {
-                change: EventChange::Published { request },
-                ..
-            } = observed
-            {
+            if let Observed::Event { change: EventChange::Published { request }, .. } = observed {
                 counts.entry(request).or_default().1 += 1;
             }
         }
@@ -258,23 +239,15 @@ impl<'a> Audit<'a> {
 
     fn last_reported_value(&self, node: &str, report_name: ReportName) -> i64 {
         let shape = &self.plan.shape;
-        let last_value = self
-            .recording
-            .entries
-            .iter()
-            .rev()
-            .find_map(|entry| match entry.what {
-                What::Report {
-                    process,
-                    name,
-                    value,
-                } if name == report_name
+        let last_value = self.recording.entries.iter().rev().find_map(|entry| match entry.what {
+            What::Report { process, name, value }
+                if name == report_name
                     && Some(shape.processes[process as usize].node) == shape.node(node) =>
-                {
-                    Some(value)
-                }
-                _ => None,
-            });
+            {
+                Some(value)
+            }
+            _ => None,
+        });
         last_value.unwrap_or(0).cast_signed()
     }
 
@@ -283,18 +256,12 @@ impl<'a> Audit<'a> {
         let mut branches = BTreeSet::new();
         for observed in self.node_observations(name) {
             match observed {
-                Observed::Saga {
-                    saga,
-                    change: SagaChange::Step { change, .. },
-                } => self.record_change(saga as u32, name, change.into()),
+                Observed::Saga { saga, change: SagaChange::Step { change, .. } } => {
+                    self.record_change(saga as u32, name, change.into())
+                }
                 Observed::Commitment {
                     transaction,
-                    change:
-                        CommitmentChange::Part {
-                            life,
-                            turn: Turn::Committed,
-                            ..
-                        },
+                    change: CommitmentChange::Part { life, turn: Turn::Committed, .. },
                 } => {
                     branches.insert((transaction, life));
                 }
@@ -315,11 +282,8 @@ impl<'a> Audit<'a> {
         }
         let balance_change = self.last_reported_value(name, ReportName::Balance)
             - i64::from(ROW_COUNT * INITIAL_BALANCE);
-        let recorded_change: i64 = self
-            .net_changes
-            .values()
-            .filter_map(|changes| changes.get(name))
-            .sum();
+        let recorded_change: i64 =
+            self.net_changes.values().filter_map(|changes| changes.get(name)).sum();
         assert!(
             self.findings.is_unsettled || balance_change == recorded_change,
             "{name}: the balance changed by {balance_change}, and its records by {recorded_change}"
@@ -330,33 +294,25 @@ impl<'a> Audit<'a> {
     fn success_by_request(&self) -> BTreeMap<u32, bool> {
         // A deposed leader may abandon a saga that its successor has finished.
         let abandoned_sagas =
-            self.node_observations("order")
-                .filter_map(|observed| match observed {
-                    Observed::Saga {
-                        saga,
-                        change: SagaChange::GivenUp,
-                    } => Some((saga as u32, false)),
-                    _ => None,
-                });
+            self.node_observations("order").filter_map(|observed| match observed {
+                Observed::Saga { saga, change: SagaChange::GivenUp } => Some((saga as u32, false)),
+                _ => None,
+            });
         let logged_outcomes =
-            self.node_observations("order")
-                .filter_map(|observed| match observed {
-                    Observed::Saga {
-                        saga,
-                        change: SagaChange::Phase(Phase::Ended(outcome)),
-                    } => Some((saga as u32, outcome == SagaOutcome::Completed)),
-                    Observed::Commitment {
-                        transaction,
-                        change: CommitmentChange::Decided(Decision::Committed),
-                    } => Some((transaction as u32, true)),
-                    _ => None,
-                });
+            self.node_observations("order").filter_map(|observed| match observed {
+                Observed::Saga { saga, change: SagaChange::Phase(Phase::Ended(outcome)) } => {
+                    Some((saga as u32, outcome == SagaOutcome::Completed))
+                }
+                Observed::Commitment {
+                    transaction,
+                    change: CommitmentChange::Decided(Decision::Committed),
+                } => Some((transaction as u32, true)),
+                _ => None,
+            });
         let acknowledged_requests =
-            (0..)
-                .zip(&self.recording.operations)
-                .filter(|(request, operation)| {
-                    self.is_from_user(*request) && operation.outcome == Some(Outcome::Success)
-                });
+            (0..).zip(&self.recording.operations).filter(|(request, operation)| {
+                self.is_from_user(*request) && operation.outcome == Some(Outcome::Success)
+            });
         abandoned_sagas
             .chain(logged_outcomes)
             .chain(acknowledged_requests.map(|(request, _)| (request, true)))
@@ -365,22 +321,14 @@ impl<'a> Audit<'a> {
 
     /// Checks that each request applied either all of its changes exactly once or none, matching its outcome.
     fn check_atomicity(&mut self) {
-        let verdict_id = if self.design.is_saga {
-            "all-or-compensated"
-        } else {
-            "atomic"
-        };
+        let verdict_id = if self.design.is_saga { "all-or-compensated" } else { "atomic" };
         let outcomes = self.success_by_request();
         for request in 0..self.recording.operations.len() as u32 {
             let mut changes = self.net_changes.remove(&request).unwrap_or_default();
             changes.retain(|_, change| *change != 0);
             // Check conservation per request, because opposite errors would cancel out in the total.
-            let net_change: i64 = self
-                .design
-                .participants
-                .iter()
-                .filter_map(|name| changes.get(name))
-                .sum();
+            let net_change: i64 =
+                self.design.participants.iter().filter_map(|name| changes.get(name)).sum();
             if net_change != 0 {
                 self.record_violation(
                     "money-conserved",

@@ -147,17 +147,11 @@ impl DesignGenerator {
             self.fault_targets.push(leader);
             return leader_follower;
         }
-        let mode = self
-            .rng
-            .pick(&["single", "leader-follower", "raft", "multi-paxos"]);
+        let mode = self.rng.pick(&["single", "leader-follower", "raft", "multi-paxos"]);
         if mode != "single" {
             self.fault_targets.extend([leader.clone(), leader]);
         }
-        if mode == "leader-follower" {
-            leader_follower
-        } else {
-            json!({ "mode": mode })
-        }
+        if mode == "leader-follower" { leader_follower } else { json!({ "mode": mode }) }
     }
 
     fn add_database(&mut self, name: &str) {
@@ -210,17 +204,12 @@ impl DesignGenerator {
 
     /// Adds a counter, and returns the steps of its action and its compensation. An inverse compensation decrements the action's column.
     fn add_counter(&mut self, is_inverse: bool) -> [Value; 2] {
-        let (storage, name) = (
-            self.pick_storage(),
-            format!("c{}", self.design.expected_changes.len()),
-        );
+        let (storage, name) =
+            (self.pick_storage(), format!("c{}", self.design.expected_changes.len()));
         let undo_column = format!("{name}_undone");
         let mut action = vec![json!({ "write": { &name: format!("{name} + 1") } })];
         if self.rng.chance(0.25) {
-            action.insert(
-                0,
-                json!({ "require": format!("{name} - {undo_column} < 4") }),
-            );
+            action.insert(0, json!({ "require": format!("{name} - {undo_column} < 4") }));
         }
         if self.rng.chance(0.3) {
             action.push(json!({ "work": "exp(20ms)" }));
@@ -237,11 +226,7 @@ impl DesignGenerator {
             }
             node["transactions"][format!("do-{name}")] = json!(action);
             node["transactions"][format!("undo-{name}")] = json!([{ "write": undo }]);
-            self.design
-                .counters_by_database
-                .entry(shard)
-                .or_default()
-                .push(name.clone());
+            self.design.counters_by_database.entry(shard).or_default().push(name.clone());
         }
         self.design.expected_changes.insert(name.clone(), 1);
         ["do", "undo"].map(|verb| json!({ "transaction": format!("{verb}-{name}"), "at": storage }))
@@ -294,10 +279,7 @@ impl DesignGenerator {
             steps = vec![json!({ "parallel": steps.chunks(1).collect::<Vec<_>>() })];
         }
         let status = self.rng.pick(&["503", "500", "400", "404"]);
-        for extra_step in [
-            json!({ "work": "exp(25ms)" }),
-            json!({ "fail": { status: "10%" } }),
-        ] {
+        for extra_step in [json!({ "work": "exp(25ms)" }), json!({ "fail": { status: "10%" } })] {
             if self.rng.chance(0.4) {
                 steps.insert(self.rng.between(0, steps.len() as u32) as usize, extra_step);
             }
@@ -312,10 +294,7 @@ impl DesignGenerator {
         if self.rng.chance(0.6) {
             let store = format!("{name}-log");
             let replication = self.pick_replication(&store);
-            self.add_node(
-                &store,
-                json!({ "kind": "store", "replication": replication }),
-            );
+            self.add_node(&store, json!({ "kind": "store", "replication": replication }));
             self.add_call(name, &store);
             node["store"] = json!(store);
             // A participant notices a lost write only after a restart.
@@ -365,19 +344,14 @@ impl DesignGenerator {
         if self.design.is_saga && step_count < 3 && self.rng.chance(0.2) {
             // Repeat the steps: two steps that run the same transactions must not be mistaken for duplicates.
             steps.extend(steps.clone());
-            self.design
-                .expected_changes
-                .values_mut()
-                .for_each(|change| *change = 2);
+            self.design.expected_changes.values_mut().for_each(|change| *change = 2);
         }
         if has_money {
             self.add_participant("payer", -1);
             self.add_participant("payee", 1);
             steps.insert(0, json!({ "debit": "payer" }));
-            steps.insert(
-                self.rng.between(1, step_count + 1) as usize,
-                json!({ "credit": "payee" }),
-            );
+            steps
+                .insert(self.rng.between(1, step_count + 1) as usize, json!({ "credit": "payee" }));
         }
         let mut node = json!({
             "kind": "orchestrator", "protocol": "two-phase", "steps": steps,
@@ -391,8 +365,7 @@ impl DesignGenerator {
         }
         if self.rng.chance(0.35) {
             node["replicas"] = json!(3);
-            self.fault_targets
-                .extend(["leader:order"; 3].map(String::from));
+            self.fault_targets.extend(["leader:order"; 3].map(String::from));
         }
         if self.design.is_saga {
             node["protocol"] = json!("saga");
@@ -428,15 +401,12 @@ impl DesignGenerator {
     /// Adds the invariants: no counter is ever negative or greater than the first counter in its row, and all counters end equal.
     fn add_invariants(&mut self) {
         for (name, counters) in self.design.counters_by_database.clone() {
-            let net_counts: Vec<_> = counters
-                .iter()
-                .map(|counter| format!("{counter} - {counter}_undone"))
-                .collect();
+            let net_counts: Vec<_> =
+                counters.iter().map(|counter| format!("{counter} - {counter}_undone")).collect();
             for (key, relation) in [("rules", ">="), ("at_rest", "==")] {
                 let sign_rules = net_counts.iter().map(|net| format!("{net} >= 0"));
-                let order_rules = net_counts[1..]
-                    .iter()
-                    .map(|net| format!("{} {relation} {net}", net_counts[0]));
+                let order_rules =
+                    net_counts[1..].iter().map(|net| format!("{} {relation} {net}", net_counts[0]));
                 self.node_mut(&name)[key] = sign_rules.chain(order_rules).collect();
             }
         }
@@ -481,9 +451,7 @@ impl DesignGenerator {
     fn add_slow_steps(&mut self) {
         let nodes = self.design.scenario["nodes"].as_object_mut();
         for node in nodes.expect("nodes").values_mut() {
-            if let Some(steps) = node
-                .pointer_mut("/handlers/do")
-                .and_then(Value::as_array_mut)
+            if let Some(steps) = node.pointer_mut("/handlers/do").and_then(Value::as_array_mut)
                 && self.rng.chance(0.3)
             {
                 steps.insert(0, json!({ "wait": "mix(85%: 1ms, 15%: 700ms)" }));

@@ -38,12 +38,8 @@ fn find_step<'a>(value: &'a mut Value, transaction: &str) -> Option<&'a mut Valu
         return Some(value);
     }
     match value {
-        Value::Array(items) => items
-            .iter_mut()
-            .find_map(|item| find_step(item, transaction)),
-        Value::Object(keys) => keys
-            .values_mut()
-            .find_map(|item| find_step(item, transaction)),
+        Value::Array(items) => items.iter_mut().find_map(|item| find_step(item, transaction)),
+        Value::Object(keys) => keys.values_mut().find_map(|item| find_step(item, transaction)),
         _ => None,
     }
 }
@@ -71,10 +67,7 @@ fn apply_saga_shape(scenario: &mut Value, shape: SagaShape) {
         SagaShape::StepByEventWithoutUndo => {
             move_to_consumer(scenario, "do-c0");
             transaction_step(scenario, "undo-c0")["transaction"] = json!("look");
-            let nodes = scenario["nodes"]
-                .as_object_mut()
-                .expect("nodes")
-                .values_mut();
+            let nodes = scenario["nodes"].as_object_mut().expect("nodes").values_mut();
             for node in nodes.filter(|node| node["values"]["c0"].is_number()) {
                 node["transactions"]["look"] = json!([{ "require": "c0 == c0" }]);
             }
@@ -123,22 +116,12 @@ fn atomicity_agrees_with_the_data_of_events_and_wrong_compensations(sample: Samp
     });
     let case_count = netsplit_tests::seeds(10).max(10) as usize * SHAPES.len();
     let cases = sample
-        .select(
-            safe_designs
-                .zip(SHAPES.into_iter().cycle())
-                .take(case_count),
-        )
+        .select(safe_designs.zip(SHAPES.into_iter().cycle()).take(case_count))
         .into_par_iter();
     let results: Vec<_> = cases
         .map(|((design, seed), shape)| (shape, check_saga_shape(design, seed, shape)))
         .collect();
-    assert_eq!(
-        results
-            .iter()
-            .filter(|(_, (_, is_wrong))| *is_wrong)
-            .count(),
-        0
-    );
+    assert_eq!(results.iter().filter(|(_, (_, is_wrong))| *is_wrong).count(), 0);
     if sample.is_whole {
         for shape in SHAPES {
             let is_violated = shape != SagaShape::UndoByEvent;

@@ -70,10 +70,7 @@ fn random_store_scenario(seed: u32) -> Value {
     let faults = &mut scenario["faults"];
     for _ in 0..rng.between(1, 3) {
         let target = rng.pick(fault_targets);
-        push(
-            faults,
-            random_temporary_fault(&mut rng, target, TRAFFIC_END_MS - 100),
-        );
+        push(faults, random_temporary_fault(&mut rng, target, TRAFFIC_END_MS - 100));
     }
     if has_leader && rng.chance(0.6) {
         for fault in double_failover_faults(&mut rng, "leader:db") {
@@ -81,10 +78,8 @@ fn random_store_scenario(seed: u32) -> Value {
         }
     }
     if rng.chance(0.3) {
-        let (target, at) = (
-            rng.pick(fault_targets),
-            millis(rng.between(1500, TRAFFIC_END_MS - 50)),
-        );
+        let (target, at) =
+            (rng.pick(fault_targets), millis(rng.between(1500, TRAFFIC_END_MS - 50)));
         let lost_host = json!({ "fault": "crash", "scope": "host", "target": target, "at": at });
         push(faults, lost_host);
     }
@@ -122,18 +117,10 @@ pub(super) fn write_requests(recording: &Recording) -> impl Iterator<Item = &Cli
 
 /// Whether a replica is promoted after the judged run ends. If it is a deposed leader, its lost writes reappear.
 fn may_restore_writes(judged: &Recording, audit: &Recording) -> bool {
-    let mut later_observations = audit
-        .observations
-        .iter()
-        .filter(|observation| observation.at > judged.end);
+    let mut later_observations =
+        audit.observations.iter().filter(|observation| observation.at > judged.end);
     later_observations.any(|observation| {
-        matches!(
-            observation.what,
-            Observed::Became {
-                role: ReplicaRole::Leader,
-                ..
-            }
-        )
+        matches!(observation.what, Observed::Became { role: ReplicaRole::Leader, .. })
     })
 }
 
@@ -142,18 +129,13 @@ fn compare_with_audit(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Val
     for request in &audit.operations {
         let is_during_audit = request.arrived.0 >= u64::from(AUDIT_START_MS) * 1_000_000;
         if request.kind == Verb::Read && request.is_success() && is_during_audit {
-            final_values
-                .entry(request.key)
-                .or_default()
-                .insert(request.value);
+            final_values.entry(request.key).or_default().insert(request.value);
         }
     }
     let (mut is_lost, mut is_unknown) = (false, false);
     for write in write_requests(judged).filter(|write| write.is_success()) {
-        let is_only_write = write_requests(audit)
-            .filter(|other| other.key == write.key)
-            .count()
-            == 1;
+        let is_only_write =
+            write_requests(audit).filter(|other| other.key == write.key).count() == 1;
         match final_values.get(&write.key) {
             Some(values) if is_only_write => is_lost |= !values.contains(&write.value),
             // An unreadable single store has lost its only host. An unreadable replicated store may merely lack a leader.
@@ -189,10 +171,7 @@ fn check_seed(seed: u32) -> [Agreement; 2] {
         let (judged, holds) = run_until(&scenario, seed, end);
         let agreement = compare_with_audit(holds, [&judged, &audit], mode);
         if matches!(agreement, Agreement::FalsePass | Agreement::FalseAlarm) {
-            println!(
-                "seed {seed}, {end} ms: {agreement:?}\n{}",
-                random_store_scenario(seed)
-            );
+            println!("seed {seed}, {end} ms: {agreement:?}\n{}", random_store_scenario(seed));
         }
         agreement
     })
@@ -200,25 +179,10 @@ fn check_seed(seed: u32) -> [Agreement; 2] {
 
 fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
     let design_count = netsplit_tests::seeds(3).max(3) * 2 * REPLICATION_MODES.len() as u32;
-    let results: Vec<_> = sample
-        .select(1..=design_count)
-        .into_par_iter()
-        .flat_map_iter(check_seed)
-        .collect();
-    let count = |agreement| {
-        results
-            .iter()
-            .filter(|result| **result == agreement)
-            .count()
-    };
-    let [
-        passes,
-        alarms,
-        inconclusive,
-        unverified,
-        false_passes,
-        false_alarms,
-    ] = [
+    let results: Vec<_> =
+        sample.select(1..=design_count).into_par_iter().flat_map_iter(check_seed).collect();
+    let count = |agreement| results.iter().filter(|result| **result == agreement).count();
+    let [passes, alarms, inconclusive, unverified, false_passes, false_alarms] = [
         Agreement::TruePass,
         Agreement::TrueAlarm,
         Agreement::Inconclusive,

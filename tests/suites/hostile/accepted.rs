@@ -18,19 +18,13 @@ const EVENT_BUDGET: u64 = 200_000;
 fn assert_terminates(name: &str, document: Document) {
     let summary = with_timeout(name, move || {
         let plan = labs::plan(&document).unwrap_or_else(|issues| panic!("refused: {issues}"));
-        let recording = labs::simulation(&document, 1)
-            .with_budget(EVENT_BUDGET)
-            .run();
+        let recording = labs::simulation(&document, 1).with_budget(EVENT_BUDGET).run();
         experiment::judge(&plan, &recording)
     });
     for verdict in &summary.verdicts {
         let is_undecidable =
             summary.truncated.is_some() || verdict.says.starts_with("Nothing to check");
-        let expected = if is_undecidable {
-            Holds::Undecided
-        } else {
-            Holds::Yes
-        };
+        let expected = if is_undecidable { Holds::Undecided } else { Holds::Yes };
         assert_eq!(verdict.holds, expected, "{name}: {}", verdict.says);
         assert!(
             !verdict.says.contains("NaN") && !verdict.says.contains("inf"),
@@ -39,20 +33,15 @@ fn assert_terminates(name: &str, document: Document) {
         );
     }
     for metric in &summary.metrics {
-        assert!(
-            metric.value.is_none_or(f64::is_finite),
-            "{name}: {metric:?}"
-        );
+        assert!(metric.value.is_none_or(f64::is_finite), "{name}: {metric:?}");
     }
 }
 
 fn assert_all_terminate(cases: &[(&str, Value)]) {
     for (name, changes) in cases {
         let changes = changes.as_object().expect("a patch");
-        let changes: Vec<_> = changes
-            .iter()
-            .map(|(path, value)| (path.as_str(), value.clone()))
-            .collect();
+        let changes: Vec<_> =
+            changes.iter().map(|(path, value)| (path.as_str(), value.clone())).collect();
         assert_terminates(name, scenario_with(&changes));
     }
 }
@@ -60,36 +49,21 @@ fn assert_all_terminate(cases: &[(&str, Value)]) {
 #[test]
 fn empty_and_zero_valued_settings_terminate() {
     assert_all_terminate(&[
-        (
-            "no work",
-            json!({ "nodes.app.handlers.any": [{ "work": "0s" }] }),
-        ),
+        ("no work", json!({ "nodes.app.handlers.any": [{ "work": "0s" }] })),
         ("no steps", json!({ "nodes.app.handlers.any": [] })),
         ("no handlers", json!({ "nodes.app.handlers": {} })),
-        (
-            "no handler for writes",
-            json!({ "nodes.app.handlers": { "read": [{ "call": "db" }] } }),
-        ),
+        ("no handler for writes", json!({ "nodes.app.handlers": { "read": [{ "call": "db" }] } })),
         (
             "parallel calls of nobody",
             json!({ "nodes.app.handlers.any": [{ "parallel": [] }, { "call": "db" }] }),
         ),
-        (
-            "no policies",
-            json!({ "calls.app->db": {}, "calls.users->app": {} }),
-        ),
+        ("no policies", json!({ "calls.app->db": {}, "calls.users->app": {} })),
         (
             "no time at all",
             json!({ "network.latency": "0s", "nodes.db.read": "0s", "nodes.db.write": "0s", "nodes.db.fsync": "0s", "nodes.app.handlers.any": [{ "call": "db" }] }),
         ),
-        (
-            "no queue",
-            json!({ "nodes.app.queue": 0, "nodes.app.concurrency": 1 }),
-        ),
-        (
-            "one key",
-            json!({ "workload.users.mix": { "keys": 1, "skew": 5 } }),
-        ),
+        ("no queue", json!({ "nodes.app.queue": 0, "nodes.app.concurrency": 1 })),
+        ("one key", json!({ "workload.users.mix": { "keys": 1, "skew": 5 } })),
         (
             "markup for a label",
             json!({ "nodes.app.label": "<b onclick='x()'>&amp;\u{7}</b>", "title": "</script>" }),
@@ -101,10 +75,7 @@ fn empty_and_zero_valued_settings_terminate() {
 #[ignore = "slow: cargo xtask test"]
 fn extreme_overload_terminates() {
     assert_all_terminate(&[
-        (
-            "a million requests a second",
-            json!({ "workload.users.rate": "1000000/s" }),
-        ),
+        ("a million requests a second", json!({ "workload.users.rate": "1000000/s" })),
         (
             "a flood behind a cut that heals",
             json!({ "workload.users.rate": "1000000/s", "faults": [{ "fault": "cut", "at": "0s", "lasts": "100ms", "from": ["users"] }] }),
@@ -118,18 +89,12 @@ fn extreme_overload_terminates() {
             json!({ "calls.users->app": { "timeout": "10us", "retry": { "attempts": 100 } } }),
         ),
         ("a byte a second", json!({ "network.bandwidth": "1B" })),
-        (
-            "all is lost",
-            json!({ "network.loss": "100%", "network.retransmit": "1ms" }),
-        ),
+        ("all is lost", json!({ "network.loss": "100%", "network.retransmit": "1ms" })),
         (
             "work for an hour",
             json!({ "nodes.app.handlers.any": [{ "work": "1h" }], "nodes.app.concurrency": 1 }),
         ),
-        (
-            "a day",
-            json!({ "duration": "24h", "workload.users.rate": "1000/s" }),
-        ),
+        ("a day", json!({ "duration": "24h", "workload.users.rate": "1000/s" })),
         (
             "a nanosecond of a ramp to nothing",
             json!({ "workload.users.ramp": { "to": "0.001/s", "at": "1s", "over": "1ms" } }),
@@ -175,10 +140,7 @@ fn contradictory_faults_terminate() {
                 { "fault": "clock", "at": "0s", "target": "users", "offset": "24h", "rate": 10 },
             ])),
         ),
-        (
-            "after the end",
-            with_faults(json!([{ "fault": "crash", "at": "24h", "target": "db" }])),
-        ),
+        ("after the end", with_faults(json!([{ "fault": "crash", "at": "24h", "target": "db" }]))),
         (
             "on what is gone",
             with_faults(json!([{ "fault": "crash", "at": "1s", "target": "app/7" }])),
@@ -193,20 +155,12 @@ fn a_zero_delay_loop_stops_at_the_event_budget() {
         ("nodes.app.handlers.any", json!([{ "work": "0s" }])),
         ("network.latency", json!("0s")),
         ("calls", json!({})),
-        (
-            "workload.users",
-            json!({ "loop": "closed", "to": "app", "users": 3, "think": "0s" }),
-        ),
+        ("workload.users", json!({ "loop": "closed", "to": "app", "users": 3, "think": "0s" })),
     ]);
     let run: Run = with_timeout("a circle in no time", move || labs::run(&document, 1));
     let message = run.summary.truncated.expect("it ends before its time");
     assert!(message.contains("truncated at 0.000 s"), "{message}");
-    assert!(
-        run.summary
-            .verdicts
-            .iter()
-            .all(|verdict| verdict.holds == Holds::Undecided)
-    );
+    assert!(run.summary.verdicts.iter().all(|verdict| verdict.holds == Holds::Undecided));
 }
 
 /// A chain in which each service calls the next one twice: the calls of one request double at each step.
@@ -214,11 +168,7 @@ fn a_zero_delay_loop_stops_at_the_event_budget() {
 fn exponential_fan_out_terminates() {
     let mut scenario = super::valid_scenario();
     for index in 0..60 {
-        let callee_name = if index == 59 {
-            "db".to_owned()
-        } else {
-            format!("s{}", index + 1)
-        };
+        let callee_name = if index == 59 { "db".to_owned() } else { format!("s{}", index + 1) };
         scenario["nodes"][format!("s{index}")] = json!({ "kind": "service", "handlers": { "any": [{ "call": callee_name }, { "call": callee_name }] } });
     }
     scenario["workload"]["users"]["to"] = json!("s0");
@@ -261,10 +211,7 @@ fn one_region_per_process_terminates() {
     assert_terminates_or_is_refused(
         "regions",
         scenario_with(&[
-            (
-                "nodes.app",
-                zoned_service(zones("x"), json!({ "any": [{ "call": "b" }] })),
-            ),
+            ("nodes.app", zoned_service(zones("x"), json!({ "any": [{ "call": "b" }] }))),
             ("nodes.b", zoned_service(zones("y"), json!({ "any": [] }))),
         ]),
     );
@@ -281,10 +228,7 @@ fn a_thousand_partitions_terminate() {
         "cuts",
         scenario_with(&[
             ("nodes.app", large_service),
-            (
-                "nodes.b",
-                json!({ "kind": "service", "replicas": 200, "handlers": {} }),
-            ),
+            ("nodes.b", json!({ "kind": "service", "replicas": 200, "handlers": {} })),
             ("faults", json!(partitions)),
         ]),
     );
@@ -299,10 +243,7 @@ fn a_thousand_set_faults_on_a_million_keys_terminate() {
     assert_terminates_or_is_refused(
         "settings",
         scenario_with(&[
-            (
-                "workload.users.mix",
-                json!({ "keys": 1_000_000, "skew": 1 }),
-            ),
+            ("workload.users.mix", json!({ "keys": 1_000_000, "skew": 1 })),
             ("faults", json!(faults)),
         ]),
     );

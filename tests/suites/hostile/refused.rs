@@ -23,17 +23,11 @@ fn expect_errors(name: &str, document: &Document) -> Vec<Issue> {
 /// Applies the changes in the row's `set`, and asserts that an error at the path `at` contains every phrase in `says`.
 fn assert_refused(row: &Value) {
     let settings = row["set"].as_object().into_iter().flatten();
-    let changes: Vec<_> = settings
-        .map(|(path, value)| (path.as_str(), value.clone()))
-        .collect();
+    let changes: Vec<_> = settings.map(|(path, value)| (path.as_str(), value.clone())).collect();
     let name: String = row["set"].to_string().chars().take(200).collect();
     let issues = expect_errors(&name, &scenario_with(&changes));
-    let phrases: Vec<_> = row["says"]
-        .as_array()
-        .expect("words")
-        .iter()
-        .filter_map(Value::as_str)
-        .collect();
+    let phrases: Vec<_> =
+        row["says"].as_array().expect("words").iter().filter_map(Value::as_str).collect();
     let is_expected = |issue: &Issue| {
         row["at"] == *issue.path && phrases.iter().all(|word| issue.problem.contains(word))
     };
@@ -52,11 +46,7 @@ fn every_listed_invalid_scenario_is_refused() {
     let table: Value =
         serde_json::from_str(include_str!("refused.json")).expect("the table is JSON");
     let groups = table.as_object().expect("groups of rows");
-    let rows: Vec<_> = groups
-        .values()
-        .filter_map(Value::as_array)
-        .flatten()
-        .collect();
+    let rows: Vec<_> = groups.values().filter_map(Value::as_array).flatten().collect();
     assert!(rows.len() > 80, "the table is there");
     rows.into_iter().for_each(assert_refused);
 }
@@ -64,26 +54,14 @@ fn every_listed_invalid_scenario_is_refused() {
 #[test]
 fn invalid_names_are_refused() {
     let (markup, long_name) = ("<script>alert(1)</script>", "a".repeat(5000));
-    for name in [
-        markup,
-        "a\u{7}b",
-        "a\nb",
-        "",
-        &long_name,
-        "App",
-        "ap p",
-        "\u{202e}app",
-        "app\u{0}",
-    ] {
+    for name in
+        [markup, "a\u{7}b", "a\nb", "", &long_name, "App", "ap p", "\u{202e}app", "app\u{0}"]
+    {
         let mut scenario = valid_scenario();
         scenario["nodes"][name] = json!({ "kind": "store" });
         let issues = expect_errors(name, &Document::from_value(scenario).expect("an object"));
         assert!(issues[0].path.starts_with("nodes"), "{:?}", issues[0]);
-        assert!(
-            issues[0].problem.contains("1 to 40 characters from a-z"),
-            "{:?}",
-            issues[0]
-        );
+        assert!(issues[0].problem.contains("1 to 40 characters from a-z"), "{:?}", issues[0]);
     }
 }
 
@@ -122,36 +100,21 @@ fn control_characters_and_huge_values_are_refused() {
 #[test]
 fn oversized_scenarios_are_refused() {
     let repeated_nodes = |count: usize, node: &Value| -> Map<String, Value> {
-        (0..count)
-            .map(|index| (format!("n{index}"), node.clone()))
-            .collect()
+        (0..count).map(|index| (format!("n{index}"), node.clone())).collect()
     };
     let store = json!({ "kind": "store" });
     let large_service = json!({ "kind": "service", "replicas": 200 });
     let fault = json!({ "fault": "pause", "at": "1s", "target": "db" });
     let mut nodes = repeated_nodes(11, &large_service);
-    nodes.extend(
-        valid_scenario()["nodes"]
-            .as_object()
-            .expect("nodes")
-            .clone(),
-    );
+    nodes.extend(valid_scenario()["nodes"].as_object().expect("nodes").clone());
     let too_many_links = json!({
         "nodes.app": { "kind": "service", "replicas": 200, "handlers": { "any": [{ "parallel": ["b", "c"] }] } },
         "nodes.b": large_service, "nodes.c": { "kind": "service", "replicas": 60 },
     });
     for (changes, path, phrase) in [
-        (
-            json!({ "nodes": repeated_nodes(201, &store) }),
-            "nodes",
-            "nodes, found 201",
-        ),
+        (json!({ "nodes": repeated_nodes(201, &store) }), "nodes", "nodes, found 201"),
         (json!({ "nodes": nodes }), "nodes", "found 2203"),
-        (
-            json!({ "faults": vec![fault; 1001] }),
-            "faults",
-            "found 1001",
-        ),
+        (json!({ "faults": vec![fault; 1001] }), "faults", "found 1001"),
         (too_many_links, "calls.app->c", "at most 100000 links"),
     ] {
         assert_refused(&json!({ "set": changes, "at": path, "says": [phrase, "expected"] }));
@@ -172,10 +135,7 @@ const MALFORMED_INPUTS: [(&str, &str); 14] = [
     ("{\"v\":\"1\"}", "not a version"),
     ("{\"v\":1e400}", "invalid JSON"),
     ("{\"v\":NaN}", "invalid JSON"),
-    (
-        "{\"v\":1}",
-        "nodes: expected a value for this required key, found nothing",
-    ),
+    ("{\"v\":1}", "nodes: expected a value for this required key, found nothing"),
     ("{\"v\":1,\"nodes\":{},\"workload\":1e400}", "invalid JSON"),
 ];
 
@@ -204,10 +164,7 @@ fn malformed_text_is_refused() {
 #[test]
 fn a_truncated_preset_is_refused() {
     let text = presets::first().text.trim_end();
-    for end in (0..text.len())
-        .step_by(7)
-        .filter(|end| text.is_char_boundary(*end))
-    {
+    for end in (0..text.len()).step_by(7).filter(|end| text.is_char_boundary(*end)) {
         let issues = parse_and_plan(&text[..end])
             .err()
             .unwrap_or_else(|| panic!("accepted: the first {end} bytes"));

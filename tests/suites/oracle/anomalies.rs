@@ -16,15 +16,8 @@ const REGISTER: Model = Model::RwRegister { initial: None };
 fn parse_serial_history(model: Model, text: &str) -> History {
     let parse_op = |word: &str| {
         let key = usize::from(word.as_bytes()[1] - b'x');
-        let values: Vec<u32> = word
-            .chars()
-            .filter_map(|digit| digit.to_digit(10))
-            .collect();
-        if word.starts_with('w') {
-            Op::Write(key, values[0])
-        } else {
-            Op::Read(key, values)
-        }
+        let values: Vec<u32> = word.chars().filter_map(|digit| digit.to_digit(10)).collect();
+        if word.starts_with('w') { Op::Write(key, values[0]) } else { Op::Read(key, values) }
     };
     let parse_transaction = |(text, index): (&str, u32)| {
         let words: Vec<&str> = text.split_whitespace().collect();
@@ -42,10 +35,7 @@ fn parse_serial_history(model: Model, text: &str) -> History {
         Transaction { timing, ops }
     };
     let transactions = text.split(';').zip(0..).map(parse_transaction).collect();
-    History {
-        model,
-        transactions,
-    }
+    History { model, transactions }
 }
 
 /// Verdicts come in groups for read uncommitted, read committed, snapshot isolation and serializable; each group has the
@@ -98,31 +88,11 @@ fn textbook_anomalies_get_their_published_verdicts() {
 #[test]
 fn correct_databases_satisfy_their_level() {
     let databases = [
-        (
-            CommitOrder::RealTime,
-            ReadVisibility::Latest,
-            "strict-serializable",
-        ),
-        (
-            CommitOrder::Skewed,
-            ReadVisibility::Latest,
-            "strong-session-serializable",
-        ),
-        (
-            CommitOrder::Arbitrary,
-            ReadVisibility::Latest,
-            "serializable",
-        ),
-        (
-            CommitOrder::Arbitrary,
-            ReadVisibility::Snapshot,
-            "snapshot-isolation",
-        ),
-        (
-            CommitOrder::RealTime,
-            ReadVisibility::Snapshot,
-            "strong-read-committed",
-        ),
+        (CommitOrder::RealTime, ReadVisibility::Latest, "strict-serializable"),
+        (CommitOrder::Skewed, ReadVisibility::Latest, "strong-session-serializable"),
+        (CommitOrder::Arbitrary, ReadVisibility::Latest, "serializable"),
+        (CommitOrder::Arbitrary, ReadVisibility::Snapshot, "snapshot-isolation"),
+        (CommitOrder::RealTime, ReadVisibility::Snapshot, "strong-read-committed"),
     ];
     for seed in 0..500 {
         for (clock, reads, name) in databases {
@@ -145,9 +115,8 @@ fn each_level_implies_the_weaker_ones() {
         let model = rng.pick(&[LIST, REGISTER]);
         let history = generator::random_history(rng, model, ValueUniqueness::Unique);
         let verdicts = LEVELS.map(|(name, level)| (name, level, expected_verdict(&history, level)));
-        for (name, strong_level, _) in verdicts
-            .iter()
-            .filter(|(.., verdict)| *verdict == OracleVerdict::Valid)
+        for (name, strong_level, _) in
+            verdicts.iter().filter(|(.., verdict)| *verdict == OracleVerdict::Valid)
         {
             for (weak_name, weak_level, actual) in verdicts {
                 let is_implied = weak_level.0 <= strong_level.0 && weak_level.1 <= strong_level.1;

@@ -69,9 +69,7 @@ pub(super) fn random_workload(rng: &mut Dice, model: Model, values: ValueUniquen
         let read_all = (0..key_count).map(|key| (key, false));
         let accesses: Vec<(usize, bool)> = match rng.between(0, 7) {
             0 => read_all.collect(),
-            1 | 2 => read_all
-                .chain([(random_index(rng, key_count), true)])
-                .collect(),
+            1 | 2 => read_all.chain([(random_index(rng, key_count), true)]).collect(),
             3 => (0..key_count).map(|key| (key, true)).collect(),
             _ => (0..rng.between(1, 4))
                 .map(|_| (random_index(rng, key_count), rng.chance(0.5)))
@@ -88,10 +86,7 @@ pub(super) fn random_workload(rng: &mut Dice, model: Model, values: ValueUniquen
         let ops = accesses.into_iter().map(to_op).collect();
         transactions.push(Transaction { timing, ops });
     }
-    History {
-        model,
-        transactions,
-    }
+    History { model, transactions }
 }
 
 /// Commits the transactions atomically, one after another, and fills in their reads.
@@ -103,22 +98,19 @@ pub(super) fn execute_serially(
 ) {
     let model = history.model;
     let skews: Vec<u32> = (0..4).map(|_| rng.between(0, 200)).collect();
-    history
-        .transactions
-        .sort_by_cached_key(|transaction| match clock {
-            CommitOrder::RealTime => transaction.timing.pick_linearization_point(rng),
-            CommitOrder::Skewed => {
-                transaction.timing.pick_linearization_point(rng)
-                    + skews[transaction.timing.process as usize % skews.len()]
-            }
-            CommitOrder::Arbitrary => rng.between(0, 1000),
-        });
+    history.transactions.sort_by_cached_key(|transaction| match clock {
+        CommitOrder::RealTime => transaction.timing.pick_linearization_point(rng),
+        CommitOrder::Skewed => {
+            transaction.timing.pick_linearization_point(rng)
+                + skews[transaction.timing.process as usize % skews.len()]
+        }
+        CommitOrder::Arbitrary => rng.between(0, 1000),
+    });
     let mut states = vec![model.initial_state()];
     let mut committed: Vec<Transaction> = Vec::new();
     for transaction in &mut history.transactions {
-        let last_conflict = committed
-            .iter()
-            .rposition(|earlier| earlier.conflicts_with(transaction));
+        let last_conflict =
+            committed.iter().rposition(|earlier| earlier.conflicts_with(transaction));
         let oldest_snapshot = match reads {
             ReadVisibility::Latest => committed.len(),
             ReadVisibility::Snapshot => last_conflict.map_or(0, |position| position + 1),
@@ -149,16 +141,10 @@ fn execute_interleaved(rng: &mut Dice, history: &mut History) {
     let mut steps = Vec::new();
     for (owner, transaction) in history.transactions.iter().enumerate() {
         let ops = transaction.ops.iter();
-        let mut times: Vec<u32> = ops
-            .map(|_| transaction.timing.pick_linearization_point(rng))
-            .collect();
+        let mut times: Vec<u32> =
+            ops.map(|_| transaction.timing.pick_linearization_point(rng)).collect();
         times.sort_unstable();
-        steps.extend(
-            times
-                .into_iter()
-                .enumerate()
-                .map(|(op, time)| (time, owner, op)),
-        );
+        steps.extend(times.into_iter().enumerate().map(|(op, time)| (time, owner, op)));
     }
     steps.sort_unstable();
     let mut state = history.model.initial_state();
@@ -173,10 +159,8 @@ fn execute_interleaved(rng: &mut Dice, history: &mut History) {
 /// Corrupts one read.
 fn corrupt_read(rng: &mut Dice, history: &mut History) {
     let original = history.clone();
-    let ok_transactions = history
-        .transactions
-        .iter_mut()
-        .filter(|transaction| transaction.timing.is_ok());
+    let ok_transactions =
+        history.transactions.iter_mut().filter(|transaction| transaction.timing.is_ok());
     let mut reads: Vec<_> = ok_transactions
         .flat_map(|transaction| &mut transaction.ops)
         .filter_map(|op| match op {
@@ -190,9 +174,8 @@ fn corrupt_read(rng: &mut Dice, history: &mut History) {
     let (key, version) = reads.swap_remove(random_index(rng, reads.len()));
     // The candidate values include aborted, intermediate and future writes, and elements already in the list.
     let transactions = original.transactions.iter();
-    let written_values: Vec<u32> = transactions
-        .flat_map(|transaction| values_written_to(&transaction.ops, key))
-        .collect();
+    let written_values: Vec<u32> =
+        transactions.flat_map(|transaction| values_written_to(&transaction.ops, key)).collect();
     let value = if written_values.is_empty() || rng.chance(0.2) {
         rng.pick(&[0, 99])
     } else {

@@ -45,22 +45,13 @@ pub(super) const LEVELS: [(&str, Level); 14] = {
     use OrderConstraint::{Any, RealTime, Session};
     [
         ("read-uncommitted", Level(ReadUncommitted, Any)),
-        (
-            "strong-session-read-uncommitted",
-            Level(ReadUncommitted, Session),
-        ),
+        ("strong-session-read-uncommitted", Level(ReadUncommitted, Session)),
         ("strong-read-uncommitted", Level(ReadUncommitted, RealTime)),
         ("read-committed", Level(ReadCommitted, Any)),
-        (
-            "strong-session-read-committed",
-            Level(ReadCommitted, Session),
-        ),
+        ("strong-session-read-committed", Level(ReadCommitted, Session)),
         ("strong-read-committed", Level(ReadCommitted, RealTime)),
         ("snapshot-isolation", Level(Snapshot, Any)),
-        (
-            "strong-session-snapshot-isolation",
-            Level(Snapshot, Session),
-        ),
+        ("strong-session-snapshot-isolation", Level(Snapshot, Session)),
         ("strong-snapshot-isolation", Level(Snapshot, RealTime)),
         ("repeatable-read", Level(Serializable, Any)),
         ("serializable", Level(Serializable, Any)),
@@ -91,11 +82,7 @@ enum IsolationDefinition {
 }
 
 pub(super) fn expected_verdict(history: &History, level: Level) -> OracleVerdict {
-    if !history
-        .transactions
-        .iter()
-        .any(|transaction| transaction.timing.is_ok())
-    {
+    if !history.transactions.iter().any(|transaction| transaction.timing.is_ok()) {
         OracleVerdict::NothingToCheck
     } else if is_valid(history, level, IsolationDefinition::Strict) {
         OracleVerdict::Valid
@@ -111,18 +98,11 @@ pub(super) fn expected_verdict(history: &History, level: Level) -> OracleVerdict
 fn is_valid(history: &History, level: Level, definition: IsolationDefinition) -> bool {
     let with_outcome = |outcome| -> Vec<&Transaction> {
         let transactions = history.transactions.iter();
-        transactions
-            .filter(|transaction| transaction.timing.outcome == outcome)
-            .collect()
+        transactions.filter(|transaction| transaction.timing.outcome == outcome).collect()
     };
     subsets(&with_outcome(Outcome::Info)).any(|mut committed| {
         committed.extend(with_outcome(Outcome::Ok));
-        let execution = Execution {
-            history,
-            level,
-            definition,
-            committed: &committed,
-        };
+        let execution = Execution { history, level, definition, committed: &committed };
         execution.has_valid_order()
     })
 }
@@ -142,15 +122,12 @@ impl Execution<'_> {
         self.history.reads().all(is_possible)
             && any_permutation(self.committed, &|prefix, rest| {
                 let (last, earlier) = prefix.split_last().expect("a non-empty prefix");
-                !rest
-                    .iter()
-                    .any(|later| order.must_precede(later.timing, last.timing))
+                !rest.iter().any(|later| order.must_precede(later.timing, last.timing))
                     && match isolation {
                         Isolation::Serializable => self.reads_match(last, earlier),
                         Isolation::Snapshot => self.has_snapshot(last, earlier),
                         Isolation::ReadCommitted => {
-                            last.reads()
-                                .all(|read| self.reads_committed(&read, earlier))
+                            last.reads().all(|read| self.reads_committed(&read, earlier))
                                 && self.lists_match_order(prefix)
                         }
                         Isolation::ReadUncommitted => self.lists_match_order(prefix),
@@ -172,9 +149,8 @@ impl Execution<'_> {
     fn visible_version(&self, key: usize, visible: &[&Transaction]) -> Vec<u32> {
         let model = self.history.model;
         let mut version = model.initial_value().into_iter().collect();
-        let values = visible
-            .iter()
-            .flat_map(|transaction| values_written_to(&transaction.ops, key));
+        let values =
+            visible.iter().flat_map(|transaction| values_written_to(&transaction.ops, key));
         values.for_each(|value| model.write(&mut version, value));
         version
     }
@@ -196,12 +172,8 @@ impl Execution<'_> {
         let is_own_write = |value: &u32| {
             values_written_to(read.earlier_ops, read.key).any(|written| written == *value)
         };
-        let local_writes = read
-            .version
-            .iter()
-            .rev()
-            .take_while(|value| is_own_write(value))
-            .count();
+        let local_writes =
+            read.version.iter().rev().take_while(|value| is_own_write(value)).count();
         let foreign_writes = &read.version[..read.version.len() - local_writes];
         local_writes > 0 && self.history.model != Model::ListAppend
             || (0..=earlier.len())
@@ -217,9 +189,7 @@ impl Execution<'_> {
                 let order = prefix
                     .iter()
                     .flat_map(|transaction| values_written_to(&transaction.ops, read.key));
-                elements
-                    .zip(order)
-                    .all(|(actual, expected)| actual == expected)
+                elements.zip(order).all(|(actual, expected)| actual == expected)
                     || self.lacks_version_order(read.key)
             })
     }
@@ -234,9 +204,7 @@ impl Execution<'_> {
     }
 
     fn is_committed(&self, key: usize, value: u32) -> bool {
-        self.committed
-            .iter()
-            .any(|transaction| transaction.writes_value(key, value))
+        self.committed.iter().any(|transaction| transaction.writes_value(key, value))
     }
 
     /// Checks the conditions on a read that do not depend on the commit order.
@@ -245,9 +213,7 @@ impl Execution<'_> {
         let transactions = &self.history.transactions;
         let is_written = |(index, value): (usize, &u32)| {
             !version[..index].contains(value)
-                && transactions
-                    .iter()
-                    .any(|transaction| transaction.writes_value(key, *value))
+                && transactions.iter().any(|transaction| transaction.writes_value(key, *value))
         };
         let version_exists = version == self.visible_version(key, &[])
             || !version.is_empty() && version.iter().enumerate().all(is_written);
@@ -262,16 +228,12 @@ impl Execution<'_> {
         let mut local_writes = Vec::new();
         values_written_to(read.earlier_ops, key)
             .for_each(|value| model.write(&mut local_writes, value));
-        let count_writes = |ops, value| {
-            values_written_to(ops, key)
-                .filter(|written| *written == value)
-                .count()
-        };
+        let count_writes =
+            |ops, value| values_written_to(ops, key).filter(|written| *written == value).count();
         let is_future = |value: &u32| {
             let transactions = self.history.transactions.iter();
-            let total_writes: usize = transactions
-                .map(|transaction| count_writes(&transaction.ops, *value))
-                .sum();
+            let total_writes: usize =
+                transactions.map(|transaction| count_writes(&transaction.ops, *value)).sum();
             model.initial_value() != Some(*value)
                 && total_writes == count_writes(read.later_ops, *value)
         };
@@ -285,15 +247,11 @@ impl Execution<'_> {
                 writer.writes_value(read.key, **value) && !self.is_committed(read.key, **value)
             };
             let dirty_count = read.version.iter().filter(is_dirty).count();
-            let append_prefix: Vec<u32> = values_written_to(&writer.ops, read.key)
-                .take(dirty_count)
-                .collect();
+            let append_prefix: Vec<u32> =
+                values_written_to(&writer.ops, read.key).take(dirty_count).collect();
             dirty_count == 0
                 || writer.timing.outcome == Outcome::Fail
-                    && read
-                        .version
-                        .windows(dirty_count)
-                        .any(|window| window == append_prefix)
+                    && read.version.windows(dirty_count).any(|window| window == append_prefix)
         };
         self.history.model != Model::ListAppend || self.history.transactions.iter().all(is_orderly)
     }

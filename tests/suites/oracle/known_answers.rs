@@ -26,22 +26,14 @@ fn find_anomalies(transactions: &str, level: &str) -> String {
     let operations = transactions.split(';').map(|transaction| {
         let (completion, operations) =
             transaction.split_at(transaction.find('[').expect("an operation"));
-        let completion = if completion.trim().is_empty() {
-            "ok"
-        } else {
-            completion.trim()
-        };
+        let completion = if completion.trim().is_empty() { "ok" } else { completion.trim() };
         format!("{completion} txn [{operations}]")
     });
     let text = edn_history(&operations.collect::<Vec<_>>().join(";"));
     let level = level.parse().expect("a known level");
     let report = check(text.as_bytes(), &Question::default(), Some(level), |_| {});
     let report = report.expect("a well-formed history");
-    let expected = if report.anomalies.is_empty() {
-        Holds::Yes
-    } else {
-        Holds::No
-    };
+    let expected = if report.anomalies.is_empty() { Holds::Yes } else { Holds::No };
     assert_eq!(report.judged.holds(), expected, "{transactions}");
     report.anomalies.join(" ")
 }
@@ -55,22 +47,10 @@ fn every_element_of_a_list_is_validated() {
         ("garbage-read", "[:append x 1]; [:r x [7 1]]"),
         ("future-read", "[:r x [1]] [:append x 1]"),
         ("internal", "[:append x 1] [:r x [1 2]]; [:append x 2]"),
-        (
-            "incompatible-order",
-            "[:append x 1] [:append x 2]; [:r x [2]]",
-        ),
-        (
-            "incompatible-order",
-            "[:append x 1] [:append x 2]; [:r x [2 1]]",
-        ),
-        (
-            "incompatible-order",
-            "[:append x 1]; [:append x 2]; [:r x [1]]; [:r x [2]]",
-        ),
-        (
-            "G0",
-            "[:append x 1] [:append x 2]; [:append x 3]; [:r x [1 3 2]]",
-        ),
+        ("incompatible-order", "[:append x 1] [:append x 2]; [:r x [2]]"),
+        ("incompatible-order", "[:append x 1] [:append x 2]; [:r x [2 1]]"),
+        ("incompatible-order", "[:append x 1]; [:append x 2]; [:r x [1]]; [:r x [2]]"),
+        ("G0", "[:append x 1] [:append x 2]; [:append x 3]; [:r x [1 3 2]]"),
     ] {
         assert_eq!(find_anomalies(transactions, "read-committed"), expected);
     }
@@ -78,12 +58,7 @@ fn every_element_of_a_list_is_validated() {
 
 /// An anomaly, the weakest level that forbids it, a level that allows it, and transactions that show it.
 const CYCLE_ANOMALIES: [(&str, &str, &str, &str); 10] = [
-    (
-        "G1c",
-        "read-committed",
-        "read-uncommitted",
-        "[:w x 1] [:r y 2]; [:w y 2] [:r x 1]",
-    ),
+    ("G1c", "read-committed", "read-uncommitted", "[:w x 1] [:r y 2]; [:w y 2] [:r x 1]"),
     (
         "lost-update",
         "snapshot-isolation",
@@ -126,12 +101,7 @@ const CYCLE_ANOMALIES: [(&str, &str, &str, &str); 10] = [
         "serializable",
         "[:append x 1]; [:append x 2]; [:r x [2 1]]",
     ),
-    (
-        "G1c-realtime",
-        "strong-read-committed",
-        "serializable",
-        "[:r x 1]; [:w x 1]",
-    ),
+    ("G1c-realtime", "strong-read-committed", "serializable", "[:r x 1]; [:w x 1]"),
     (
         "G-single-process",
         "strong-session-snapshot-isolation",
@@ -143,16 +113,8 @@ const CYCLE_ANOMALIES: [(&str, &str, &str, &str); 10] = [
 #[test]
 fn cycles_have_the_names_that_elle_gives_them() {
     for (expected, forbidding_level, allowing_level, transactions) in CYCLE_ANOMALIES {
-        assert_eq!(
-            find_anomalies(transactions, forbidding_level),
-            expected,
-            "{transactions}"
-        );
-        assert_eq!(
-            find_anomalies(transactions, allowing_level),
-            "",
-            "{transactions}"
-        );
+        assert_eq!(find_anomalies(transactions, forbidding_level), expected, "{transactions}");
+        assert_eq!(find_anomalies(transactions, allowing_level), "", "{transactions}");
     }
 }
 
@@ -176,15 +138,10 @@ fn check_operations(
     operations: &str,
     configure: impl Fn(&mut Question),
 ) -> Result<Holds, String> {
-    let mut question = Question {
-        judge: Some(model.parse()?),
-        ..Question::default()
-    };
+    let mut question = Question { judge: Some(model.parse()?), ..Question::default() };
     configure(&mut question);
     let check_result = judge(edn_history(operations).as_bytes(), &question, |_| {});
-    check_result
-        .map(|judged| judged.holds())
-        .map_err(|issue| issue.problem)
+    check_result.map(|judged| judged.holds()).map_err(|issue| issue.problem)
 }
 
 /// Each model with an example write and a read that observes the write.
@@ -206,11 +163,7 @@ const MODEL_EXAMPLES: [(&str, &str, &str); 11] = [
 fn no_model_passes_without_a_successful_read() {
     for (model, write, read) in MODEL_EXAMPLES {
         let verdict = |operations: String| check_operations(model, &operations, |_| {});
-        let second_read = if model == "cas-register" {
-            "read 2"
-        } else {
-            read
-        };
+        let second_read = if model == "cas-register" { "read 2" } else { read };
         assert_eq!(
             verdict(format!("ok {write}; ok {read}; ok {second_read}")),
             Ok(Holds::Yes),
@@ -222,40 +175,19 @@ fn no_model_passes_without_a_successful_read() {
             format!("info {write}; info {read}"),
             format!("fail {write}; info {read}"),
         ] {
-            assert_eq!(
-                verdict(operations.clone()),
-                Ok(Holds::Undecided),
-                "{model}: {operations}"
-            );
+            assert_eq!(verdict(operations.clone()), Ok(Holds::Undecided), "{model}: {operations}");
         }
     }
-    assert_eq!(
-        check_operations("mutex", "fail acquire nil", |_| {}),
-        Ok(Holds::Undecided)
-    );
+    assert_eq!(check_operations("mutex", "fail acquire nil", |_| {}), Ok(Holds::Undecided));
 }
 
 #[test]
 fn no_workload_passes_an_empty_history() {
     for (_, model) in WORKLOADS {
-        assert!(
-            MODEL_EXAMPLES.iter().any(|(name, ..)| *name == model),
-            "{model}"
-        );
-        let question = Question {
-            judge: model.parse().ok(),
-            ..Question::default()
-        };
-        let check_result = judge(
-            b"{:process :nemesis, :type :info, :f :start}",
-            &question,
-            |_| {},
-        );
-        assert_eq!(
-            check_result.expect("well-formed").holds(),
-            Holds::Undecided,
-            "{model}"
-        );
+        assert!(MODEL_EXAMPLES.iter().any(|(name, ..)| *name == model), "{model}");
+        let question = Question { judge: model.parse().ok(), ..Question::default() };
+        let check_result = judge(b"{:process :nemesis, :type :info, :f :start}", &question, |_| {});
+        assert_eq!(check_result.expect("well-formed").holds(), Holds::Undecided, "{model}");
     }
 }
 
@@ -280,10 +212,7 @@ fn reads_that_could_not_have_failed_are_inconclusive() {
 #[test]
 fn a_long_fork_read_of_a_failed_write_fails() {
     let operations = "fail txn [[:w x 1]]; ok txn [[:r x 1] [:r y nil]]";
-    assert_eq!(
-        check_operations("long-fork", operations, |_| {}),
-        Ok(Holds::No)
-    );
+    assert_eq!(check_operations("long-fork", operations, |_| {}), Ok(Holds::No));
 }
 
 #[test]
@@ -295,16 +224,8 @@ fn the_initial_value_is_honoured_or_refused() {
         ("counter", "ok add 1; ok read 6", "ok add 1; ok read 1"),
         ("bank", "ok read {0 3, 1 7}", "ok read {0 3, 1 6}"),
     ] {
-        assert_eq!(
-            check_operations(model, valid, set_initial_five),
-            Ok(Holds::Yes),
-            "{model}"
-        );
-        assert_eq!(
-            check_operations(model, invalid, set_initial_five),
-            Ok(Holds::No),
-            "{model}"
-        );
+        assert_eq!(check_operations(model, valid, set_initial_five), Ok(Holds::Yes), "{model}");
+        assert_eq!(check_operations(model, invalid, set_initial_five), Ok(Holds::No), "{model}");
     }
     for model in ["list-append", "long-fork", "set", "queue", "mutex"] {
         let error = check_operations(model, "ok read nil", set_initial_five).expect_err(model);
@@ -314,11 +235,8 @@ fn the_initial_value_is_honoured_or_refused() {
             "{error}"
         );
     }
-    let ambiguous_result = check_operations(
-        "rw-register",
-        "ok txn [[:w x 5]]; ok txn [[:r x 5]]",
-        set_initial_five,
-    );
+    let ambiguous_result =
+        check_operations("rw-register", "ok txn [[:w x 5]]; ok txn [[:r x 5]]", set_initial_five);
     assert!(ambiguous_result.is_err_and(|problem| problem.contains("other than the initial 5")));
 }
 
@@ -329,13 +247,9 @@ fn other_options_are_honoured_or_refused() {
         let operations = format!("ok {write}; ok {read}");
         let is_refused =
             |configure: fn(&mut Question)| check_operations(model, &operations, configure).is_err();
-        assert!(is_refused(
-            |question| question.options.failed_cas = FailedCas::NoEffect
-        ));
+        assert!(is_refused(|question| question.options.failed_cas = FailedCas::NoEffect));
         assert!(is_refused(|question| question.reading.keys = Keys::Tuples));
-        assert!(is_refused(
-            |question| question.reading.read_value = Some("result".into())
-        ));
+        assert!(is_refused(|question| question.reading.read_value = Some("result".into())));
         if !is_refused(nil_as_unknown) {
             let missed_own_write =
                 format!("ok {}; ok {read}", write.replace("]]", "] [:r x nil]]"));
@@ -356,16 +270,9 @@ fn other_options_are_honoured_or_refused() {
 #[test]
 fn a_completion_that_drops_the_operations_is_refused() {
     let text = b"{:type :invoke, :value [[:w x 1]]} {:type :ok, :value nil}";
-    let question = Question {
-        judge: "rw-register".parse().ok(),
-        ..Question::default()
-    };
+    let question = Question { judge: "rw-register".parse().ok(), ..Question::default() };
     let error = judge(text, &question, |_| {}).expect_err("the write is missing");
-    assert!(
-        error
-            .problem
-            .contains("the same micro-operations as its invocation")
-    );
+    assert!(error.problem.contains("the same micro-operations as its invocation"));
 }
 
 #[test]
@@ -381,16 +288,8 @@ fn operations_that_touch_in_time_are_concurrent() {
             format!("{{:process {process}, :type :{kind}, :value [{operation}], :time {time}}}\n")
         });
         let level = "strict-serializable".parse().ok();
-        let report = check(
-            events.concat().as_bytes(),
-            &Question::default(),
-            level,
-            |_| {},
-        );
+        let report = check(events.concat().as_bytes(), &Question::default(), level, |_| {});
         report.expect("well-formed").judged.holds()
     };
-    assert_eq!(
-        [verdict_for_reader(1), verdict_for_reader(0)],
-        [Holds::Yes, Holds::No]
-    );
+    assert_eq!([verdict_for_reader(1), verdict_for_reader(0)], [Holds::Yes, Holds::No]);
 }

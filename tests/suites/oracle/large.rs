@@ -73,17 +73,15 @@ impl Database {
                     ClientState::Invoked(operations, commits)
                 }
                 ClientState::Invoked(operations, start) => {
-                    let writes = operations
-                        .iter()
-                        .filter_map(|(key, value)| Some((*key, (*value)?)));
+                    let writes =
+                        operations.iter().filter_map(|(key, value)| Some((*key, (*value)?)));
                     let mut snapshot = if self.uses_snapshots { *start } else { commits };
                     if writes.clone().next().is_none() {
                         snapshot = snapshot.saturating_sub(rng.between(0, self.max_missed_commits));
                     }
                     let result = self.results_as_edn(operations, &versions, snapshot);
-                    let mut latest_versions = writes
-                        .clone()
-                        .filter_map(|(key, _)| versions.get(&key)?.last());
+                    let mut latest_versions =
+                        writes.clone().filter_map(|(key, _)| versions.get(&key)?.last());
                     let completion_type = if latest_versions.any(|(commit, _)| *commit > snapshot) {
                         "fail"
                     } else {
@@ -166,10 +164,7 @@ fn a_strictly_serializable_database_passes() {
 
 #[test]
 fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
-    let database = Database {
-        process_count: 50,
-        ..REGISTER_DATABASE
-    };
+    let database = Database { process_count: 50, ..REGISTER_DATABASE };
     assert_verdicts(database, &[("serializable", Holds::Yes)]);
 }
 
@@ -177,10 +172,7 @@ fn blind_writes_of_fifty_concurrent_processes_are_ordered() {
 #[ignore = "slow: cargo xtask test"]
 fn stale_reads_are_serializable_but_not_strictly() {
     for database in database_variants() {
-        let stale_database = Database {
-            max_missed_commits: 50,
-            ..database
-        };
+        let stale_database = Database { max_missed_commits: 50, ..database };
         let verdicts = [
             ("serializable", Holds::Yes),
             ("strong-session-serializable", Holds::No),
@@ -194,12 +186,8 @@ fn stale_reads_are_serializable_but_not_strictly() {
 #[ignore = "slow: cargo xtask test"]
 fn snapshots_pass_snapshot_isolation_and_show_write_skew() {
     for (is_list, keys) in [(false, 10), (true, 10)] {
-        let database = Database {
-            is_list,
-            key_count: keys,
-            uses_snapshots: true,
-            ..REGISTER_DATABASE
-        };
+        let database =
+            Database { is_list, key_count: keys, uses_snapshots: true, ..REGISTER_DATABASE };
         let verdicts = [
             ("strong-snapshot-isolation", Holds::Yes),
             ("snapshot-isolation", Holds::Yes),
@@ -229,11 +217,7 @@ fn evidence_size(report: &Report) -> usize {
 
 #[test]
 fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
-    let fractured_read = [
-        "[:w a 1] [:w b 1]",
-        "[:w a 2] [:w b 2]",
-        "[:r a 1] [:r b 2]",
-    ];
+    let fractured_read = ["[:w a 1] [:w b 1]", "[:w a 2] [:w b 2]", "[:r a 1] [:r b 2]"];
     let history = REGISTER_DATABASE.generate_history(1)
         + &sequential_history(fractured_read.map(String::from).into_iter());
     let report = check_history(&history, "serializable", &Question::default());
@@ -244,11 +228,7 @@ fn one_fractured_read_is_found_after_thousands_of_blind_writes() {
 fn an_exhausted_budget_is_inconclusive() {
     let mut question = Question::default();
     question.options.steps = 100;
-    let report = check_history(
-        &REGISTER_DATABASE.generate_history(1),
-        "serializable",
-        &question,
-    );
+    let report = check_history(&REGISTER_DATABASE.generate_history(1), "serializable", &question);
     assert_eq!(report.judged.holds(), Holds::Undecided);
 }
 
@@ -257,11 +237,8 @@ fn an_exhausted_budget_is_inconclusive() {
 fn lost_updates_have_bounded_evidence() {
     for write in ["w", "append"] {
         let updates = (0..10_000).map(|value| format!("[:r 1 nil] [:{write} 1 {value}]"));
-        let report = check_history(
-            &sequential_history(updates),
-            "serializable",
-            &Question::default(),
-        );
+        let report =
+            check_history(&sequential_history(updates), "serializable", &Question::default());
         assert_eq!(report.anomalies, ["lost-update"]);
         assert!(evidence_size(&report) < 1_000);
     }
@@ -271,11 +248,7 @@ fn lost_updates_have_bounded_evidence() {
 #[ignore = "slow: cargo xtask test"]
 fn a_long_cycle_has_bounded_evidence() {
     let cycle = (0..10_000).map(|key| format!("[:r {key} nil] [:w {} 1]", (key + 1) % 10_000));
-    let report = check_history(
-        &sequential_history(cycle),
-        "serializable",
-        &Question::default(),
-    );
+    let report = check_history(&sequential_history(cycle), "serializable", &Question::default());
     assert_eq!(report.anomalies, ["G2-item"]);
     assert!(evidence_size(&report) < 1_000);
 }

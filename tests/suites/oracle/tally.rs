@@ -7,9 +7,8 @@ use netsplit_core::verdicts::judge::{ConsistencyModel, Judged, Question, check};
 
 /// Returns the number of histories to generate per model.
 pub(super) fn history_count() -> u64 {
-    std::env::var("NETSPLIT_HISTORIES").map_or(2_000, |count| {
-        count.parse().expect("NETSPLIT_HISTORIES is a number")
-    })
+    std::env::var("NETSPLIT_HISTORIES")
+        .map_or(2_000, |count| count.parse().expect("NETSPLIT_HISTORIES is a number"))
 }
 
 /// The verdict of an oracle.
@@ -40,11 +39,7 @@ impl CaseCounter {
     fn add(&mut self, seed: u64, text: &str, note: &str) {
         self.count += 1;
         let case = format!("seed {seed} {note}\n{text}");
-        if self
-            .shortest
-            .as_ref()
-            .is_none_or(|shortest| case.len() < shortest.len())
-        {
+        if self.shortest.as_ref().is_none_or(|shortest| case.len() < shortest.len()) {
             self.shortest = Some(case);
         }
     }
@@ -73,10 +68,8 @@ impl Tally {
     /// Creates an empty tally. `model` and `level` use the same names as `netsplit check`.
     pub(super) fn new(model: &str, level: Option<&str>, initial: Option<u32>) -> Self {
         let mut name = level.map_or(model.to_owned(), |level| format!("{model} {level}"));
-        let mut question = Question {
-            judge: Some(model.parse().expect("a known model")),
-            ..Question::default()
-        };
+        let mut question =
+            Question { judge: Some(model.parse().expect("a known model")), ..Question::default() };
         if let Some(initial) = initial {
             question.options.initial = initial.to_string().parse().expect("a number");
             name = format!("{name} --initial {initial}");
@@ -133,11 +126,7 @@ impl Tally {
             ("false alarm", &self.false_alarms, true),
             ("pass with nothing to check", &self.empty_passes, true),
             ("refused", &self.refused, must_decide),
-            (
-                "1 % or more inconclusive",
-                &self.inconclusive,
-                too_many_undecided,
-            ),
+            ("1 % or more inconclusive", &self.inconclusive, too_many_undecided),
         ];
         let mut problems = Vec::new();
         for (kind, cases, is_problem) in problem_kinds {
@@ -146,10 +135,7 @@ impl Tally {
             }
         }
         if !reaches_one_percent(self.valid_count) || !reaches_one_percent(self.invalid_count) {
-            problems.push(format!(
-                "{}: under 1 % valid or invalid histories",
-                self.name
-            ));
+            problems.push(format!("{}: under 1 % valid or invalid histories", self.name));
         }
         problems
     }

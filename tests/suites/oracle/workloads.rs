@@ -28,29 +28,15 @@ fn linearized_timings(rng: &mut Dice) -> Vec<Timing> {
 }
 
 /// The timing of a successful operation that runs after all others.
-const FINAL_TIMING: Timing = Timing {
-    process: 100,
-    invoked_at: 10_000,
-    completed_at: 10_001,
-    outcome: Outcome::Ok,
-};
+const FINAL_TIMING: Timing =
+    Timing { process: 100, invoked_at: 10_000, completed_at: 10_001, outcome: Outcome::Ok };
 
 fn update_entry(timing: Timing, function: &'static str, value: String) -> EdnOperation {
-    EdnOperation {
-        timing,
-        function,
-        argument: value.clone(),
-        result: value,
-    }
+    EdnOperation { timing, function, argument: value.clone(), result: value }
 }
 
 fn query_entry(timing: Timing, function: &'static str, result: String) -> EdnOperation {
-    EdnOperation {
-        timing,
-        function,
-        argument: "nil".to_owned(),
-        result,
-    }
+    EdnOperation { timing, function, argument: "nil".to_owned(), result }
 }
 
 /// Sometimes loses an element, or adds one that may be invented, aborted or from the future.
@@ -112,11 +98,7 @@ fn counter_case(rng: &mut Dice) -> GeneratedHistory {
 fn set_case(rng: &mut Dice) -> GeneratedHistory {
     let (mut entries, mut adds, mut reads) = (Vec::new(), Vec::new(), Vec::new());
     let mut state = Vec::new();
-    for (timing, element) in linearized_timings(rng)
-        .into_iter()
-        .chain([FINAL_TIMING])
-        .zip(0..)
-    {
+    for (timing, element) in linearized_timings(rng).into_iter().chain([FINAL_TIMING]).zip(0..) {
         if timing.process != FINAL_TIMING.process && rng.chance(0.65) {
             state.extend(timing.takes_effect(rng).then_some(element));
             adds.push((timing, element));
@@ -134,19 +116,13 @@ fn set_case(rng: &mut Dice) -> GeneratedHistory {
         }
     }
     let (_, final_read) = reads.last().expect("the final read");
-    let acknowledged_elements = adds
-        .iter()
-        .filter(|(add, _)| add.is_ok())
-        .map(|(_, element)| element);
+    let acknowledged_elements =
+        adds.iter().filter(|(add, _)| add.is_ok()).map(|(_, element)| element);
     let mut required_elements =
         acknowledged_elements.chain(reads.iter().flat_map(|(_, seen)| seen));
     let is_valid = reads_match_inserts(&adds, &reads)
         && required_elements.all(|element| final_read.contains(element));
-    (
-        entries,
-        OracleVerdict::valid_if(is_valid),
-        adds.iter().any(|(add, _)| add.is_ok()),
-    )
+    (entries, OracleVerdict::valid_if(is_valid), adds.iter().any(|(add, _)| add.is_ok()))
 }
 
 /// Generates a queue history. Every acknowledged element must be delivered at least once, in any order, by the end of the final drain.
@@ -159,11 +135,7 @@ fn queue_case(rng: &mut Dice) -> GeneratedHistory {
             enqueues.push((timing, element));
             entries.push(update_entry(timing, "enqueue", element.to_string()));
         } else {
-            let dequeued_element = if rng.chance(0.15) {
-                rng.between(0, 5)
-            } else {
-                state[0]
-            };
+            let dequeued_element = if rng.chance(0.15) { rng.between(0, 5) } else { state[0] };
             if timing.takes_effect(rng) {
                 state.retain(|element| *element != dequeued_element);
             }
@@ -181,9 +153,7 @@ fn queue_case(rng: &mut Dice) -> GeneratedHistory {
     deliveries.push((FINAL_TIMING, drained_elements));
     let is_delivered = |element| deliveries.iter().any(|(_, taken)| taken.contains(element));
     let acknowledged_enqueues = || enqueues.iter().filter(|(enqueue, _)| enqueue.is_ok());
-    let lost_count = acknowledged_enqueues()
-        .filter(|(_, element)| !is_delivered(element))
-        .count();
+    let lost_count = acknowledged_enqueues().filter(|(_, element)| !is_delivered(element)).count();
     let expected = if !reads_match_inserts(&enqueues, &deliveries) || lost_count > unknown_dequeues
     {
         OracleVerdict::Invalid

@@ -31,14 +31,9 @@ fn assert_not_overloaded(scenario: &Value, max_p99: f64) {
 
 #[test]
 fn callers_do_not_move_in_lockstep() {
-    for policy in [
-        "round-robin",
-        "least-outstanding",
-        "nearest",
-        "two-choices",
-        "random",
-        "weighted",
-    ] {
+    for policy in
+        ["round-robin", "least-outstanding", "nearest", "two-choices", "random", "weighted"]
+    {
         assert_not_overloaded(&two_tier_scenario(&json!({ "balance": policy })), 0.2);
     }
 }

@@ -4,13 +4,7 @@ use serde_json::{Value, json};
 
 use super::{metric, summarise};
 
-const BACKENDS: [&str; 5] = [
-    "store",
-    "database",
-    "service",
-    "service and database",
-    "event-store",
-];
+const BACKENDS: [&str; 5] = ["store", "database", "service", "service and database", "event-store"];
 
 /// The nodes of a backend, with the steps that read and write it.
 fn backend_nodes_and_steps(name: &str) -> (Value, Value, Value) {
@@ -25,11 +19,7 @@ fn backend_nodes_and_steps(name: &str) -> (Value, Value, Value) {
         "service and database" => {
             let service =
                 json!({ "kind": "service", "handlers": { "read": [get], "write": [put] } });
-            (
-                json!({ "db": database, "data": service }),
-                call("data"),
-                call("data"),
-            )
+            (json!({ "db": database, "data": service }), call("data"), call("data"))
         }
         kind => (json!({ "db": { "kind": kind } }), call("db"), call("db")),
     }
@@ -55,11 +45,8 @@ fn measure_staleness(scenario: &Value) -> f64 {
 #[ignore = "slow: cargo xtask test"]
 fn invalidation_and_updates_keep_a_cache_fresh() {
     for name in BACKENDS {
-        for (on_write, coalesce) in [
-            ("invalidate", false),
-            ("invalidate", true),
-            ("update", false),
-        ] {
+        for (on_write, coalesce) in [("invalidate", false), ("invalidate", true), ("update", false)]
+        {
             let stale_ratio = measure_staleness(&cached_scenario(
                 name,
                 on_write,
@@ -100,11 +87,7 @@ fn a_slow_load_from_a_database_may_overwrite_an_invalidation() {
     };
     let stale_ratio = staleness("read-committed");
     assert!(stale_ratio > 0.03, "{stale_ratio}");
-    assert_eq!(
-        staleness("serializable"),
-        0.0,
-        "the write waits for the read lock"
-    );
+    assert_eq!(staleness("serializable"), 0.0, "the write waits for the read lock");
 }
 
 #[test]

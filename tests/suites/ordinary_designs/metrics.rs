@@ -73,8 +73,5 @@ fn utilisation_follows_a_concurrency_limit_that_changes() {
         "faults": [{ "fault": "set", "at": "5s", "path": "nodes.app.concurrency", "value": 40 }]
     });
     let app_utilisation = utilisation(&summarise(&scenario, 1), "app");
-    assert!(
-        (app_utilisation - 0.25).abs() < 0.01,
-        "10 of 40 slots: {app_utilisation}"
-    );
+    assert!((app_utilisation - 0.25).abs() < 0.01, "10 of 40 slots: {app_utilisation}");
 }

@@ -17,43 +17,22 @@ const UNBOUNDED_RATIOS: [&str; 1] = ["error_budget"];
 /// Every ratio of a run with its name: metrics, utilisations, charts and curves.
 fn named_ratios(summary: &Summary) -> Vec<(String, f64)> {
     let mut ratios = Vec::new();
-    for metric in summary
-        .metrics
-        .iter()
-        .filter(|metric| metric.unit == Unit::Share)
-    {
+    for metric in summary.metrics.iter().filter(|metric| metric.unit == Unit::Share) {
         ratios.extend(metric.value.map(|value| (metric.id.clone(), value)));
     }
     for node in &summary.nodes {
-        ratios.extend(
-            node.utilisation
-                .map(|value| (format!("utilisation of {}", node.node), value)),
-        );
+        ratios
+            .extend(node.utilisation.map(|value| (format!("utilisation of {}", node.node), value)));
     }
-    for chart in summary
-        .charts
-        .iter()
-        .filter(|chart| chart.unit == Unit::Share)
-    {
+    for chart in summary.charts.iter().filter(|chart| chart.unit == Unit::Share) {
         // NaN marks a gap in a chart line.
-        let values = chart
-            .lines
-            .iter()
-            .flat_map(|line| &line.values)
-            .filter(|value| !value.is_nan());
+        let values =
+            chart.lines.iter().flat_map(|line| &line.values).filter(|value| !value.is_nan());
         ratios.extend(values.map(|value| (format!("chart {}", chart.id), *value)));
     }
-    for curve in summary
-        .curves
-        .iter()
-        .filter(|curve| curve.unit == Unit::Share)
-    {
-        ratios.extend(
-            curve
-                .points
-                .iter()
-                .map(|(_, value)| (format!("curve {}", curve.id), *value)),
-        );
+    for curve in summary.curves.iter().filter(|curve| curve.unit == Unit::Share) {
+        ratios
+            .extend(curve.points.iter().map(|(_, value)| (format!("curve {}", curve.id), *value)));
     }
     ratios.retain(|(name, _)| !UNBOUNDED_RATIOS.contains(&name.as_str()));
     ratios
@@ -65,9 +44,7 @@ fn check_each_design(
     default_count: u32,
     check: impl Fn(u64) -> Option<String> + Sync,
 ) {
-    let design_numbers = sample
-        .select(0..u64::from(seeds(default_count)))
-        .into_par_iter();
+    let design_numbers = sample.select(0..u64::from(seeds(default_count))).into_par_iter();
     let problems: Vec<_> = design_numbers
         .filter_map(|number| Some(format!("design {number}: {}", check(number)?)))
         .collect();
@@ -78,9 +55,7 @@ fn ratios_stay_between_zero_and_one(sample: Sample) {
     check_each_design(sample, 60, |number| {
         let ratios = named_ratios(&summarise(architecture(number).value(), 1));
         assert!(!ratios.is_empty());
-        let out_of_range = ratios
-            .into_iter()
-            .find(|(_, value)| !(0.0..=1.0).contains(value));
+        let out_of_range = ratios.into_iter().find(|(_, value)| !(0.0..=1.0).contains(value));
         out_of_range.map(|(name, value)| format!("{name} is {value}"))
     });
 }
@@ -102,9 +77,7 @@ const SEED_COUNT: u32 = 6;
 
 /// Mean and squared standard error of availability and median latency.
 fn metric_estimates(scenario: &Value) -> [(f64, f64); 2] {
-    let runs: Vec<_> = (1..=SEED_COUNT)
-        .map(|seed| summarise(scenario, seed))
-        .collect();
+    let runs: Vec<_> = (1..=SEED_COUNT).map(|seed| summarise(scenario, seed)).collect();
     let count = f64::from(SEED_COUNT);
     ["availability", "p50"].map(|id| {
         let values = runs.iter().map(|summary| metric(summary, id));
@@ -116,9 +89,7 @@ fn metric_estimates(scenario: &Value) -> [(f64, f64); 2] {
 
 /// Describes a difference of more than five standard errors and more than 2 %.
 fn significant_difference(left: &Value, right: &Value) -> Option<String> {
-    let mut pairs = metric_estimates(left)
-        .into_iter()
-        .zip(metric_estimates(right));
+    let mut pairs = metric_estimates(left).into_iter().zip(metric_estimates(right));
     let mismatch = pairs.find(|((left, left_variance), (right, right_variance))| {
         (left - right).abs() > (5.0 * (left_variance + right_variance).sqrt()).max(0.02 * left)
     });
@@ -139,11 +110,7 @@ property_test!(renaming_nodes_changes_nothing_beyond_chance);
 /// the rest of the run, so only refused connections trigger ejection here. `behaviour/proxies.json` tests ejection on such errors.
 fn add_zone_crash(scenario: &mut Value) {
     scenario["faults"] = json!([{ "fault": "crash", "at": "500ms", "target": "zone:eu/a" }]);
-    for call in scenario["calls"]
-        .as_object_mut()
-        .expect("calls")
-        .values_mut()
-    {
+    for call in scenario["calls"].as_object_mut().expect("calls").values_mut() {
         call["eject"]["on"] = json!(["refused"]);
     }
 }

@@ -57,9 +57,8 @@ fn three_zones_survive_the_loss_or_the_partition_of_any_one() {
     ] {
         for zone in ZONES {
             let lost_zone = format!("zone:{zone}");
-            let other_zones = ["eu/a", "eu/b", "eu/c", "eu/d"]
-                .iter()
-                .filter(|other| **other != zone);
+            let other_zones =
+                ["eu/a", "eu/b", "eu/c", "eu/d"].iter().filter(|other| **other != zone);
             let other_zones: Vec<_> = other_zones.map(|other| format!("zone:{other}")).collect();
             let partition =
                 |to: Value| json!({ "fault": "cut", "at": "2s", "from": [lost_zone], "to": to });
@@ -90,24 +89,15 @@ fn three_regions_survive_the_loss_of_any_one() {
 #[test]
 fn the_monitor_is_lost_with_a_majority_of_its_zones() {
     let two_zones = [host_crash_fault("zone:eu/a"), host_crash_fault("zone:eu/b")];
-    assert_eq!(
-        measure_availability(zoned_store_scenario(&ZONES, false), &two_zones),
-        0.0
-    );
+    assert_eq!(measure_availability(zoned_store_scenario(&ZONES, false), &two_zones), 0.0);
     let two_regions = zoned_store_scenario(&["us/a", "us/b", "eu/c"], false);
-    assert_eq!(
-        measure_availability(two_regions, &[host_crash_fault("region:us")]),
-        0.0
-    );
+    assert_eq!(measure_availability(two_regions, &[host_crash_fault("region:us")]), 0.0);
 }
 
 #[test]
 fn a_monitor_that_is_placed_in_a_zone_is_lost_with_it() {
     let scenario = zoned_store_scenario(&["eu/a", "eu/b", "eu/c", "eu/a"], false);
-    assert_eq!(
-        measure_availability(scenario, &[host_crash_fault("zone:eu/a")]),
-        0.0
-    );
+    assert_eq!(measure_availability(scenario, &[host_crash_fault("zone:eu/a")]), 0.0);
 }
 
 /// The request types of a template that still fail once callers have noticed the loss of a zone.
@@ -117,18 +107,11 @@ fn failing_request_types(mut template: Value, zone: &Value, scope: &str) -> Vec<
         json!([{ "fault": "crash", "at": "2s", "target": target, "scope": scope }]);
     (template["controls"], template["warm_up"]) = (json!([]), json!("10s"));
     let summary = summarise(&template, 1);
-    let types = template["requests"]
-        .as_object()
-        .expect("request types")
-        .keys();
+    let types = template["requests"].as_object().expect("request types").keys();
     let failures = types.filter_map(|name| {
         let availability = metric(&summary, &format!("availability of {name}"));
-        (availability < 0.99).then(|| {
-            format!(
-                "{}, {target}, {scope}: {name} {availability}",
-                template["title"]
-            )
-        })
+        (availability < 0.99)
+            .then(|| format!("{}, {target}, {scope}: {name} {availability}", template["title"]))
     });
     failures.collect()
 }

@@ -24,9 +24,8 @@ const MAX_WITNESSES: usize = 2;
 const MAX_EVENTS: f64 = 150_000.0;
 
 /// The top-level sections that affect a run. Within them, the search skips `IGNORED_KEYS`.
-const SIMULATED_SECTIONS: [&str; 7] = [
-    "nodes", "calls", "network", "requests", "workload", "global", "faults",
-];
+const SIMULATED_SECTIONS: [&str; 7] =
+    ["nodes", "calls", "network", "requests", "workload", "global", "faults"];
 const IGNORED_KEYS: [&str; 4] = ["label", "place", "name", "enabled"];
 
 /// One occurrence of a key in a scenario.
@@ -42,11 +41,8 @@ fn candidate_scenarios() -> Vec<Document> {
     let mut documents = Vec::new();
     for lab in presets::all().iter().map(presets::Preset::document) {
         let experiments = lab.scenario().expect("a lab").story.tries.0.clone();
-        documents.extend(
-            experiments
-                .iter()
-                .filter_map(|step| scenario::changed(&lab, &step.set).ok()),
-        );
+        documents
+            .extend(experiments.iter().filter_map(|step| scenario::changed(&lab, &step.set).ok()));
         documents.push(lab);
     }
     let folder =
@@ -65,10 +61,7 @@ fn candidate_scenarios() -> Vec<Document> {
         let events = experiment::plan(&document).ok()?.expected.events;
         (events <= MAX_EVENTS).then(|| ((events as u64, document.text()), document))
     });
-    keyed_by_cost
-        .collect::<BTreeMap<_, _>>()
-        .into_values()
-        .collect()
+    keyed_by_cost.collect::<BTreeMap<_, _>>().into_values().collect()
 }
 
 /// Generalises a path by replacing names with the node kind, fault kind or store mode.
@@ -76,18 +69,14 @@ fn generalise_path(with_defaults: &Document, path: &str) -> String {
     let parts: Vec<_> = path.split('.').collect();
     let variant_at_depth = |depth: usize| {
         let owner = with_defaults.get(&parts[..=depth].join("."));
-        ["kind", "fault", "mode", "by", "loop"]
-            .iter()
-            .find_map(|tag| owner?.get(tag)?.as_str())
+        ["kind", "fault", "mode", "by", "loop"].iter().find_map(|tag| owner?.get(tag)?.as_str())
     };
     let generalise_segment = |(depth, part): (usize, &&str)| {
         let is_name = depth == 1 && !["network", "global"].contains(&parts[0])
             || depth > 0
                 && ["handlers", "topics", "links", "transactions"].contains(&parts[depth - 1])
             || part.parse::<u32>().is_ok();
-        variant_at_depth(depth)
-            .or((!is_name).then_some(*part))
-            .map(str::to_owned)
+        variant_at_depth(depth).or((!is_name).then_some(*part)).map(str::to_owned)
     };
     let step_index = parts
         .iter()
@@ -95,12 +84,9 @@ fn generalise_path(with_defaults: &Document, path: &str) -> String {
         .filter(|_| parts.contains(&"handlers"));
     match step_index {
         Some(index) => format!("step.{}", parts[index + 1..].join(".")),
-        None => parts
-            .iter()
-            .enumerate()
-            .filter_map(generalise_segment)
-            .collect::<Vec<_>>()
-            .join("."),
+        None => {
+            parts.iter().enumerate().filter_map(generalise_segment).collect::<Vec<_>>().join(".")
+        }
     }
 }
 
@@ -112,21 +98,16 @@ fn sites_by_key(scenarios: &[Document]) -> BTreeMap<String, Vec<KeySite<'_>>> {
         scenario.list("", &mut params);
         let with_defaults = labs::document(scenario.write());
         for (path, param) in params {
-            let is_simulated = SIMULATED_SECTIONS
-                .iter()
-                .any(|section| path.starts_with(section))
+            let is_simulated = SIMULATED_SECTIONS.iter().any(|section| path.starts_with(section))
                 && !path.split('.').any(|key| IGNORED_KEYS.contains(&key));
             let value = with_defaults.get(&path).cloned().unwrap_or_default();
             if is_simulated && !param.tag && !distant_values(&param, &value).is_empty() {
-                by_key
-                    .entry(generalise_path(&with_defaults, &path))
-                    .or_default()
-                    .push(KeySite {
-                        document,
-                        path,
-                        param,
-                        value,
-                    });
+                by_key.entry(generalise_path(&with_defaults, &path)).or_default().push(KeySite {
+                    document,
+                    path,
+                    param,
+                    value,
+                });
             }
         }
     }
@@ -148,17 +129,12 @@ fn distant_values(param: &Param, current: &Value) -> Vec<Value> {
         Kind::Choice(words) => words.iter().rev().take(3).map(|word| json!(word)).collect(),
         Kind::Several(words) => vec![json!(words[..1]), json!(words)],
         Kind::Distribution => vec![json!("70ms")],
-        Kind::Group if param.optional && !param.bare.is_null() => vec![if current.is_null() {
-            param.bare.clone()
-        } else {
-            Value::Null
-        }],
+        Kind::Group if param.optional && !param.bare.is_null() => {
+            vec![if current.is_null() { param.bare.clone() } else { Value::Null }]
+        }
         Kind::Text | Kind::Names | Kind::Group | Kind::Any => Vec::new(),
         kind => {
-            let size = kind
-                .magnitude(current)
-                .filter(|size| *size > 0.0)
-                .unwrap_or(0.5);
+            let size = kind.magnitude(current).filter(|size| *size > 0.0).unwrap_or(0.5);
             [size / 20.0, size * 4.0]
                 .map(|number| kind.value(number.clamp(param.min, param.max)))
                 .into()
@@ -170,18 +146,14 @@ fn distant_values(param: &Param, current: &Value) -> Vec<Value> {
 
 /// The results of a run, and whether a notice says that the setting at `path`, or its group, has no effect.
 fn results_and_notice(document: &Document, path: &str) -> Option<(Vec<(String, String)>, bool)> {
-    let plan = experiment::plan(document)
-        .ok()
-        .filter(|plan| plan.expected.events <= 4.0 * MAX_EVENTS)?;
+    let plan =
+        experiment::plan(document).ok().filter(|plan| plan.expected.events <= 4.0 * MAX_EVENTS)?;
     let mut notices = plan.notices.iter();
     let is_reported = notices.any(|notice| {
         format!("{path}.").starts_with(&format!("{}.", notice.path))
             && notice.problem.contains("no effect")
     });
-    Some((
-        labs::figures(&experiment::summarise(document, 1).ok()?),
-        is_reported,
-    ))
+    Some((labs::figures(&experiment::summarise(document, 1).ok()?), is_reported))
 }
 
 /// Returns whether changing the key affects the results, and whether it gets a "no effect" notice. Returns `None` if no other value is valid.
@@ -208,13 +180,10 @@ fn measure_key_effect(document: &Document, site: &KeySite<'_>) -> Option<(bool, 
 /// Returns the missing or wrong notices for one key, or `None` if the key affects no run.
 fn find_notice_problems(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>> {
     let (mut findings, mut is_silent) = (Vec::new(), BTreeMap::new());
-    let effects = sites
-        .iter()
-        .filter_map(|site| Some((site, measure_key_effect(site.document, site)?)));
-    let witnesses: Vec<_> = effects
-        .filter(|(_, (matters, _))| *matters)
-        .take(MAX_WITNESSES)
-        .collect();
+    let effects =
+        sites.iter().filter_map(|site| Some((site, measure_key_effect(site.document, site)?)));
+    let witnesses: Vec<_> =
+        effects.filter(|(_, (matters, _))| *matters).take(MAX_WITNESSES).collect();
     for (site, (_, is_reported)) in &witnesses {
         findings.extend(is_reported.then(|| format!("{key} despite its notice")));
         let (owner, field) = site.path.rsplit_once('.')?;
@@ -226,16 +195,13 @@ fn find_notice_problems(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>>
             .flat_map(|object| object.keys())
         {
             let mut without_sibling = site.document.clone();
-            without_sibling
-                .set(&format!("{owner}.{sibling}"), Value::Null)
-                .ok()?;
+            without_sibling.set(&format!("{owner}.{sibling}"), Value::Null).ok()?;
             let needs_check = sibling != field
                 && !IGNORED_KEYS.contains(&sibling.as_str())
                 && is_silent.get(sibling) != Some(&false)
                 && without_sibling.scenario() != site.document.scenario();
-            if let Some((matters, is_reported)) = needs_check
-                .then(|| measure_key_effect(&without_sibling, site))
-                .flatten()
+            if let Some((matters, is_reported)) =
+                needs_check.then(|| measure_key_effect(&without_sibling, site)).flatten()
             {
                 findings.extend(
                     (matters && is_reported)
@@ -246,11 +212,7 @@ fn find_notice_problems(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>>
         }
     }
     is_silent.retain(|_, is_silent| *is_silent);
-    findings.extend(
-        is_silent
-            .keys()
-            .map(|other| format!("{key} without {other}")),
-    );
+    findings.extend(is_silent.keys().map(|other| format!("{key} without {other}")));
     (!witnesses.is_empty()).then_some(findings)
 }
 
@@ -262,24 +224,16 @@ fn a_key_without_effect_has_a_notice() {
     let mut key_sites = sites_by_key(&scenarios);
     let key_filter = std::env::var("NETSPLIT_KEYS").unwrap_or_else(|_| "nodes.cache.".to_owned());
     key_sites.retain(|key, _| is_full || key_filter.split(' ').any(|word| key.contains(word)));
-    let results: Vec<_> = key_sites
-        .par_iter()
-        .map(|(key, sites)| (key, find_notice_problems(key, sites)))
-        .collect();
-    let ineffective_keys: Vec<_> = results
-        .iter()
-        .filter(|(_, findings)| findings.is_none())
-        .map(|(key, _)| key)
-        .collect();
+    let results: Vec<_> =
+        key_sites.par_iter().map(|(key, sites)| (key, find_notice_problems(key, sites))).collect();
+    let ineffective_keys: Vec<_> =
+        results.iter().filter(|(_, findings)| findings.is_none()).map(|(key, _)| key).collect();
     println!(
         "{} of {} keys change a run. The others: {ineffective_keys:?}",
         key_sites.len() - ineffective_keys.len(),
         key_sites.len()
     );
-    assert!(
-        ineffective_keys.len() * 2 < key_sites.len(),
-        "{ineffective_keys:?}"
-    );
+    assert!(ineffective_keys.len() * 2 < key_sites.len(), "{ineffective_keys:?}");
     let is_reviewed = |finding: &String| {
         let (key, other) = finding.split_once(" without ").unwrap_or((finding, ""));
         let lines = include_str!("reviewed.txt").lines();
@@ -288,10 +242,7 @@ fn a_key_without_effect_has_a_notice() {
             reviewed_key == key && others.split(' ').any(|neighbour| neighbour == other)
         })
     };
-    let findings = results
-        .into_iter()
-        .filter_map(|(_, findings)| findings)
-        .flatten();
+    let findings = results.into_iter().filter_map(|(_, findings)| findings).flatten();
     let findings: Vec<_> = findings.filter(|finding| !is_reviewed(finding)).collect();
     assert!(
         findings.is_empty(),

@@ -26,10 +26,8 @@ fn expect_str(value: &Value) -> &str {
 
 impl Design {
     fn new(name: &str, variant: &Value, composition: &Value) -> Self {
-        let (mut scenario, system) = (
-            composition["scenario"].clone(),
-            expect_str(&variant["system"]),
-        );
+        let (mut scenario, system) =
+            (composition["scenario"].clone(), expect_str(&variant["system"]));
         for (section, source) in [("nodes", "systems"), ("calls", "calls")] {
             for (name, value) in object_entries(&composition[source][system]) {
                 scenario[section][name] = value.clone();
@@ -44,17 +42,14 @@ impl Design {
         }
         if system == "saga" {
             // With the defaults, a distributed deadlock lasts for 31 s.
-            for (path, value) in [
-                ("nodes.saga.timeout", json!("150ms")),
-                ("nodes.saga.attempts", json!(2)),
-            ] {
+            for (path, value) in
+                [("nodes.saga.timeout", json!("150ms")), ("nodes.saga.attempts", json!(2))]
+            {
                 document.set(path, value).expect("a valid path");
             }
         }
         if system != "discovered" {
-            document
-                .set("nodes.registry", Value::Null)
-                .expect("a valid path");
+            document.set("nodes.registry", Value::Null).expect("a valid path");
         }
         let mut design = Self {
             name: name.to_owned(),
@@ -62,15 +57,10 @@ impl Design {
             path_under_test: expect_str(&variant["focus"]).to_owned(),
         };
         for route in design.route_names() {
-            let timeout = if route.starts_with("users") {
-                "1s"
-            } else {
-                "500ms"
-            };
+            let timeout = if route.starts_with("users") { "1s" } else { "500ms" };
             for policy in [json!({ "timeout": timeout }), json!({ "cancel": true })] {
-                design.document = design
-                    .with_policy_keys(&route, &policy)
-                    .unwrap_or(design.document);
+                design.document =
+                    design.with_policy_keys(&route, &policy).unwrap_or(design.document);
             }
         }
         design
@@ -79,8 +69,7 @@ impl Design {
     /// Returns the node under test, or the callee of the call under test.
     pub(super) fn node_under_test(&self) -> &str {
         let part = self.path_under_test.split('.').nth(1);
-        part.and_then(|part| part.rsplit("->").next())
-            .unwrap_or("front")
+        part.and_then(|part| part.rsplit("->").next()).unwrap_or("front")
     }
 
     /// Adds errors and a host loss to the measurement window, because retry budgets, circuit breakers and failovers act only under faults.
@@ -103,12 +92,7 @@ impl Design {
     pub(super) fn route_names(&self) -> Vec<String> {
         let plan =
             labs::plan(&self.document).unwrap_or_else(|issues| panic!("{}: {issues}", self.name));
-        plan.shape
-            .topology
-            .routes
-            .iter()
-            .map(|route| route.name.clone())
-            .collect()
+        plan.shape.topology.routes.iter().map(|route| route.name.clone()).collect()
     }
 
     /// Adds the keys of `policy` to a call. Returns `None` if the resulting scenario is invalid.
@@ -147,17 +131,13 @@ pub(super) fn inject_first_valid(document: &mut Document, faults: &[Value]) {
 
 pub(super) fn call_policies() -> Vec<(String, Value)> {
     let data = read_fixture("steady_state/designs.json");
-    object_entries(&data["policies"])
-        .map(|(name, policy)| (name.clone(), policy.clone()))
-        .collect()
+    object_entries(&data["policies"]).map(|(name, policy)| (name.clone(), policy.clone())).collect()
 }
 
 /// Returns a design for each node kind and variant, followed by one for each call policy.
 pub(super) fn sampled_designs(sample: Sample) -> Vec<Design> {
-    let (composition, data) = (
-        read_fixture("composition.json"),
-        read_fixture("steady_state/designs.json"),
-    );
+    let (composition, data) =
+        (read_fixture("composition.json"), read_fixture("steady_state/designs.json"));
     let kinds = object_entries(&composition["kinds"]).map(|(name, kind)| {
         (
             name,
@@ -190,17 +170,11 @@ fn the_designs_cover_every_store_mode_and_policy() {
         assert!(designs.contains(&format!("\"{policy}\":")), "{policy}");
     }
     let schema = scenario::annotated_schema();
-    let kinds = schema["properties"]["nodes"]["additionalProperties"]["oneOf"]
-        .as_array()
-        .expect("a list");
-    let store = kinds
-        .iter()
-        .find(|kind| kind["properties"]["kind"]["const"] == "store")
-        .expect("the kind");
-    for mode in store["properties"]["replication"]["oneOf"]
-        .as_array()
-        .expect("a list")
-    {
+    let kinds =
+        schema["properties"]["nodes"]["additionalProperties"]["oneOf"].as_array().expect("a list");
+    let store =
+        kinds.iter().find(|kind| kind["properties"]["kind"]["const"] == "store").expect("the kind");
+    for mode in store["properties"]["replication"]["oneOf"].as_array().expect("a list") {
         let mode = &mode["properties"]["mode"]["const"];
         assert!(designs.contains(&format!("\"mode\":{mode}")), "{mode}");
     }

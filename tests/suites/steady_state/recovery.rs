@@ -14,65 +14,29 @@ const FAULT_KIND_COUNT: usize = 16;
 fn faults_of_each_kind(target: &str, duration: &str) -> [(&'static str, Value); FAULT_KIND_COUNT] {
     let mut faults = [
         ("crash", json!({ "fault": "crash", "target": target })),
-        (
-            "host loss",
-            json!({ "fault": "crash", "target": target, "scope": "host" }),
-        ),
+        ("host loss", json!({ "fault": "crash", "target": target, "scope": "host" })),
         ("pause", json!({ "fault": "pause", "target": target })),
-        (
-            "slowdown",
-            json!({ "fault": "slow", "target": target, "factor": 100 }),
-        ),
-        (
-            "errors",
-            json!({ "fault": "errors", "target": target, "share": "90%" }),
-        ),
+        ("slowdown", json!({ "fault": "slow", "target": target, "factor": 100 })),
+        ("errors", json!({ "fault": "errors", "target": target, "share": "90%" })),
         (
             "outages",
             json!({ "fault": "outages", "target": target, "mttf": "300ms", "mttr": "200ms" }),
         ),
         ("partition", json!({ "fault": "cut", "from": [target] })),
-        (
-            "one-way partition",
-            json!({ "fault": "cut", "from": [target], "one_way": true }),
-        ),
-        (
-            "latency",
-            json!({ "fault": "latency", "from": [target], "add": "700ms" }),
-        ),
-        (
-            "packet loss",
-            json!({ "fault": "loss", "from": [target], "share": "60%" }),
-        ),
-        (
-            "clock ahead",
-            json!({ "fault": "clock", "target": target, "offset": "1h" }),
-        ),
+        ("one-way partition", json!({ "fault": "cut", "from": [target], "one_way": true })),
+        ("latency", json!({ "fault": "latency", "from": [target], "add": "700ms" })),
+        ("packet loss", json!({ "fault": "loss", "from": [target], "share": "60%" })),
+        ("clock ahead", json!({ "fault": "clock", "target": target, "offset": "1h" })),
         (
             "clock behind",
             json!({ "fault": "clock", "target": target, "offset": "1h", "behind": true }),
         ),
-        (
-            "clock fast",
-            json!({ "fault": "clock", "target": target, "rate": 5 }),
-        ),
-        (
-            "clock slow",
-            json!({ "fault": "clock", "target": target, "rate": 0.2 }),
-        ),
-        (
-            "restart",
-            json!({ "fault": "restart", "target": target, "boot": duration }),
-        ),
-        (
-            "rollout",
-            json!({ "fault": "rollout", "target": target, "boot": "500ms" }),
-        ),
+        ("clock fast", json!({ "fault": "clock", "target": target, "rate": 5 })),
+        ("clock slow", json!({ "fault": "clock", "target": target, "rate": 0.2 })),
+        ("restart", json!({ "fault": "restart", "target": target, "boot": duration })),
+        ("rollout", json!({ "fault": "rollout", "target": target, "boot": "500ms" })),
     ];
-    for (_, fault) in faults
-        .iter_mut()
-        .filter(|(_, fault)| fault["boot"].is_null())
-    {
+    for (_, fault) in faults.iter_mut().filter(|(_, fault)| fault["boot"].is_null()) {
         fault["lasts"] = json!(duration);
     }
     faults
@@ -88,35 +52,21 @@ fn recovery_case(
     let mut rng = Dice::new(u64::from(seed));
     let with_random_policy = (design.path_under_test.starts_with("nodes") && rng.chance(0.5))
         .then(|| design.with_policy(&rng.pick(&design.route_names()), &rng.pick(policies)));
-    let design = with_random_policy
-        .flatten()
-        .unwrap_or_else(|| design.clone());
+    let design = with_random_policy.flatten().unwrap_or_else(|| design.clone());
     let plan = labs::plan(&design.document).expect("a valid scenario");
     // A leaked permit or lost replica shows up only during a later fault. That fault's effect depends on timer phases, so such cases use five seeds.
-    let (reference, seed_count) = if rng.chance(0.4) {
-        (design.under_faults(), 5)
-    } else {
-        (design.document.clone(), 1)
-    };
+    let (reference, seed_count) =
+        if rng.chance(0.4) { (design.under_faults(), 5) } else { (design.document.clone(), 1) };
     let nodes = &plan.shape.topology.nodes;
-    let node_under_test = nodes
-        .iter()
-        .find(|node| node.name == design.node_under_test())
-        .expect("a node");
+    let node_under_test =
+        nodes.iter().find(|node| node.name == design.node_under_test()).expect("a node");
     // Try up to ten targets, because some faults are invalid for some targets.
     (0..10).find_map(|_| {
-        let node = if rng.chance(0.4) {
-            node_under_test.clone()
-        } else {
-            rng.pick(nodes)
-        };
+        let node = if rng.chance(0.4) { node_under_test.clone() } else { rng.pick(nodes) };
         let process = &plan.shape.topology.processes
             [rng.pick(&node.processes().collect::<Vec<_>>()) as usize];
-        let target = rng.pick(&[
-            node.name.clone(),
-            process.name.clone(),
-            format!("leader:{}", node.name),
-        ]);
+        let target =
+            rng.pick(&[node.name.clone(), process.name.clone(), format!("leader:{}", node.name)]);
         let (name, mut fault) =
             faults_of_each_kind(&target, &format!("{}ms", rng.between(200, 3000)))[kind].clone();
         fault["at"] = json!(format!("{}ms", rng.between(0, 4000)));
@@ -126,11 +76,7 @@ fn recovery_case(
             name: format!(
                 "{}: {name} at {target}{}",
                 design.name,
-                if seed_count > 1 {
-                    " before further faults"
-                } else {
-                    ""
-                }
+                if seed_count > 1 { " before further faults" } else { "" }
             ),
             disturbed,
             reference: reference.clone(),
@@ -142,9 +88,8 @@ fn recovery_case(
 
 fn results_return_to_normal_after_a_short_fault(sample: Sample) {
     let (designs, policies) = (designs::sampled_designs(sample), designs::call_policies());
-    let pairs = designs
-        .iter()
-        .flat_map(|design| (0..FAULT_KIND_COUNT).map(move |kind| (design, kind)));
+    let pairs =
+        designs.iter().flat_map(|design| (0..FAULT_KIND_COUNT).map(move |kind| (design, kind)));
     let seeded_pairs = pairs.flat_map(|pair| {
         super::case_seeds(&format!("{} {}", pair.1, pair.0.name)).map(move |seed| (pair, seed))
     });

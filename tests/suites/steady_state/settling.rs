@@ -16,21 +16,9 @@ use crate::sample::{Sample, property_test};
 /// Picks a different value for a parameter. A number is either tripled or divided by three or more.
 fn pick_other_value(parameter: &ControlState, rng: &mut Dice) -> Option<String> {
     let mut values = match &parameter.editor {
-        &Editor::Slider {
-            kind,
-            min,
-            max,
-            magnitude,
-            ..
-        } => {
-            let typical_value = if matches!(kind, Kind::Time | Kind::Share) {
-                0.15
-            } else {
-                3.0
-            };
-            let current = magnitude
-                .filter(|value| *value > 0.0)
-                .unwrap_or(typical_value);
+        &Editor::Slider { kind, min, max, magnitude, .. } => {
+            let typical_value = if matches!(kind, Kind::Time | Kind::Share) { 0.15 } else { 3.0 };
+            let current = magnitude.filter(|value| *value > 0.0).unwrap_or(typical_value);
             let is_integer = matches!(kind, Kind::Count | Kind::Bytes);
             let print = |value: f64| {
                 kind.print(if is_integer { value.ceil() } else { value }.clamp(min, max))
@@ -52,9 +40,7 @@ fn pick_other_value(parameter: &ControlState, rng: &mut Dice) -> Option<String> 
 fn stressed_scenario(design: &Design, rng: &mut Dice) -> Document {
     let (mut document, node) = (design.under_faults(), design.node_under_test());
     if design.path_under_test.starts_with("calls") && rng.chance(0.5) {
-        document
-            .set("workload.users.rate", json!("50/s"))
-            .expect("a valid path");
+        document.set("workload.users.rate", json!("50/s")).expect("a valid path");
     }
     if let Some(kind) = rng.pick(&[None, None, Some("crash"), Some("pause")]) {
         inject_first_valid(
@@ -69,10 +55,7 @@ fn stressed_scenario(design: &Design, rng: &mut Dice) -> Document {
 fn live_change_case(design: &Design, parameter: &ControlState, seed: u32) -> Option<ScenarioPair> {
     let mut rng = Dice::new(u64::from(seed));
     let (path, original) = (&parameter.name, stressed_scenario(design, &mut rng));
-    let mut texts = [
-        parameter.text.clone(),
-        pick_other_value(parameter, &mut rng)?,
-    ];
+    let mut texts = [parameter.text.clone(), pick_other_value(parameter, &mut rng)?];
     let mut documents = [original.clone(), original];
     apply(&mut documents[1], path, &texts[1]).ok()?;
     if rng.chance(0.4) {
@@ -82,30 +65,18 @@ fn live_change_case(design: &Design, parameter: &ControlState, seed: u32) -> Opt
     let [mut disturbed, reference] = documents;
     // Check for an ignored `set` only if it comes early. After a late `set`, the earlier history could explain a difference from the reference.
     let without_set_fault = rng.chance(0.4).then(|| disturbed.clone());
-    let at = format!(
-        "{}ms",
-        if without_set_fault.is_some() {
-            200
-        } else {
-            rng.between(3000, 6000)
-        }
-    );
+    let at =
+        format!("{}ms", if without_set_fault.is_some() { 200 } else { rng.between(3000, 6000) });
     disturbed
         .intervene(json!({ "fault": "set", "at": at, "path": path, "value": reference.get(path) }));
-    labs::plan(&disturbed)
-        .and(labs::plan(&reference))
-        .is_ok()
-        .then(|| ScenarioPair {
-            name: format!(
-                "{}: set {path} from {} to {}",
-                design.name, texts[0], texts[1]
-            ),
-            disturbed,
-            reference,
-            without_set_fault,
-            // Use several seeds, because a fault's effect depends on timer phases, which differ between the two runs.
-            seeds: seed..seed + 5,
-        })
+    labs::plan(&disturbed).and(labs::plan(&reference)).is_ok().then(|| ScenarioPair {
+        name: format!("{}: set {path} from {} to {}", design.name, texts[0], texts[1]),
+        disturbed,
+        reference,
+        without_set_fault,
+        // Use several seeds, because a fault's effect depends on timer phases, which differ between the two runs.
+        seeds: seed..seed + 5,
+    })
 }
 
 /// Returns the parameters of the node or call under test that can change during a run. Call policies other than `balance` count only if the design
@@ -125,9 +96,7 @@ fn live_parameters(design: &Design) -> Vec<ControlState> {
 fn a_live_change_converges_to_the_steady_state_of_its_new_value(sample: Sample) {
     let designs = designs::sampled_designs(sample);
     let pairs = designs.iter().flat_map(|design| {
-        live_parameters(design)
-            .into_iter()
-            .map(move |parameter| (design, parameter))
+        live_parameters(design).into_iter().map(move |parameter| (design, parameter))
     });
     let pairs: Vec<_> = pairs.collect();
     let seeded_pairs = pairs.iter().flat_map(|pair| {

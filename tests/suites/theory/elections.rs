@@ -19,25 +19,15 @@ fn election_scenario(min_ms: u32, max_ms: u32, run: u32) -> Document {
     let source = TOPICS.iter().find(|source| source.id == "elections");
     let topic = Topic::parse(source.expect("there is such a topic").text);
     let topic = topic.expect("a test reads every topic");
-    let mut document = topic
-        .document(&topic.references[0], run)
-        .expect("a test runs every reference");
+    let mut document =
+        topic.document(&topic.references[0], run).expect("a test runs every reference");
     let shift = f64::from(min_ms) / 2.0 * (f64::from(run) - 0.5) / f64::from(RUN_COUNT);
     for (path, value) in [
         ("duration", "12s".to_owned()),
         ("faults.0.lasts", format!("{:.3}ms", 10.0 + shift)),
-        (
-            "nodes.db.replication.election_timeout",
-            format!("{min_ms}ms"),
-        ),
-        (
-            "nodes.db.replication.election_spread",
-            format!("{}ms", max_ms - min_ms),
-        ),
-        (
-            "nodes.db.replication.heartbeat",
-            format!("{}ms", f64::from(min_ms) / 2.0),
-        ),
+        ("nodes.db.replication.election_timeout", format!("{min_ms}ms")),
+        ("nodes.db.replication.election_spread", format!("{}ms", max_ms - min_ms)),
+        ("nodes.db.replication.heartbeat", format!("{}ms", f64::from(min_ms) / 2.0)),
     ] {
         document.set(path, json!(value)).expect("it is there");
     }
@@ -45,12 +35,8 @@ fn election_scenario(min_ms: u32, max_ms: u32, run: u32) -> Document {
 }
 
 fn median_election_time(min_ms: u32, max_ms: u32) -> f64 {
-    let election_time = |run| {
-        metric(
-            &labs::run(&election_scenario(min_ms, max_ms, run), run),
-            "first_leader",
-        )
-    };
+    let election_time =
+        |run| metric(&labs::run(&election_scenario(min_ms, max_ms, run), run), "first_leader");
     let mut times: Vec<_> = (1..=RUN_COUNT).map(election_time).collect();
     times.sort_by(f64::total_cmp);
     times[times.len() / 2]
@@ -58,15 +44,10 @@ fn median_election_time(min_ms: u32, max_ms: u32) -> f64 {
 
 /// Asserts that the median election time decreases from each timeout range to the next.
 fn assert_median_falls(timeouts: &[(u32, u32)]) {
-    let medians: Vec<_> = timeouts
-        .iter()
-        .map(|(low, high)| median_election_time(*low, *high))
-        .collect();
+    let medians: Vec<_> =
+        timeouts.iter().map(|(low, high)| median_election_time(*low, *high)).collect();
     println!("{timeouts:?}: {medians:?}");
-    assert!(
-        medians.is_sorted_by(|median, next| median > next),
-        "{medians:?}"
-    );
+    assert!(medians.is_sorted_by(|median, next| median > next), "{medians:?}");
 }
 
 /// Beyond these ranges only the tail improves, because a wider range also means a longer wait.
@@ -93,18 +74,12 @@ fn followers_have_distinct_log_lengths_when_the_leader_crashes() {
                 let rows = frame.processes[process].rows.iter();
                 let row = rows.clone().find(|row| row.label == "log");
                 let text = &row.expect("a replica shows it").value;
-                text.split(' ')
-                    .next()
-                    .and_then(|text| text.parse().ok())
-                    .expect(text)
+                text.split(' ').next().and_then(|text| text.parse().ok()).expect(text)
             };
             let lengths = [0, 1, 2, 3, 4].map(log_length);
             let [leader, rest @ ..] = lengths;
             assert_eq!(leader, rest[0]);
-            assert!(
-                rest.is_sorted_by(|length, next| length > next),
-                "{lengths:?}"
-            );
+            assert!(rest.is_sorted_by(|length, next| length > next), "{lengths:?}");
             let mark = frame.processes[0].mark.as_ref();
             assert!(mark.is_some_and(|mark| mark.letter == "L"));
         }

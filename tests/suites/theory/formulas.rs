@@ -66,31 +66,18 @@ fn mg1_references_match_pollaczek_khinchine() {
     let bimodal_name = "M/G/1 at 0.6, service time 5 ms, or 55 ms for one request in ten";
     let formula_values = [
         ("M/D/1 at 0.5", MEAN_TIME_LABEL, 1.0 + mean_wait(0.5, 1.0)),
-        (
-            "M/D/1 at 0.5",
-            QUEUE_LENGTH_LABEL,
-            0.5 * mean_wait(0.5, 1.0),
-        ),
+        ("M/D/1 at 0.5", QUEUE_LENGTH_LABEL, 0.5 * mean_wait(0.5, 1.0)),
         ("M/D/1 at 0.9", MEAN_TIME_LABEL, 1.0 + mean_wait(0.9, 1.0)),
-        (
-            "M/D/1 at 0.9",
-            QUEUE_LENGTH_LABEL,
-            0.9 * mean_wait(0.9, 1.0),
-        ),
-        (
-            bimodal_name,
-            MEAN_TIME_LABEL,
-            1.0 + mean_wait(0.6, 0.9 * 0.25 + 0.1 * 30.25),
-        ),
+        ("M/D/1 at 0.9", QUEUE_LENGTH_LABEL, 0.9 * mean_wait(0.9, 1.0)),
+        (bimodal_name, MEAN_TIME_LABEL, 1.0 + mean_wait(0.6, 0.9 * 0.25 + 0.1 * 30.25)),
     ];
     assert_matches_formulas("queues", &formula_values);
 }
 
 /// Erlang B: the probability that an arrival is blocked, B(c, a), by its recursion.
 fn erlang_b(servers: u32, load: f64) -> f64 {
-    (1..=servers).fold(1.0, |blocking, servers| {
-        load * blocking / (f64::from(servers) + load * blocking)
-    })
+    (1..=servers)
+        .fold(1.0, |blocking, servers| load * blocking / (f64::from(servers) + load * blocking))
 }
 
 /// Erlang C: the probability that an arrival has to wait, C(c, a).
@@ -134,10 +121,7 @@ fn mmc_references_match_erlang_c() {
         let name = format!("M/M/{servers} at {load} erlang");
         let formula_values = [
             (MEAN_TIME_LABEL, 1.0 + wait_probability / spare_capacity),
-            (
-                "requests slower than three service times",
-                tail_probability(servers, load),
-            ),
+            ("requests slower than three service times", tail_probability(servers, load)),
             (QUEUE_LENGTH_LABEL, wait_probability * load / spare_capacity),
             ("utilisation", load / f64::from(servers)),
         ];
@@ -154,10 +138,7 @@ fn finite_queue_references_match_their_formulas() {
     let powers =
         |from: u32| (from..11).map(|power| (0..power).fold(1.0, |product, _| product * load));
     let blocking_probability = powers(10).sum::<f64>() / powers(0).sum::<f64>();
-    assert_matches_formulas(
-        "queues",
-        &[("M/M/1/10 at 0.9", "blocked", blocking_probability)],
-    );
+    assert_matches_formulas("queues", &[("M/M/1/10 at 0.9", "blocked", blocking_probability)]);
     for (servers, load) in [(2, 1.6), (10, 9.0), (20, 18.0)] {
         for work in ["exponential", "constant"] {
             let name =
@@ -171,9 +152,7 @@ fn finite_queue_references_match_their_formulas() {
 fn closed_loop_utilisation(users: u32) -> f64 {
     let ratio = 10.0 / 90.0;
     let state_weight = |busy_users: u32| {
-        (0..busy_users).fold(1.0, |weight, index| {
-            weight * f64::from(users - index) * ratio
-        })
+        (0..busy_users).fold(1.0, |weight, index| weight * f64::from(users - index) * ratio)
     };
     1.0 - 1.0 / (0..=users).map(state_weight).sum::<f64>()
 }
@@ -187,10 +166,7 @@ fn closed_loop_references_match_their_formulas() {
         let name = format!("{label} with a think time of 90 ms");
         assert_matches_formulas(
             "queues",
-            &[
-                (&name, "requests per second", rate),
-                (&name, "mean latency", response_time),
-            ],
+            &[(&name, "requests per second", rate), (&name, "mean latency", response_time)],
         );
     }
 }
@@ -202,16 +178,12 @@ fn power(base: f64, exponent: u32) -> f64 {
 #[test]
 fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
     for (failure_rate, attempts) in [(0.5, 3), (0.3, 2), (0.9, 10)] {
-        let name = format!(
-            "{attempts} attempts, each with a {} % failure rate",
-            failure_rate * 100.0
-        );
+        let name =
+            format!("{attempts} attempts, each with a {} % failure rate", failure_rate * 100.0);
         let all_fail = power(failure_rate, attempts);
         let mean_attempts = (1.0 - all_fail) / (1.0 - failure_rate);
-        let formula_values = [
-            ("attempts per request", mean_attempts),
-            ("success rate", 1.0 - all_fail),
-        ];
+        let formula_values =
+            [("attempts per request", mean_attempts), ("success rate", 1.0 - all_fail)];
         assert_matches_formulas(
             "calls",
             &formula_values.map(|(figure, formula)| (name.as_str(), figure, formula)),
@@ -223,21 +195,9 @@ fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
         format!("fan-out to {servers} servers, each slow for one request in a hundred")
     };
     let formula_values = [
-        (
-            "five services in series, each 99 % available",
-            success_label,
-            power(0.99, 5),
-        ),
-        (
-            "2 replicas tried in turn, each 90 % available",
-            success_label,
-            1.0 - power(0.1, 2),
-        ),
-        (
-            "3 replicas tried in turn, each 90 % available",
-            success_label,
-            1.0 - power(0.1, 3),
-        ),
+        ("five services in series, each 99 % available", success_label, power(0.99, 5)),
+        ("2 replicas tried in turn, each 90 % available", success_label, 1.0 - power(0.1, 2)),
+        ("3 replicas tried in turn, each 90 % available", success_label, 1.0 - power(0.1, 3)),
         (&fan_out(100), slow_label, 1.0 - power(0.99, 100)),
         (&fan_out(10), slow_label, 1.0 - power(0.99, 10)),
     ];
@@ -278,11 +238,7 @@ fn two_leader_conflicts_match_their_formula() {
         let name = format!("2 leaders, 10 writes per second each, lag of {lag_ms:.0} ms");
         let formula_values = [
             (name.as_str(), "conflicting writes", conflict_ratio),
-            (
-                &name,
-                "lost writes per 100 under last write wins",
-                100.0 * lost_ratio,
-            ),
+            (&name, "lost writes per 100 under last write wins", 100.0 * lost_ratio),
         ];
         assert_matches_formulas("replication", &formula_values);
     }

@@ -34,22 +34,14 @@ fn overload_grows_in_an_open_loop_and_is_bounded_in_a_closed_one() {
         &runs,
         &[
             ("offered", 150.0, &|run| metric(run, "offered")),
-            ("utilisation", 1.0, &|run| {
-                run.summary.nodes[0].utilisation.expect("slots")
-            }),
-            ("inside at the end", 5000.0, &|run| {
-                run.recording.in_flight as f64
-            }),
+            ("utilisation", 1.0, &|run| run.summary.nodes[0].utilisation.expect("slots")),
+            ("inside at the end", 5000.0, &|run| run.recording.in_flight as f64),
         ],
     );
     let closed_loop = json!({ "loop": "closed", "to": "server", "users": 30, "think": "0s" });
     let runs = super::run_all_seeds(&workload_scenario(&closed_loop, "100s"));
     let mean = |run: &Run| metric(run, "mean");
-    assert_matches_theory(
-        "closed loop without a pause",
-        &runs,
-        &[("mean time", 0.3, &mean)],
-    );
+    assert_matches_theory("closed loop without a pause", &runs, &[("mean time", 0.3, &mean)]);
     assert!(runs.iter().all(|run| run.recording.in_flight == 30));
 }
 
@@ -81,8 +73,5 @@ fn idle_latency_is_the_exact_sum_of_its_delays() {
         .filter_map(netsplit_core::recording::ClientRequest::latency);
     let latencies: Vec<_> = request_latencies.map(|latency| latency.0).collect();
     assert_eq!(latencies.len(), 100);
-    assert!(
-        latencies.iter().all(|latency| *latency == expected),
-        "{latencies:?} {expected}"
-    );
+    assert!(latencies.iter().all(|latency| *latency == expected), "{latencies:?} {expected}");
 }

@@ -39,10 +39,9 @@ fn outage_scenario(scope: &str) -> Document {
 fn status_changes(run: &Run, process: u32) -> Vec<(f64, Status)> {
     let entries = run.recording.entries.iter();
     let transitions = entries.filter_map(|entry| match entry.what {
-        What::Status {
-            process: subject,
-            status,
-        } if subject == process => Some((entry.at.as_secs(), status)),
+        What::Status { process: subject, status } if subject == process => {
+            Some((entry.at.as_secs(), status))
+        }
         _ => None,
     });
     transitions.collect()
@@ -50,20 +49,13 @@ fn status_changes(run: &Run, process: u32) -> Vec<(f64, Status)> {
 
 fn failure_count(run: &Run, process: u32) -> f64 {
     let status_changes = status_changes(run, process);
-    status_changes
-        .iter()
-        .filter(|(_, status)| *status != Status::Up)
-        .count() as f64
+    status_changes.iter().filter(|(_, status)| *status != Status::Up).count() as f64
 }
 
 fn uptime_ratio(run: &Run, process: u32) -> f64 {
     let (mut uptime, mut last_change) = (0.0, 0.0);
     for (at, status) in status_changes(run, process) {
-        uptime += if status == Status::Up {
-            0.0
-        } else {
-            at - last_change
-        };
+        uptime += if status == Status::Up { 0.0 } else { at - last_change };
         last_change = at;
     }
     uptime / DURATION_SECS
@@ -84,9 +76,7 @@ fn independent_outages_match_mttf_and_mttr() {
                 ("failures of the second", DURATION_SECS, &|run| {
                     failure_count(run, APP_PROCESSES[1])
                 }),
-                ("share up of the first", 0.9, &|run| {
-                    uptime_ratio(run, APP_PROCESSES[0])
-                }),
+                ("share up of the first", 0.9, &|run| uptime_ratio(run, APP_PROCESSES[0])),
                 ("both down", 0.01, &|run| 1.0 - metric(run, "availability")),
             ],
         );
@@ -100,12 +90,8 @@ fn outages_stop_with_their_fault_and_vary_by_seed() {
     document.set("duration", json!("30s")).unwrap();
     let runs = run_all_seeds(&document);
     for run in &runs {
-        let last_change = |process| {
-            status_changes(run, process)
-                .last()
-                .copied()
-                .unwrap_or_default()
-        };
+        let last_change =
+            |process| status_changes(run, process).last().copied().unwrap_or_default();
         for (at, status) in APP_PROCESSES.map(last_change) {
             assert_eq!(status, Status::Up);
             assert!(at <= 10.0, "{at}");

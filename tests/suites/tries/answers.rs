@@ -45,11 +45,7 @@ impl Quantity {
             _ if word.ends_with(",000") => value * 0.01,
             _ => decimals.chars().fold(0.5, |half, _| half / 10.0),
         };
-        Some(Self {
-            value: value * scale,
-            tolerance: tolerance * scale,
-            unit,
-        })
+        Some(Self { value: value * scale, tolerance: tolerance * scale, unit })
     }
 
     fn is_near(&self, other: &Self) -> bool {
@@ -80,10 +76,7 @@ fn misquotes_metric(answer: &str, tiles: &str) -> bool {
     let is_stray = |quantity: &&Quantity| !tiles.iter().any(|tile| quantity.agrees_with(tile));
     tiles.iter().any(|tile| {
         !quoted.iter().any(|quantity| quantity.agrees_with(tile))
-            && quoted
-                .iter()
-                .filter(is_stray)
-                .any(|quantity| quantity.is_near(tile))
+            && quoted.iter().filter(is_stray).any(|quantity| quantity.is_near(tile))
     })
 }
 
@@ -106,18 +99,9 @@ pub(super) fn assert_no_misquotes(name: &str, step: &Try, summary: &Summary) {
 
 #[test]
 fn a_slightly_misquoted_number_is_detected() {
-    assert!(misquotes_metric(
-        "The run leaks 1,195 reservations.",
-        "1,197"
-    ));
-    assert!(misquotes_metric(
-        "It rises from 19 ms to about 130 ms.",
-        "113 ms"
-    ));
-    assert!(misquotes_metric(
-        "31.5 % of reads are stale.",
-        "8.97 s; 33.9 %"
-    ));
+    assert!(misquotes_metric("The run leaks 1,195 reservations.", "1,197"));
+    assert!(misquotes_metric("It rises from 19 ms to about 130 ms.", "113 ms"));
+    assert!(misquotes_metric("31.5 % of reads are stale.", "8.97 s; 33.9 %"));
     assert!(!misquotes_metric("It rises from 95 % to 99 %.", "99.26 %"));
     assert!(!misquotes_metric("It falls from 2 s to 0.6 s.", "596 ms"));
 }

@@ -36,45 +36,23 @@ impl Screen {
     ) -> Self {
         let run = labs::run(document, 1);
         let finding = finder
-            .find(
-                document,
-                &run,
-                before,
-                &Brief {
-                    step,
-                    ..Brief::default()
-                },
-            )
+            .find(document, &run, before, &Brief { step, ..Brief::default() })
             .expect("valid");
-        let (clip, replay) = (
-            &finding.clip,
-            Replay::new(run.plan.clone(), run.recording.clone()),
-        );
-        let design = Opened::of(&Link::to(document.clone()))
-            .expect("valid")
-            .first
-            .0;
+        let (clip, replay) = (&finding.clip, Replay::new(run.plan.clone(), run.recording.clone()));
+        let design = Opened::of(&Link::to(document.clone())).expect("valid").first.0;
         measure_causes(&replay, &run);
         let mut cut_callouts = Vec::new();
         let mut draw = |at, is_playing| {
-            let figure = replay.figure(
-                &clip.query(&finding.figure, at, is_playing),
-                Instant::from_secs(at),
-            );
+            let figure =
+                replay.figure(&clip.query(&finding.figure, at, is_playing), Instant::from_secs(at));
             cut_callouts.extend(figure.iter().flat_map(crate::figures::cut_callout_lines));
-            figure
-                .map(|figure| drawing::of(&figure).clone())
-                .unwrap_or_default()
+            figure.map(|figure| drawing::of(&figure).clone()).unwrap_or_default()
         };
         let speed = clip.speed(&design.outline);
         Self {
             loop_seconds: speed.distance(clip.range.0, clip.range.1)
                 / SpeedProfile::default_speed(run.summary.duration),
-            frames: speed
-                .instants(clip.range, 24)
-                .into_iter()
-                .map(|at| draw(at, true))
-                .collect(),
+            frames: speed.instants(clip.range, 24).into_iter().map(|at| draw(at, true)).collect(),
             still_frame: draw(clip.still, false),
             cut_callouts,
             run,
@@ -104,9 +82,7 @@ impl Screen {
     fn draws_witness(&self) -> bool {
         let Finding { clip, figure, .. } = &self.finding;
         clip.focus.is_some_and(|focus| {
-            let request = focus
-                .request
-                .map(|id| &self.run.recording.operations[id as usize]);
+            let request = focus.request.map(|id| &self.run.recording.operations[id as usize]);
             if request.is_some()
                 && !["consensus", "timeline:replicas", "diagram"]
                     .iter()
@@ -115,10 +91,7 @@ impl Screen {
                 return self.frames.iter().any(|frame| frame.focus == Some(focus));
             }
             focus.at.as_secs() <= clip.range.1
-                && request
-                    .map_or(focus.at, |request| request.completed)
-                    .as_secs()
-                    >= clip.range.0
+                && request.map_or(focus.at, |request| request.completed).as_secs() >= clip.range.0
         })
     }
 
@@ -149,10 +122,8 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
     let opening_screen = Screen::new(&mut finder, lab, None, None);
     let mut by_step = vec![opening_screen.problems()];
     for (step, index) in lab.scenario().expect("a lab").story.tries.0.iter().zip(0..) {
-        let (screen, taught) = (
-            Screen::of_step(&mut finder, lab, index),
-            Lesson::of(lab, index as usize).cause,
-        );
+        let (screen, taught) =
+            (Screen::of_step(&mut finder, lab, index), Lesson::of(lab, index as usize).cause);
         let (finding, mut problems) = (&screen.finding, screen.problems());
         println!("{id}, step {}: {}", index + 1, finding.says);
         if finding.cause != taught {
@@ -161,10 +132,7 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
                 finding.cause, finding.says
             ));
         }
-        if step
-            .at
-            .is_some_and(|at| (at.as_secs() - finding.clip.range.0).abs() > 1e-9)
-        {
+        if step.at.is_some_and(|at| (at.as_secs() - finding.clip.range.0).abs() > 1e-9) {
             problems.push(format!(
                 "the loop {:?} does not start at the step's time",
                 finding.clip.range
@@ -172,10 +140,7 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
         }
         by_step.push(problems);
     }
-    let failed = by_step
-        .iter()
-        .enumerate()
-        .filter(|(_, problems)| !problems.is_empty());
+    let failed = by_step.iter().enumerate().filter(|(_, problems)| !problems.is_empty());
     failed
         .map(|(number, problems)| format!("{id}, step {number}: {}", problems.join("; ")))
         .collect()
@@ -185,11 +150,7 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_step_shows_a_witness_of_its_cause() {
-    let is_on_path = |id| {
-        presets::LEARNING_PATHS
-            .iter()
-            .any(|path| path.labs.contains(&id))
-    };
+    let is_on_path = |id| presets::LEARNING_PATHS.iter().any(|path| path.labs.contains(&id));
     let problems: Vec<_> = crate::claims::selected_labs()
         .par_iter()
         .filter(|lab| netsplit_tests::is_full() || is_on_path(lab.id))
@@ -209,18 +170,11 @@ fn a_fix_shows_the_same_request_succeeding() {
     );
     let fixed_screen = Screen::of_lab("quorum", 1);
     assert!(
-        failing_screen
-            .still_frame
-            .callout
-            .text
-            .starts_with("Stale read")
+        failing_screen.still_frame.callout.text.starts_with("Stale read")
             && fixed_screen.finding.is_cure
     );
     assert_eq!(
-        (
-            fixed_screen.still_frame.focus,
-            fixed_screen.still_frame.callout.style
-        ),
+        (fixed_screen.still_frame.focus, fixed_screen.still_frame.callout.style),
         (failing_screen.still_frame.focus, Style::Good)
     );
 }
@@ -228,18 +182,9 @@ fn a_fix_shows_the_same_request_succeeding() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_write_fails_beside_the_replica_that_is_down() {
-    let Screen {
-        still_frame: still,
-        run,
-        ..
-    } = Screen::of_lab("quorum", 5);
+    let Screen { still_frame: still, run, .. } = Screen::of_lab("quorum", 5);
     assert_eq!(still.callout.text, "The write fails: it needs 5 replicas");
-    assert!(
-        still.lanes[5]
-            .bars
-            .iter()
-            .any(|bar| bar.label.text == "down")
-    );
+    assert!(still.lanes[5].bars.iter().any(|bar| bar.label.text == "down"));
     assert!(!run.recording.operations[still.focus.unwrap().request.unwrap() as usize].is_success());
 }
 
@@ -261,10 +206,7 @@ fn a_custom_design_opens_on_its_failing_slo() {
         &["availability >= 90%", "stale_reads <= 0%"],
     );
     stale_read_design
-        .set(
-            "network.links",
-            json!({ "front->front": { "latency": "90ms" } }),
-        )
+        .set("network.links", json!({ "front->front": { "latency": "90ms" } }))
         .unwrap();
     let worker = |handler: &str| json!({ "kind": "service", "threads": 2, "handlers": { handler: [{ "work": "200ms" }] } });
     let pipeline = json!({
@@ -273,12 +215,7 @@ fn a_custom_design_opens_on_its_failing_slo() {
         "worker": worker("jobs"),
     });
     for (document, metric, figure, setting) in [
-        (
-            stale_read_design,
-            "stale_reads",
-            "replicas:front",
-            "nodes.front.replication.read",
-        ),
+        (stale_read_design, "stale_reads", "replicas:front", "nodes.front.replication.read"),
         (
             custom_design(pipeline.clone(), "20/s", &["event_p99 < 1s"]),
             "event_p99",
@@ -301,17 +238,10 @@ fn a_custom_design_opens_on_its_failing_slo() {
         let screen = Screen::new(&mut Finder::default(), &document, None, None);
         let finding = &screen.finding;
         assert_eq!(
-            (
-                &*finding.metrics[0],
-                &*finding.figure,
-                finding.setting.as_deref()
-            ),
+            (&*finding.metrics[0], &*finding.figure, finding.setting.as_deref()),
             (metric, figure, Some(setting))
         );
-        assert!(
-            finding.cause.is_some() && !finding.says.is_empty(),
-            "{finding:?}"
-        );
+        assert!(finding.cause.is_some() && !finding.says.is_empty(), "{finding:?}");
         assert_eq!(screen.problems(), [""; 0], "{metric}");
     }
 }
@@ -324,18 +254,9 @@ fn a_loop_stops_short_of_the_next_steps_event() {
     let [healthy, down] =
         [0, 1].map(|index| Screen::of_step(&mut Finder::default(), &document, index));
     assert!(healthy.finding.says.is_empty() && healthy.finding.clip.range.1 < 4.0);
+    assert!(healthy.frames.iter().all(|frame| frame.callout.style == Style::Good));
     assert!(
-        healthy
-            .frames
-            .iter()
-            .all(|frame| frame.callout.style == Style::Good)
-    );
-    assert!(
-        down.draws_witness()
-            && down
-                .frames
-                .iter()
-                .all(|frame| frame.callout.style == Style::Bad)
+        down.draws_witness() && down.frames.iter().all(|frame| frame.callout.style == Style::Bad)
     );
 }
 
@@ -344,26 +265,10 @@ fn a_loop_stops_short_of_the_next_steps_event() {
 fn a_failed_check_shows_its_counterexample() {
     let document = presets::find("quorum").unwrap().document();
     let run = labs::run(&document, 1);
-    let brief = Brief {
-        check: Some("linearizable".to_owned()),
-        ..Brief::default()
-    };
-    let focus = Finding::of(&document, &run, &brief)
-        .unwrap()
-        .clip
-        .focus
-        .unwrap();
-    let evidence = run
-        .summary
-        .verdict("linearizable")
-        .unwrap()
-        .evidence
-        .as_ref()
-        .unwrap();
-    assert!(
-        evidence.requests.contains(&focus.request.unwrap()),
-        "{focus:?}: {evidence:?}"
-    );
+    let brief = Brief { check: Some("linearizable".to_owned()), ..Brief::default() };
+    let focus = Finding::of(&document, &run, &brief).unwrap().clip.focus.unwrap();
+    let evidence = run.summary.verdict("linearizable").unwrap().evidence.as_ref().unwrap();
+    assert!(evidence.requests.contains(&focus.request.unwrap()), "{focus:?}: {evidence:?}");
 }
 
 #[test]
@@ -377,16 +282,11 @@ fn an_order_that_never_ends_is_not_in_progress() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_transactional_consumer_makes_no_duplicate_write() {
-    let Screen {
-        run, still_frame, ..
-    } = Screen::of_lab("exactly-once", 3);
+    let Screen { run, still_frame, .. } = Screen::of_lab("exactly-once", 3);
     // Only Shipping repeats its writes, and the verdict counts those from the deliveries.
     let duplicates = run.summary.metric("duplicates").unwrap().value.unwrap();
     let verdict = &run.summary.verdict("exactly-once").unwrap().says;
-    assert!(
-        verdict.contains(&format!("more than once: {duplicates};")),
-        "{duplicates}: {verdict}"
-    );
+    assert!(verdict.contains(&format!("more than once: {duplicates};")), "{duplicates}: {verdict}");
     assert_ne!(still_frame.callout.text, "Duplicate write");
 }
 
@@ -394,10 +294,8 @@ fn a_transactional_consumer_makes_no_duplicate_write() {
 fn still_callout(run: &Run, Finding { clip, figure, .. }: &Finding) -> String {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     measure_causes(&replay, run);
-    let still = replay.figure(
-        &clip.query(figure, clip.still, false),
-        Instant::from_secs(clip.still),
-    );
+    let still =
+        replay.figure(&clip.query(figure, clip.still, false), Instant::from_secs(clip.still));
     drawing::of(&still.expect("a figure")).callout.text.clone()
 }
 
@@ -406,10 +304,7 @@ fn still_callout(run: &Run, Finding { clip, figure, .. }: &Finding) -> String {
 fn a_still_shows_the_harm_to_a_successful_request() {
     for (number, callout) in [
         (1, "Stale read: Cache holds an outdated entry"),
-        (
-            2,
-            "Acknowledged write lost: Cache had not made the write durable",
-        ),
+        (2, "Acknowledged write lost: Cache had not made the write durable"),
     ] {
         let screen = Screen::of_lab("caching", number);
         assert_eq!(still_callout(&screen.run, &screen.finding), callout);
@@ -424,10 +319,7 @@ fn a_still_shows_an_inconsistent_order_on_any_seed() {
         let run = labs::run(&document, seed);
         let finding = Finding::of(&document, &run, &Brief::default()).unwrap();
         let callout = still_callout(&run, &finding);
-        assert!(
-            callout.ends_with("no further step follows"),
-            "{seed}: {callout}"
-        );
+        assert!(callout.ends_with("no further step follows"), "{seed}: {callout}");
     }
 }
 
@@ -437,14 +329,8 @@ fn a_stale_or_timed_out_request_has_no_green_mark() {
     for (lab, number, outcome) in [("caching", 1, "stale"), ("paxos", 3, "timed out")] {
         let still = Screen::of_lab(lab, number).still_frame;
         let labels: Vec<_> = still.lanes[0].bars.iter().map(|bar| &bar.label).collect();
-        assert!(
-            labels.iter().any(|label| label.text == outcome),
-            "{labels:?}"
-        );
-        assert!(
-            labels.iter().all(|label| label.style != Style::Good),
-            "{labels:?}"
-        );
+        assert!(labels.iter().any(|label| label.text == outcome), "{labels:?}");
+        assert!(labels.iter().all(|label| label.style != Style::Good), "{labels:?}");
     }
 }
 
@@ -452,10 +338,7 @@ fn a_stale_or_timed_out_request_has_no_green_mark() {
 #[ignore = "slow: cargo xtask test"]
 fn the_sentence_explains_the_request_type_of_the_first_number() {
     let Finding { metrics, says, .. } = Screen::of_lab("bulkhead", 1).finding;
-    assert!(
-        metrics[0].ends_with('b') && says.contains("“b” requests"),
-        "{metrics:?}: {says}"
-    );
+    assert!(metrics[0].ends_with('b') && says.contains("“b” requests"), "{metrics:?}: {says}");
 }
 
 #[test]
@@ -469,19 +352,12 @@ fn three_phase_commit_blames_the_isolated_participant() {
             "100/s",
             &["atomic"],
         );
-        document
-            .set(
-                "workload.users.mix",
-                json!({ "reads": "0%", "keys": 10000 }),
-            )
-            .unwrap();
+        document.set("workload.users.mix", json!({ "reads": "0%", "keys": 10000 })).unwrap();
         document
             .intervene(json!({ "fault": "cut", "from": [isolated], "at": "2s", "duration": "6s" }));
         let finding = Finding::of(&document, &labs::run(&document, 2), &Brief::default()).unwrap();
         assert!(
-            finding
-                .says
-                .contains(&format!("when {isolated} decides without the coordinator")),
+            finding.says.contains(&format!("when {isolated} decides without the coordinator")),
             "{finding:?}"
         );
     }

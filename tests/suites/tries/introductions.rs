@@ -27,9 +27,8 @@ fn numbered_terms(text: &str) -> Vec<String> {
         .split_whitespace()
         .map(|word| word.trim_matches([',', '.', ':', ';', '(', ')', '\u{201c}', '\u{201d}']))
         .collect();
-    let pairs = words
-        .windows(2)
-        .filter(|pair| pair[1].contains(|letter: char| letter.is_ascii_digit()));
+    let pairs =
+        words.windows(2).filter(|pair| pair[1].contains(|letter: char| letter.is_ascii_digit()));
     pairs
         .map(|pair| match pair[0] {
             "Database" | "Proposer" | "Acceptor" | "Coordinator" | "entry" => pair.join(" "),
@@ -79,14 +78,9 @@ fn a_page_names_its_message_and_only_values_of_the_run() {
             .focus
             .and_then(|focus| focus.within(&run.recording).request)
             .expect("a request");
-        assert!(
-            run.recording.operations[request as usize].is_success(),
-            "{id}"
-        );
-        let (replay, scenario) = (
-            Replay::new(run.plan, run.recording),
-            document.scenario().expect("a lab"),
-        );
+        assert!(run.recording.operations[request as usize].is_success(), "{id}");
+        let (replay, scenario) =
+            (Replay::new(run.plan, run.recording), document.scenario().expect("a lab"));
         let mut introduced_labs = Vec::new();
         for (text, clip) in pages {
             let (names, said) = clip_messages_and_text(&replay, &scenario.story.figure, &clip);
@@ -97,9 +91,7 @@ fn a_page_names_its_message_and_only_values_of_the_run() {
                 .filter_map(|name| name.split(' ').next())
                 .any(|name| lowercase.contains(name));
             if !names_message
-                || numbered_terms(&text)
-                    .iter()
-                    .any(|term| !introduced_labs.contains(term))
+                || numbered_terms(&text).iter().any(|term| !introduced_labs.contains(term))
             {
                 problems.push(format!("{id}: {text}\n  the run: {said}"));
             }
@@ -113,10 +105,7 @@ fn pages_out_of_order_are_refused() {
     let mut document = presets::first().document();
     let pages = json!([{ "until": "3s", "text": "First." }, { "until": "2s", "text": "Second." }]);
     document
-        .set(
-            "introduction",
-            json!({ "follow": "1s", "from": "1s", "pages": pages }),
-        )
+        .set("introduction", json!({ "follow": "1s", "from": "1s", "pages": pages }))
         .expect("a top-level key");
     let issues = document.scenario().expect_err("the second page is empty");
     assert_eq!(

@@ -88,10 +88,7 @@ fn use_runs(state: &StateHandle, client: &SessionClient) {
     }
     let last_sent_edit = use_mut_ref(|| 0);
     if last_sent_edit.replace(state.edits.sent_count()) != state.edits.sent_count() {
-        match (
-            state.pending_edit_and_run(),
-            state.edits.next_request(&state.settings),
-        ) {
+        match (state.pending_edit_and_run(), state.edits.next_request(&state.settings)) {
             (Some(request), _) => client.make_move(request),
             (None, Some(request)) => client.request(Request::Read(request)),
             (None, None) => {}
@@ -101,10 +98,7 @@ fn use_runs(state: &StateHandle, client: &SessionClient) {
 
 /// Requests an export of the displayed run. The file is downloaded when the response arrives.
 pub(crate) fn request_export(state: &State, client: &SessionClient, format: Format) {
-    client.request(Request::Write {
-        run: state.runs.shown_id(),
-        format,
-    });
+    client.request(Request::Write { run: state.runs.shown_id(), format });
 }
 
 /// Installs the keyboard shortcuts.
@@ -129,11 +123,9 @@ fn execute_shortcut(command: Command, state: &StateHandle, client: &SessionClien
         Command::Event { forward } => return step_to_event(state, client, forward),
         Command::Control(number) => return field::focus_control(number),
         Command::Play => Action::Play(!state.playback.is_playing()),
-        Command::Cue { forward } => Action::Seek(state.playback.next_mark(
-            forward,
-            state.outline(),
-            &state.runs,
-        )),
+        Command::Cue { forward } => {
+            Action::Seek(state.playback.next_mark(forward, state.outline(), &state.runs))
+        }
         Command::Start => Action::Seek(0.0),
         Command::End => Action::Seek(state.settings.duration()),
         Command::Pin if state.comparison.baseline().is_some() => Action::Unpin,
@@ -168,11 +160,7 @@ pub(crate) fn use_root(state: &StateHandle, is_drawn: bool) {
         "error"
     } else if state.stage().drawn_run() == 0
         || !is_drawn
-        || state
-            .race
-            .variants()
-            .iter()
-            .any(|variant| variant.result.is_none())
+        || state.race.variants().iter().any(|variant| variant.result.is_none())
     {
         "loading"
     } else if state.stage().drawn_run() == state.runs.newest_id() && !state.is_pending() {

@@ -25,11 +25,8 @@ pub(crate) struct HeaderProps {
 }
 
 /// The name of each other page of the site, and its path relative to the site's base URL.
-const PAGES: [(&str, &str); 3] = [
-    ("Check a history", "check/"),
-    ("Manual", "docs/"),
-    ("Validation", "validate/"),
-];
+const PAGES: [(&str, &str); 3] =
+    [("Check a history", "check/"), ("Manual", "docs/"), ("Validation", "validate/")];
 
 /// The local storage key of the view that the reader chose last.
 const VIEW_KEY: &str = "netsplit.view";

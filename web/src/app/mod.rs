@@ -62,11 +62,8 @@ pub(crate) struct AppProps {
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
     let state = use_reducer(|| effects::initial_state(props.opening.clone()));
-    let (client, is_embed, is_simple) = (
-        props.opening.client.clone(),
-        state.view.is_embed(),
-        state.view.is_simple(),
-    );
+    let (client, is_embed, is_simple) =
+        (props.opening.client.clone(), state.view.is_embed(), state.view.is_simple());
     let (node_ref, (_, height)) = use_size();
     let paint_stage = use_paint_stage(state.runs.summary().is_some());
     let is_drawn = paint_stage == PaintStage::Complete;
@@ -132,14 +129,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
 /// A callback that steps to the next or previous event. It is memoised, because a new callback would re-render the timeline.
 #[hook]
 fn use_step(state: &StateHandle, client: SessionClient) -> Callback<bool> {
-    let view = (
-        state.view.is_simple(),
-        state.stage().drawn_figure().is_some(),
-    );
-    let (dependencies, state) = (
-        (state.runs.shown_id(), state.playback.cursor(), view),
-        state.clone(),
-    );
+    let view = (state.view.is_simple(), state.stage().drawn_figure().is_some());
+    let (dependencies, state) =
+        ((state.runs.shown_id(), state.playback.cursor(), view), state.clone());
     use_callback(dependencies, move |forward, _| {
         requests::step_to_event(&state, &client, forward);
     })
@@ -177,9 +169,7 @@ fn main_column(state: &StateHandle, paint_stage: PaintStage) -> Html {
             state.comparison.baseline().is_some() || reference_run.run != state.runs.shown_id()
         })
         .cloned();
-    let reference_summary = reference
-        .as_ref()
-        .map(|reference_run| reference_run.summary.clone());
+    let reference_summary = reference.as_ref().map(|reference_run| reference_run.summary.clone());
     let results = html! {
         <>
             { preview_notice(state) }

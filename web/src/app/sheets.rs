@@ -45,23 +45,14 @@ pub(crate) fn use_sheet(state: &StateHandle) -> SheetHandle {
         }
     });
     let setter = sheet.setter();
-    let evidence = state
-        .panel
-        .evidence()
-        .proof
-        .as_ref()
-        .filter(|proof| proof.evidence.is_some());
-    let requested_view = evidence
-        .map(|proof| proof.badge.clone())
-        .or(state.panel.linked_chart().map(str::to_owned));
-    use_effect_with(
-        (state.panel.tab(), requested_view),
-        move |(tab, requested_view)| {
-            if *tab != Tab::Charts || requested_view.is_some() {
-                setter.set(Some(Sheet::Charts));
-            }
-        },
-    );
+    let evidence = state.panel.evidence().proof.as_ref().filter(|proof| proof.evidence.is_some());
+    let requested_view =
+        evidence.map(|proof| proof.badge.clone()).or(state.panel.linked_chart().map(str::to_owned));
+    use_effect_with((state.panel.tab(), requested_view), move |(tab, requested_view)| {
+        if *tab != Tab::Charts || requested_view.is_some() {
+            setter.set(Some(Sheet::Charts));
+        }
+    });
     let setter = sheet.setter();
     use_effect_with(state.lesson.scroll_request(), move |reveal| match reveal {
         // A lesson step may request the tab that is already selected, which does not trigger the effect above.
@@ -91,9 +82,7 @@ fn reveal_related_content(sheet: Sheet) {
 
 /// The page's CSS class for the open sheet.
 pub(crate) fn open_sheet_class(open_sheet: &SheetHandle) -> Option<&'static str> {
-    let entry = SHEETS
-        .iter()
-        .find(|(sheet, ..)| Some(*sheet) == **open_sheet);
+    let entry = SHEETS.iter().find(|(sheet, ..)| Some(*sheet) == **open_sheet);
     entry.map(|(.., class)| *class)
 }
 

@@ -87,20 +87,12 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "Left, Right",
         description: "Go to the previous or next message, or event in Explore",
-        matcher: |press| {
-            press
-                .arrow_direction(false)
-                .map(|forward| Command::Event { forward })
-        },
+        matcher: |press| press.arrow_direction(false).map(|forward| Command::Event { forward }),
     },
     Binding {
         keys: "Shift + Left, Right",
         description: "Go to the previous or next fault or cue (a notable moment, marked by a diamond on the timeline)",
-        matcher: |press| {
-            press
-                .arrow_direction(true)
-                .map(|forward| Command::Cue { forward })
-        },
+        matcher: |press| press.arrow_direction(true).map(|forward| Command::Cue { forward }),
     },
     Binding {
         keys: "Home",
@@ -150,20 +142,12 @@ pub(crate) const BINDINGS: &[Binding] = &[
     Binding {
         keys: "+, \u{2212}",
         description: "Operations and Space-time tabs: zoom in or out",
-        matcher: |press| {
-            press
-                .zoom_direction()
-                .map(|zoom_in| Command::Zoom { zoom_in })
-        },
+        matcher: |press| press.zoom_direction().map(|zoom_in| Command::Zoom { zoom_in }),
     },
     Binding {
         keys: "Comma, period",
         description: "Operations and Space-time tabs: pan earlier or later",
-        matcher: |press| {
-            press
-                .pan_direction()
-                .map(|forward| Command::Pan { forward })
-        },
+        matcher: |press| press.pan_direction().map(|forward| Command::Pan { forward }),
     },
     Binding {
         keys: "0",
@@ -185,13 +169,9 @@ pub(crate) const BINDINGS: &[Binding] = &[
 impl KeyPress {
     /// Reads a key press from an event; `None` if the focused element or the browser handles the key.
     pub(crate) fn read(event: &KeyboardEvent) -> Option<Self> {
-        let target = event
-            .target()
-            .and_then(|target| target.dyn_into::<Element>().ok());
+        let target = event.target().and_then(|target| target.dyn_into::<Element>().ok());
         let is_inside = |selector: &str| {
-            let ancestor = target
-                .as_ref()
-                .and_then(|target| target.closest(selector).ok());
+            let ancestor = target.as_ref().and_then(|target| target.closest(selector).ok());
             ancestor.flatten().is_some()
         };
         let has_ctrl_or_meta = event.ctrl_key() || event.meta_key();
@@ -261,12 +241,7 @@ mod tests {
 
     fn command_for_key(key: &str, shift: bool, control: bool) -> Option<Command> {
         let key = key.to_owned();
-        KeyPress {
-            key,
-            shift,
-            control,
-        }
-        .command()
+        KeyPress { key, shift, control }.command()
     }
 
     #[test]
@@ -280,21 +255,12 @@ mod tests {
             command_for_key("ArrowRight", true, false),
             Some(Command::Cue { forward: true })
         );
-        assert_eq!(
-            command_for_key("3", false, false),
-            Some(Command::Control(2))
-        );
+        assert_eq!(command_for_key("3", false, false), Some(Command::Control(2)));
         assert_eq!(command_for_key("z", false, true), Some(Command::Undo));
         assert_eq!(command_for_key("Z", true, true), Some(Command::Redo));
         assert_eq!(command_for_key("?", true, false), Some(Command::Help));
-        assert_eq!(
-            command_for_key("+", true, false),
-            Some(Command::Zoom { zoom_in: true })
-        );
-        assert_eq!(
-            command_for_key(",", false, false),
-            Some(Command::Pan { forward: false })
-        );
+        assert_eq!(command_for_key("+", true, false), Some(Command::Zoom { zoom_in: true }));
+        assert_eq!(command_for_key(",", false, false), Some(Command::Pan { forward: false }));
         assert_eq!(command_for_key("0", false, false), Some(Command::Whole));
     }
 

@@ -23,10 +23,7 @@ pub fn parts() -> (String, String) {
     let fragment = location_part(&location, Location::hash);
     let page_lab = browser::root().get_attribute("data-lab");
     match page_lab.filter(|_| fragment.is_empty() && Link::lab_of(&query, &fragment).is_none()) {
-        Some(id) => (
-            format!("lab={id}&{}", query.trim_start_matches('?')),
-            fragment,
-        ),
+        Some(id) => (format!("lab={id}&{}", query.trim_start_matches('?')), fragment),
         None => (query, fragment),
     }
 }
@@ -63,8 +60,7 @@ pub fn base() -> String {
     let base = browser::document().base_uri().ok().flatten();
     let base = base.unwrap_or_default();
     let path = base.split(['?', '#']).next().unwrap_or_default();
-    path.rsplit_once('/')
-        .map_or_else(String::new, |(folder, _)| format!("{folder}/"))
+    path.rsplit_once('/').map_or_else(String::new, |(folder, _)| format!("{folder}/"))
 }
 
 /// Converts a link such as `?lab=quorum&w=1` to an absolute URL. The URL points to the lab's own page, because a static host cannot vary a link
@@ -96,9 +92,7 @@ pub fn current() -> String {
 pub fn current_with(name: &str, value: &str) -> String {
     let url = current();
     let (path_and_query, fragment) = url.split_once('#').unwrap_or((&url, ""));
-    let (path, query) = path_and_query
-        .split_once('?')
-        .unwrap_or((path_and_query, ""));
+    let (path, query) = path_and_query.split_once('?').unwrap_or((path_and_query, ""));
     let prefix = format!("{name}=");
     let other_parameters = query
         .split('&')
@@ -106,10 +100,7 @@ pub fn current_with(name: &str, value: &str) -> String {
     let settings: Vec<&str> = other_parameters.collect();
     let hash_sign = if fragment.is_empty() { "" } else { "#" };
     let separator = if settings.is_empty() { "" } else { "&" };
-    format!(
-        "{path}?{}{separator}{prefix}{value}{hash_sign}{fragment}",
-        settings.join("&")
-    )
+    format!("{path}?{}{separator}{prefix}{value}{hash_sign}{fragment}", settings.join("&"))
 }
 
 /// Adds a browser history entry.
@@ -130,15 +121,10 @@ pub fn replace(address: &str) {
 
 /// The data of the current history entry. Unlike the link, it never leaves this tab.
 pub fn entry_state() -> JsValue {
-    window()
-        .history()
-        .and_then(|history| history.state())
-        .unwrap_or_default()
+    window().history().and_then(|history| history.state()).unwrap_or_default()
 }
 
 /// Clears the data of the current history entry.
 pub fn clear_entry_state() {
-    let _ = window()
-        .history()
-        .and_then(|history| history.replace_state(&JsValue::NULL, ""));
+    let _ = window().history().and_then(|history| history.replace_state(&JsValue::NULL, ""));
 }

@@ -24,16 +24,9 @@ pub(crate) async fn fetch_text(address: &str) -> Result<Option<String>, String> 
         return Ok(None);
     }
     if !response.ok() {
-        return Err(format!(
-            "the server responded with HTTP status {}",
-            response.status()
-        ));
+        return Err(format!("the server responded with HTTP status {}", response.status()));
     }
-    let text = response
-        .text()
-        .map_err(error_message)?
-        .await
-        .map_err(error_message)?;
+    let text = response.text().map_err(error_message)?.await.map_err(error_message)?;
     Ok(text.as_string())
 }
 
@@ -73,18 +66,12 @@ pub(crate) async fn explain_missing_file(feature: &str) -> String {
 async fn is_redeployed() -> Option<bool> {
     let script = super::find("script[data-page-js]")?;
     // The query string bypasses HTTP caches.
-    let page = fetch_text(&format!(
-        "{}index.html?{}",
-        address::base(),
-        js_sys::Date::now()
-    ))
-    .await
-    .ok()??;
+    let page = fetch_text(&format!("{}index.html?{}", address::base(), js_sys::Date::now()))
+        .await
+        .ok()??;
     let is_replaced = |attribute: &str| {
         page.contains(attribute)
-            && script
-                .get_attribute(attribute)
-                .is_some_and(|name| !page.contains(&name))
+            && script.get_attribute(attribute).is_some_and(|name| !page.contains(&name))
     };
     Some(is_replaced("data-page-js") || is_replaced("data-tools"))
 }

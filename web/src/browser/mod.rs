@@ -35,9 +35,7 @@ pub fn document() -> Document {
 /// # Panics
 /// In an empty document, which browsers do not make.
 pub fn root() -> Element {
-    document()
-        .document_element()
-        .expect("a document has a root element")
+    document().document_element().expect("a document has a root element")
 }
 
 /// Removes the static placeholder that covers the page while it loads.

@@ -54,16 +54,13 @@ pub(crate) async fn call(script: &str, name: &str, argument: &JsValue) -> Result
 pub(crate) fn settings_of(event: &web_sys::Event) -> Vec<(String, String)> {
     let texts = texts_of(event, "settings");
     let pairs = texts.chunks_exact(2);
-    pairs
-        .map(|pair| (pair[0].clone(), pair[1].clone()))
-        .collect()
+    pairs.map(|pair| (pair[0].clone(), pair[1].clone())).collect()
 }
 
 /// Reads an array of strings from a property of the event's target.
 pub fn texts_of(event: &web_sys::Event, property: &str) -> Vec<String> {
-    let property_value = event
-        .target()
-        .and_then(|element| Reflect::get(&element, &property.into()).ok());
+    let property_value =
+        event.target().and_then(|element| Reflect::get(&element, &property.into()).ok());
     let list = property_value.and_then(|value| value.dyn_into::<Array>().ok());
     let texts = list.as_ref().map(Array::to_vec).unwrap_or_default();
     texts.iter().filter_map(JsValue::as_string).collect()

@@ -29,9 +29,7 @@ impl Theme {
 
     /// Parses a theme name.
     pub fn named(name: &str) -> Option<Self> {
-        [Self::Auto, Self::Light, Self::Dark]
-            .into_iter()
-            .find(|theme| theme.name() == name)
+        [Self::Auto, Self::Light, Self::Dark].into_iter().find(|theme| theme.name() == name)
     }
 
     /// The next theme in the theme button's cycle.

@@ -20,26 +20,16 @@ type MenuItem = (&'static str, fn() -> Action);
 
 const PIN_ITEMS: [MenuItem; 1] = [("Pin this run as baseline A", || Action::Pin)];
 
-const COMPARISON_ITEMS: [MenuItem; 2] = [
-    ("Swap A and B", || Action::Swap),
-    ("Stop comparing", || Action::Unpin),
-];
+const COMPARISON_ITEMS: [MenuItem; 2] =
+    [("Swap A and B", || Action::Swap), ("Stop comparing", || Action::Unpin)];
 
 const STUDY_ITEMS: [MenuItem; 6] = [
     ("Advice", || Action::ShowDialog(Some(Dialog::Advice))),
-    ("What breaks it?", || {
-        Action::ShowDialog(Some(Dialog::Stress))
-    }),
-    ("Find the cheapest", || {
-        Action::Study(Some(Topic::Cheapest(None)))
-    }),
+    ("What breaks it?", || Action::ShowDialog(Some(Dialog::Stress))),
+    ("Find the cheapest", || Action::Study(Some(Topic::Cheapest(None)))),
     ("Check 30 seeds", || Action::Study(Some(Topic::Check))),
-    ("Sweep a control", || {
-        Action::Study(Some(Topic::Sweep(Range::default())))
-    }),
-    ("Find a failure", || {
-        Action::Study(Some(Topic::Search(None)))
-    }),
+    ("Sweep a control", || Action::Study(Some(Topic::Sweep(Range::default())))),
+    ("Find a failure", || Action::Study(Some(Topic::Search(None)))),
 ];
 
 #[component]
@@ -82,11 +72,8 @@ fn menu_items(props: &AnalysisProps, set_open: Callback<bool>) -> Html {
         dispatch.dispatch(action);
     });
     let item = |label: &'static str, onclick: Callback<MouseEvent>| html! { <li><button type="button" class="quiet" {onclick}>{ label }</button></li> };
-    let baseline_items: &[MenuItem] = if props.has_baseline {
-        &COMPARISON_ITEMS
-    } else {
-        &PIN_ITEMS
-    };
+    let baseline_items: &[MenuItem] =
+        if props.has_baseline { &COMPARISON_ITEMS } else { &PIN_ITEMS };
     html! {
         <ul>
             { for baseline_items.iter().chain(&STUDY_ITEMS).map(|&(label, action)| item(label, on_choose.reform(move |_| action()))) }

@@ -48,11 +48,8 @@ impl ControlProps {
 
     /// Converts a typed label to its value. Other text is treated as a value.
     fn value_for_label(&self, input_text: String) -> String {
-        let matching_label = self
-            .control
-            .labels
-            .iter()
-            .find(|(_, label)| label == input_text.trim());
+        let matching_label =
+            self.control.labels.iter().find(|(_, label)| label == input_text.trim());
         matching_label.map_or_else(
             || with_percent_sign(&self.control, input_text),
             |(value, _)| value.clone(),
@@ -60,11 +57,7 @@ impl ControlProps {
     }
 
     fn set_value(&self, text: String, dragging: bool) {
-        self.dispatch.dispatch(Action::Set {
-            name: self.control.name.clone(),
-            text,
-            dragging,
-        });
+        self.dispatch.dispatch(Action::Set { name: self.control.name.clone(), text, dragging });
     }
 
     /// A callback that sets a value.
@@ -90,13 +83,7 @@ impl ControlProps {
 
 /// Appends `%` to a bare number typed in a percentage field. Without it, the number would be parsed as a ratio, as in files and links.
 pub(crate) fn with_percent_sign(control: &ControlState, typed: String) -> String {
-    let is_percentage = matches!(
-        control.editor,
-        Editor::Slider {
-            kind: Kind::Share,
-            ..
-        }
-    );
+    let is_percentage = matches!(control.editor, Editor::Slider { kind: Kind::Share, .. });
     if is_percentage && typed.trim().parse::<f64>().is_ok() {
         format!("{}%", typed.trim())
     } else {
@@ -115,19 +102,9 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
         Editor::Choice { .. } | Editor::Several { .. } | Editor::Part => Html::default(),
     };
     let lower_editor = match &control.editor {
-        Editor::Slider {
-            kind,
-            min,
-            max,
-            magnitude,
-            logarithmic,
-            step,
-        } => {
+        Editor::Slider { kind, min, max, magnitude, logarithmic, step } => {
             let fine_scale = || Scale::new(*kind, (*min, *max), *logarithmic, *step);
-            let scale = props
-                .curve
-                .as_ref()
-                .map_or_else(fine_scale, |(scale, _)| scale.clone());
+            let scale = props.curve.as_ref().map_or_else(fine_scale, |(scale, _)| scale.clone());
             html! { <Slider scale={scale} kind={*kind} magnitude={*magnitude} control={props.clone()} /> }
         }
         Editor::Choice { options } => choice_field(props, options),
@@ -160,10 +137,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
 fn ValueField(props: &ControlProps) -> Html {
     let draft = use_state(|| None::<String>);
     let control = &props.control;
-    let text = props
-        .entry
-        .as_ref()
-        .map_or(&control.text, |entry| &entry.text);
+    let text = props.entry.as_ref().map_or(&control.text, |entry| &entry.text);
     let label = control.label_of(text);
     let value = (*draft).clone().unwrap_or_else(|| label.to_owned());
     let size = (label != text).then(|| label.chars().count());
@@ -209,12 +183,7 @@ struct SliderProps {
 
 #[component]
 fn Slider(props: &SliderProps) -> Html {
-    let SliderProps {
-        scale,
-        kind,
-        magnitude,
-        control,
-    } = props;
+    let SliderProps { scale, kind, magnitude, control } = props;
     let last_position = scale.last();
     // An unset value means no limit, so the thumb goes to the end.
     let position = magnitude.map_or(last_position, |magnitude| scale.position(magnitude));
@@ -237,12 +206,8 @@ fn Slider(props: &SliderProps) -> Html {
         }
     };
     let move_slider = {
-        let (scale, kind, control, enter) = (
-            scale.clone(),
-            *kind,
-            control.clone(),
-            activate_slider.clone(),
-        );
+        let (scale, kind, control, enter) =
+            (scale.clone(), *kind, control.clone(), activate_slider.clone());
         move |position: u32, dragging| {
             dragged_to.replace(Some(position));
             control.set_value(kind.print(scale.value(position)), dragging);
@@ -298,10 +263,8 @@ fn slider_callbacks(
 
 /// Marks the slider position that the lesson step asks the user to select.
 fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
-    let Some((text, value)) = control
-        .target
-        .as_ref()
-        .and_then(|text| Some((text, kind.parse(text).ok()?)))
+    let Some((text, value)) =
+        control.target.as_ref().and_then(|text| Some((text, kind.parse(text).ok()?)))
     else {
         return Html::default();
     };
@@ -320,9 +283,7 @@ fn use_leave(control: &ControlProps) -> Callback<bool> {
         }
     });
     let on_removal = on_leave.clone();
-    use_effect_with(control.control.name.clone(), move |_| {
-        move || on_removal.emit(false)
-    });
+    use_effect_with(control.control.name.clone(), move |_| move || on_removal.emit(false));
     on_leave
 }
 
@@ -356,15 +317,9 @@ fn has_none_button(props: &ControlProps) -> bool {
 
 /// A button that sets or clears an optional value.
 fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
-    let (is_unset, label) = (
-        props.displayed_text() == "none",
-        props.control.label_of("none"),
-    );
-    let toggled_value = if is_unset {
-        kind.print(scale.value(scale.last() / 2))
-    } else {
-        "none".to_owned()
-    };
+    let (is_unset, label) = (props.displayed_text() == "none", props.control.label_of("none"));
+    let toggled_value =
+        if is_unset { kind.print(scale.value(scale.last() / 2)) } else { "none".to_owned() };
     html! {
         <button type="button" class="none" aria-pressed={is_unset.to_string()} onclick={props.set_on_click(toggled_value)}
             aria-label={format!("{}: {label}", props.control.label)}>{ label }</button>
@@ -382,10 +337,8 @@ fn flag_switch(props: &ControlProps) -> Html {
 }
 
 fn choice_field(props: &ControlProps, options: &[String]) -> Html {
-    let label_length: usize = options
-        .iter()
-        .map(|option| props.control.label_of(option).len())
-        .sum();
+    let label_length: usize =
+        options.iter().map(|option| props.control.label_of(option).len()).sum();
     if options.len() > MAX_BUTTONS || label_length > MAX_BUTTON_CHARS {
         return dropdown_field(props, options);
     }

@@ -20,15 +20,7 @@ const MIN_POINTS: usize = 5;
 impl ActiveSlider {
     /// Creates a stationary slider for a control, or returns `None` if the control has no slider.
     fn for_control(control: &ControlState) -> Option<Self> {
-        let Editor::Slider {
-            kind,
-            min,
-            max,
-            magnitude,
-            logarithmic,
-            step,
-        } = control.editor
-        else {
+        let Editor::Slider { kind, min, max, magnitude, logarithmic, step } = control.editor else {
             return None;
         };
         let scale = Scale::new(kind, (min, max), logarithmic, step);
@@ -55,19 +47,14 @@ impl ActiveSlider {
 /// For a stationary slider, the two directions alternate. After a move, the same move comes first, followed by three positions ahead for each one
 /// behind.
 fn positions_by_likelihood(position: u32, last: u32, last_move: i64) -> impl Iterator<Item = u32> {
-    let (direction, steps_ahead) = if last_move == 0 {
-        (1, 1)
-    } else {
-        (last_move.signum(), 3)
-    };
+    let (direction, steps_ahead) = if last_move == 0 { (1, 1) } else { (last_move.signum(), 3) };
     let outward_offsets = (0..i64::from(last)).flat_map(move |round| {
         let forwards = (1..=steps_ahead).map(move |step| (round * steps_ahead + step) * direction);
         forwards.chain([-(round + 1) * direction])
     });
     let repeated_move = (last_move != 0).then_some(last_move);
-    let offsets = repeated_move
-        .into_iter()
-        .chain(outward_offsets.filter(move |offset| *offset != last_move));
+    let offsets =
+        repeated_move.into_iter().chain(outward_offsets.filter(move |offset| *offset != last_move));
     offsets
         .filter_map(move |offset| u32::try_from(i64::from(position) + offset).ok())
         .filter(move |neighbour| *neighbour <= last)
@@ -89,12 +76,8 @@ pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hi
         };
         changes.truncate(limit);
         let changes = changes.into_iter();
-        let resolved = changes.map(|change| {
-            state
-                .settings
-                .resolve_fault_slider(&change)
-                .unwrap_or(change)
-        });
+        let resolved =
+            changes.map(|change| state.settings.resolve_fault_slider(&change).unwrap_or(change));
         hint.changes = resolved.collect();
         state.design().text().clone_into(&mut hint.scenario);
         hint.seed = state.seed();
@@ -114,22 +97,13 @@ fn curve_changes(state: &State) -> Vec<Intention> {
     let points_per_curve =
         (CURVE_EVENT_BUDGET / state.runs.full_events().max(1)) as usize / sliders.len().max(1);
     let mut missing_points = Vec::new();
-    for (name, (kind, scale)) in sliders
-        .into_iter()
-        .filter(|_| points_per_curve >= MIN_POINTS)
-    {
-        for (rank, position) in scale
-            .coarse_first()
-            .into_iter()
-            .enumerate()
-            .take(points_per_curve)
+    for (name, (kind, scale)) in sliders.into_iter().filter(|_| points_per_curve >= MIN_POINTS) {
+        for (rank, position) in scale.coarse_first().into_iter().enumerate().take(points_per_curve)
         {
             let text = kind.print(scale.value(position));
             let point = state.sliders.point(name, &text);
             if !point.is_some_and(|point| {
-                metrics
-                    .iter()
-                    .all(|metric| point.metric(&metric.id).is_some())
+                metrics.iter().all(|metric| point.metric(&metric.id).is_some())
             }) {
                 missing_points.push((rank, Intention::Set(name.clone(), text)));
             }
@@ -166,20 +140,15 @@ fn likely_changes(state: &State, limit: usize) -> Vec<Intention> {
         return Vec::new();
     }
     let sliders_of = |controls: &[ControlState]| -> Vec<_> {
-        controls
-            .iter()
-            .filter_map(ActiveSlider::for_control)
-            .collect()
+        controls.iter().filter_map(ActiveSlider::for_control).collect()
     };
     let mut sliders = sliders_of(&state.design().controls);
     if sliders.is_empty() {
         sliders = sliders_of(&state.design().standard);
     }
     let moves_per_slider = limit.div_ceil(sliders.len().max(1));
-    let slider_moves: Vec<_> = sliders
-        .iter()
-        .map(|slider| slider.likely_moves(moves_per_slider))
-        .collect();
+    let slider_moves: Vec<_> =
+        sliders.iter().map(|slider| slider.likely_moves(moves_per_slider)).collect();
     let interleaved_changes = (0..moves_per_slider)
         .flat_map(|rank| slider_moves.iter().filter_map(move |list| list.get(rank)));
     interleaved_changes.take(limit).cloned().collect()
@@ -190,9 +159,7 @@ mod tests {
     use super::*;
 
     fn first_neighbours(position: u32, last_move: i64) -> Vec<u32> {
-        positions_by_likelihood(position, 100, last_move)
-            .take(6)
-            .collect()
+        positions_by_likelihood(position, 100, last_move).take(6).collect()
     }
 
     #[test]
@@ -216,11 +183,7 @@ mod tests {
                     positions_by_likelihood(position, 7, last_move).collect();
                 positions.push(position);
                 positions.sort_unstable();
-                assert_eq!(
-                    positions,
-                    [0, 1, 2, 3, 4, 5, 6, 7],
-                    "{position}, {last_move}"
-                );
+                assert_eq!(positions, [0, 1, 2, 3, 4, 5, 6, 7], "{position}, {last_move}");
             }
         }
     }

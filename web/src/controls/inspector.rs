@@ -109,26 +109,18 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
 fn selected_node_calls(props: &InspectorProps) -> Vec<(String, String)> {
     let (topology, name) = (&props.summary.topology, props.selection.node_or_call());
     let is_selected = |node: u32| topology.nodes[node as usize].name == name;
-    let calls = || {
-        topology
-            .routes
-            .iter()
-            .filter(|route| !route.is_between_peers())
-    };
+    let calls = || topology.routes.iter().filter(|route| !route.is_between_peers());
     let inbound = calls().filter(|route| is_selected(route.to));
     let connected = inbound.chain(calls().filter(|route| is_selected(route.from)));
-    connected
-        .map(|route| (route.name.clone(), route.label.clone()))
-        .collect()
+    connected.map(|route| (route.name.clone(), route.label.clone())).collect()
 }
 
 /// Queries the faults that apply to the selection. The result depends only on the nodes, so parameter changes need no new query.
 #[hook]
 fn use_fault_options(props: &InspectorProps) -> QueryResult<Vec<FaultOption>> {
     let part = (props.selection.clone(), props.original.clone());
-    let query = use_memo(part, |(part, _)| {
-        fault_buttons::options_query(part.name(), &props.design)
-    });
+    let query =
+        use_memo(part, |(part, _)| fault_buttons::options_query(part.name(), &props.design));
     use_query(Some((*query).clone()))
 }
 
@@ -139,15 +131,10 @@ fn fault_sliders(
     faults: &FaultList,
 ) -> Html {
     let is_possible = |kind: &str| fault_options.iter().any(|option| option.kind == kind);
-    let available_sliders = PART_SLIDERS
-        .iter()
-        .filter(|slider| is_possible(slider.fault));
+    let available_sliders = PART_SLIDERS.iter().filter(|slider| is_possible(slider.fault));
     let controls = available_sliders.take(2).map(|slider| {
         let control = slider.control(props.selection.name(), faults);
-        let (key, entry) = (
-            control.name.clone(),
-            FieldInput::find(&props.entries, &control.name),
-        );
+        let (key, entry) = (control.name.clone(), FieldInput::find(&props.entries, &control.name));
         html! { <Control {key} {control} {entry} dispatch={props.dispatch.clone()} /> }
     });
     html! { <div class="own" role="group" aria-labelledby="selected">{ for controls }</div> }
@@ -155,9 +142,8 @@ fn fault_sliders(
 
 /// Scrolls the side panel to its top, where the inspector is.
 fn scroll_to_top(node_ref: &NodeRef) {
-    if let Some(column) = node_ref
-        .cast::<HtmlElement>()
-        .and_then(|section| section.parent_element())
+    if let Some(column) =
+        node_ref.cast::<HtmlElement>().and_then(|section| section.parent_element())
     {
         column.set_scroll_top(0);
     }
@@ -204,43 +190,28 @@ fn row(label: &str, value: impl Into<String>) -> Row {
 fn node_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let InspectorProps { summary, frame, .. } = props;
     let topology = &summary.topology;
-    let Some(node) = topology
-        .nodes
-        .iter()
-        .find(|node| node.name == props.selection.name())
-    else {
+    let Some(node) = topology.nodes.iter().find(|node| node.name == props.selection.name()) else {
         return (None, Vec::new());
     };
     let mut rows = vec![row(&node.kind, node.detail.clone())];
     let first_process = node.first as usize;
     let process_snapshots = topology.processes.iter().zip(&frame.processes);
-    for (shape, process) in process_snapshots
-        .skip(first_process)
-        .take(node.replicas as usize)
-    {
-        let status = format!(
-            "{}, {} busy, {} queued",
-            process.status, process.busy, process.queued
-        );
+    for (shape, process) in process_snapshots.skip(first_process).take(node.replicas as usize) {
+        let status =
+            format!("{}, {} busy, {} queued", process.status, process.busy, process.queued);
         rows.push((shape.label.clone(), status));
     }
-    if let Some(summary) = summary
-        .nodes
-        .iter()
-        .find(|summary| summary.node == node.name)
-    {
-        let utilisation_row = summary
-            .utilisation
-            .map(|share| row("mean utilisation", Unit::Share.print(share)));
+    if let Some(summary) = summary.nodes.iter().find(|summary| summary.node == node.name) {
+        let utilisation_row =
+            summary.utilisation.map(|share| row("mean utilisation", Unit::Share.print(share)));
         rows.extend(utilisation_row);
         rows.push(row("throughput", Unit::PerSecond.print(summary.throughput)));
         rows.push(row(
             "queue length (mean, max)",
             format!("{:.1}, {}", summary.queue_mean, summary.queue_max),
         ));
-        let time_row = summary
-            .time_in_node
-            .map(|time| row("mean time in node", Unit::Seconds.print(time)));
+        let time_row =
+            summary.time_in_node.map(|time| row("mean time in node", Unit::Seconds.print(time)));
         rows.extend(time_row);
     }
     (Some(node.label.clone()), rows)
@@ -250,9 +221,8 @@ fn process_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let InspectorProps { summary, frame, .. } = props;
     let name = props.selection.name();
     let process_snapshots = summary.topology.processes.iter().zip(&frame.processes);
-    let Some((shape, process)) = process_snapshots
-        .into_iter()
-        .find(|(shape, _)| shape.name == name)
+    let Some((shape, process)) =
+        process_snapshots.into_iter().find(|(shape, _)| shape.name == name)
     else {
         return (None, Vec::new());
     };
@@ -276,9 +246,7 @@ fn call_rows(props: &InspectorProps) -> (Option<String>, Vec<Row>) {
     let route_summary = summary.routes.iter().find(|summary| summary.route == name);
     let messages = route_summary.and_then(|counts| counts.messages);
     let count_label = messages.map_or("attempts", |_| "messages");
-    if let Some((shape, route)) = route_snapshots
-        .into_iter()
-        .find(|(shape, _)| shape.name == name)
+    if let Some((shape, route)) = route_snapshots.into_iter().find(|(shape, _)| shape.name == name)
     {
         label = Some(shape.label.replace("->", " \u{2192} "));
         rows.push(row(count_label, Unit::PerSecond.print(route.rate)));

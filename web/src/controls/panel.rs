@@ -14,17 +14,10 @@ use crate::ui::lock;
 
 pub(crate) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
     let design = state.design();
-    let is_standard = |control: &ControlState| {
-        design
-            .standard
-            .iter()
-            .any(|slider| slider.name == control.name)
-    };
-    let scenario_controls: Vec<_> = design
-        .controls
-        .iter()
-        .filter(|control| !is_standard(control))
-        .collect();
+    let is_standard =
+        |control: &ControlState| design.standard.iter().any(|slider| slider.name == control.name);
+    let scenario_controls: Vec<_> =
+        design.controls.iter().filter(|control| !is_standard(control)).collect();
     let standard: Vec<_> = design.standard.iter().collect();
     let sliders = |class| control_group(state, class, "Latency, failures and load", &standard);
     let is_challenge = state.settings.original().locks().is_some();
@@ -52,10 +45,7 @@ fn control_group(
     if controls.is_empty() {
         return Html::default();
     }
-    let changed_count = controls
-        .iter()
-        .filter(|control| control.is_changed())
-        .count();
+    let changed_count = controls.iter().filter(|control| control.is_changed()).count();
     html! {
         <section {class}>
             <div class="row">
@@ -118,9 +108,7 @@ fn inspector_section(state: &StateHandle, paint_stage: PaintStage) -> Html {
         .state_tables()
         .cloned()
         .filter(|(node, _)| state.inspector.selected_node_index(&state.runs) == Some(*node));
-    let state_tables = state_tables
-        .map(|(_, state_tables)| state_tables)
-        .unwrap_or_default();
+    let state_tables = state_tables.map(|(_, state_tables)| state_tables).unwrap_or_default();
     html! {
         <Inspector {selection} {summary} {frame} {state_tables} editing={state.workspace.is_open()} design={state.design().clone()} original={state.settings.original().clone()}
             entries={state.edits.field_inputs().clone()} drawn={paint_stage == PaintStage::Complete} dispatch={state.dispatcher()} />

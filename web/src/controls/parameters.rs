@@ -89,12 +89,7 @@ pub(crate) fn Parameters(props: &ParametersProps) -> Html {
 
 /// Renders the form for a challenge: editable parameters first, then locked ones.
 fn challenge_form(form: &FormContext<'_>, listing: &queries::Listing) -> Html {
-    let parameters = || {
-        listing
-            .primary
-            .iter()
-            .chain(listing.groups.iter().flatten())
-    };
+    let parameters = || listing.primary.iter().chain(listing.groups.iter().flatten());
     let is_locked = |state: &&ControlState| lock::is_locked(&form.props.original, &state.name);
     let has_editable = |state: &&ControlState| {
         let child_prefix = format!("{}.", state.name);
@@ -143,9 +138,7 @@ fn use_entries(entries: &[FieldInput], is_listing_current: bool) -> Vec<FieldInp
 
 /// The parameters under one path. Later sections use the path's first segment as a heading.
 fn path_section(form: &FormContext<'_>, index: usize, states: &[ControlState]) -> Html {
-    let heading = states
-        .first()
-        .and_then(|state| state.name.split('.').next());
+    let heading = states.first().and_then(|state| state.name.split('.').next());
     html! {
         <div key={index}>
             if index > 0 {
@@ -193,10 +186,7 @@ fn parameter_field(form: &FormContext<'_>, state: &ControlState) -> Html {
 
 /// Explains why a parameter has no effect. It stays editable, because the user may enable its prerequisite next.
 fn inactive_reason(form: &FormContext<'_>, state: &ControlState) -> Option<Html> {
-    let (_, reason) = form
-        .inactive_reasons
-        .iter()
-        .find(|(path, _)| *path == state.name)?;
+    let (_, reason) = form.inactive_reasons.iter().find(|(path, _)| *path == state.name)?;
     Some(html! { <p class="hint need">{ reason.replace('`', "") }</p> })
 }
 
@@ -252,12 +242,7 @@ fn available_defaults(form: &FormContext<'_>, state: &ControlState) -> Vec<Produ
         text: preset.applied_to(&state.text),
         ..preset.clone()
     };
-    form.props
-        .presets
-        .iter()
-        .filter(has_path)
-        .map(with_applied_text)
-        .collect()
+    form.props.presets.iter().filter(has_path).map(with_applied_text).collect()
 }
 
 /// A drop-down list of product defaults, if there are any.
@@ -266,9 +251,7 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
     if available_defaults.is_empty() {
         return Html::default();
     }
-    let current_preset = available_defaults
-        .iter()
-        .find(|preset| preset.text == state.text);
+    let current_preset = available_defaults.iter().find(|preset| preset.text == state.text);
     let option = |preset: &ProductDefault| {
         let is_chosen = current_preset == Some(preset);
         html! { <option key={preset.product.clone()} value={preset.text.clone()} selected={is_chosen}>{ &preset.product }</option> }
@@ -276,10 +259,7 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
     let options: Html = available_defaults.iter().map(option).collect();
     let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
     let choose = move |event: Event| {
-        dispatch.dispatch(Action::Change(vec![(
-            path.clone(),
-            crate::ui::select_value(&event),
-        )]));
+        dispatch.dispatch(Action::Change(vec![(path.clone(), crate::ui::select_value(&event))]));
     };
     html! {
         <select aria-label={format!("{}: use a product default", state.label)} onchange={choose}>
@@ -293,9 +273,7 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
 fn preset_descriptions(form: &FormContext<'_>, state: &ControlState) -> Html {
     let available_defaults = available_defaults(form, state).into_iter();
     let matching_presets = available_defaults.filter(|preset| preset.text == state.text);
-    matching_presets
-        .map(|preset| html! { <p key={preset.product}>{ preset.about }</p> })
-        .collect()
+    matching_presets.map(|preset| html! { <p key={preset.product}>{ preset.about }</p> }).collect()
 }
 
 /// Returns a click handler that sets a whole group to `text`.

@@ -21,10 +21,8 @@ const IDLE_MS: u32 = 200;
 pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: bool) {
     // The time and figure are dependencies because cached frames are specific to both, but only while a slider is active, so scrubbing alone
     // prefetches nothing. The slider's position is not a dependency: a move sends one hint, when its result arrives.
-    let slider = state
-        .sliders
-        .active()
-        .filter(|_| state.view.is_simple() || !state.playback.is_playing());
+    let slider =
+        state.sliders.active().filter(|_| state.view.is_simple() || !state.playback.is_playing());
     let slider = slider.map(|slider| {
         (
             slider.name.clone(),
@@ -41,13 +39,7 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
         )
     });
     use_memo(
-        (
-            is_visible,
-            state.playback.is_playing(),
-            state.runs.newest_id(),
-            slider,
-            curve_inputs,
-        ),
+        (is_visible, state.playback.is_playing(), state.runs.newest_id(), slider, curve_inputs),
         |_| {
             let curve_run = state.view.is_simple().then_some(state.runs.newest_id());
             let mut hint = hint::prefetch_hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
@@ -55,10 +47,7 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
             client.hint(&hint, curve_run);
             let (state, client) = (state.clone(), client.clone());
             let send_all = move || {
-                client.hint(
-                    &hint::prefetch_hint(&state, is_visible, MAX_POSITIONS),
-                    curve_run,
-                );
+                client.hint(&hint::prefetch_hint(&state, is_visible, MAX_POSITIONS), curve_run);
             };
             hint.expects_move.then(|| Timeout::new(IDLE_MS, send_all))
         },

@@ -47,18 +47,14 @@ impl ProductDefault {
 
 /// Loads the products' default policies for a call; `None` if the download fails.
 pub(crate) async fn load_defaults(call: &str) -> Option<Vec<ProductDefault>> {
-    let json = scripts::call_tools("loadDefaults", &call.into())
-        .await
-        .ok()?;
+    let json = scripts::call_tools("loadDefaults", &call.into()).await.ok()?;
     serde_json::from_str(&json).ok()
 }
 
 /// Loads the products' defaults for a node of a scenario; `None` if the download fails.
 pub(crate) async fn load_node_defaults(node: &str, scenario: &str) -> Option<Vec<ProductDefault>> {
     let selection = Array::of2(&node.into(), &scenario.into());
-    let json = scripts::call_tools("loadNodeDefaults", &selection)
-        .await
-        .ok()?;
+    let json = scripts::call_tools("loadNodeDefaults", &selection).await.ok()?;
     serde_json::from_str(&json).ok()
 }
 
@@ -76,15 +72,9 @@ mod tests {
             partial: true,
         };
         let apply_to = |current| default.applied_to(current);
-        assert_eq!(
-            apply_to(r#"{"a":2,"b":5,"mode":"x"}"#),
-            r#"{"a":1,"b":5,"mode":"x"}"#
-        );
+        assert_eq!(apply_to(r#"{"a":2,"b":5,"mode":"x"}"#), r#"{"a":1,"b":5,"mode":"x"}"#);
         assert_eq!(apply_to(r#"{"b":5,"mode":"y"}"#), default.text);
-        assert_eq!(
-            apply_to(r#"{"mode":"y","replicas":5}"#),
-            r#"{"a":1,"mode":"x","replicas":5}"#
-        );
+        assert_eq!(apply_to(r#"{"mode":"y","replicas":5}"#), r#"{"a":1,"mode":"x","replicas":5}"#);
         assert_eq!(apply_to("none"), default.text);
     }
 }

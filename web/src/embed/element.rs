@@ -36,10 +36,7 @@ pub(super) fn use_element(state: &StateHandle) {
         && last_reported_run.replace(state.runs.shown_id()) != state.runs.shown_id()
         && host::is_present()
     {
-        host::call(
-            "report",
-            &result_event_detail(state, summary).to_string().into(),
-        );
+        host::call("report", &result_event_detail(state, summary).to_string().into());
     }
 }
 
@@ -51,9 +48,7 @@ fn is_setting(name: &str) -> bool {
 /// would.
 pub(crate) fn step_replaces_settings() -> bool {
     let names = host::string_property("attributes").unwrap_or_default();
-    names
-        .split_whitespace()
-        .any(|name| name == "step" || is_setting(name))
+    names.split_whitespace().any(|name| name == "step" || is_setting(name))
 }
 
 /// Returns the action that changes a link parameter. Returns `None` if the link must be reopened instead; reopening also reports invalid values.
@@ -65,11 +60,7 @@ fn action_for_param(name: String, text: String) -> Option<Action> {
         "step" => Action::Step(Step::parse_number(&text)?),
         "autoplay" if text == "0" || text == "1" => Action::Play(text == "1"),
         other if !is_setting(other) => return None,
-        _ => Action::Set {
-            name,
-            text,
-            dragging: false,
-        },
+        _ => Action::Set { name, text, dragging: false },
     })
 }
 
@@ -78,9 +69,8 @@ fn action_for_param(name: String, text: String) -> Option<Action> {
 fn result_event_detail(state: &State, summary: &Summary) -> Value {
     let (mut first_result, mut designs) = (None, serde_json::Map::new());
     for variant in state.race.variants() {
-        let variant_result = variant
-            .run()
-            .map(|run| result_json(state, &run.design, &run.summary, &run.caveats));
+        let variant_result =
+            variant.run().map(|run| result_json(state, &run.design, &run.summary, &run.caveats));
         first_result.get_or_insert_with(|| variant_result.clone());
         designs.insert(variant.name.clone(), variant_result.unwrap_or_default());
     }
@@ -119,12 +109,6 @@ fn result_json(state: &State, design: &Design, summary: &Summary, caveats: &[Cav
     result["seed"] = state.seed().into();
     result["truncated"] = summary.truncated.clone().into();
     let missing_message = state.errors.load_error().map(|missing| &missing.message);
-    result["problems"] = state
-        .errors
-        .problems()
-        .iter()
-        .chain(missing_message)
-        .cloned()
-        .collect();
+    result["problems"] = state.errors.problems().iter().chain(missing_message).cloned().collect();
     result
 }

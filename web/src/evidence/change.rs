@@ -15,18 +15,11 @@ const DEBOUNCE_MS: u32 = 120;
 /// Requests the run's explanation from the worker. When designs run side by side (a race), one design's own worker computes it instead.
 #[hook]
 pub(crate) fn use_explanation(state: &StateHandle, client: &SessionClient) {
-    use_memo(
-        finding::wanted_key(state).filter(|key| key.variant.is_none()),
-        |key| {
-            let (request, client) = (finding::request(state, key.clone()?), client.clone());
-            let delay = if state.settings.is_dragging() {
-                DEBOUNCE_MS
-            } else {
-                0
-            };
-            Some(Timeout::new(delay, move || client.find(&request)))
-        },
-    );
+    use_memo(finding::wanted_key(state).filter(|key| key.variant.is_none()), |key| {
+        let (request, client) = (finding::request(state, key.clone()?), client.clone());
+        let delay = if state.settings.is_dragging() { DEBOUNCE_MS } else { 0 };
+        Some(Timeout::new(delay, move || client.find(&request)))
+    });
 }
 
 /// Returns the explanation of the last change, and whether the change is an improvement; `None` while the explanation is being computed.
@@ -37,9 +30,7 @@ fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
         return Some((reason, None));
     }
     let result =
-        state
-            .findings
-            .for_runs(Some(baseline.run), state.runs.shown_id(), &state.settings)?;
+        state.findings.for_runs(Some(baseline.run), state.runs.shown_id(), &state.settings)?;
     Some((&result.says, result.is_better))
 }
 
@@ -51,13 +42,12 @@ pub(crate) fn draw(state: &State, fallback: Html) -> Html {
         .is_some_and(|baseline| baseline.run != state.runs.newest_id())
         || state.edits.queued_value().is_some();
     let change = explanation(state);
-    let all_checks_pass = || {
-        state.runs.summary().into_iter().all(|summary| {
-            checks(summary, state.runs.caveats())
-                .iter()
-                .all(Check::is_plain_pass)
-        })
-    };
+    let all_checks_pass =
+        || {
+            state.runs.summary().into_iter().all(|summary| {
+                checks(summary, state.runs.caveats()).iter().all(Check::is_plain_pass)
+            })
+        };
     let tone = match change.map(|(_, is_better)| is_better) {
         Some(Some(true)) if all_checks_pass() => "is-better",
         Some(Some(false)) => "is-worse",

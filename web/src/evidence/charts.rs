@@ -255,13 +255,8 @@ fn legend(chart: &Chart, cursor: f64, hidden: &UseStateHandle<Vec<usize>>) -> Ht
 fn plot(props: &TimeSeriesProps, chart: &Chart, width: f64, hidden: &[usize], log: bool) -> Html {
     let summary = &props.summary;
     let baseline = props.baseline.as_ref();
-    let baseline_chart = baseline.and_then(|other| {
-        other
-            .summary
-            .charts
-            .iter()
-            .find(|candidate| candidate.id == chart.id)
-    });
+    let baseline_chart = baseline
+        .and_then(|other| other.summary.charts.iter().find(|candidate| candidate.id == chart.id));
     let options = ChartOptions {
         width,
         height: HEIGHT,
@@ -316,9 +311,8 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
         line.is_some_and(|(chart, _)| chart == "latency")
     };
     let quantiles = summary.metrics.iter().filter(is_latency);
-    let marks: Vec<_> = quantiles
-        .filter_map(|metric| Some((metric.id.clone(), metric.value?)))
-        .collect();
+    let marks: Vec<_> =
+        quantiles.filter_map(|metric| Some((metric.id.clone(), metric.value?))).collect();
     let baseline_run = props.baseline.as_ref();
     let baseline_data = baseline_run.map(|baseline| &baseline.summary.latencies);
     let chart_width = ((width - 24.0) / 2.0).max(width.min(300.0));

@@ -33,19 +33,14 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
         use_effect_with(props.wanted, move |wanted| {
             selected_index.set(0);
             // Scroll into view, because the requests may have been selected further down the page or in another tab.
-            if let Some(view) = node_ref
-                .cast::<Element>()
-                .filter(|_| *wanted != WantedRequests::Slowest)
+            if let Some(view) =
+                node_ref.cast::<Element>().filter(|_| *wanted != WantedRequests::Slowest)
             {
                 browser::scroll_into_view(&view);
             }
         });
     }
-    let breakdown = props
-        .why
-        .as_ref()
-        .map(|why| &why.latency)
-        .filter(|why| why.slow.requests > 0);
+    let breakdown = props.why.as_ref().map(|why| &why.latency).filter(|why| why.slow.requests > 0);
     html! {
         <div class="view why" ref={node_ref}>
             <h3>{ "Latency breakdown of slow requests" }</h3>
@@ -103,12 +98,7 @@ fn event_delay_section(events: &views::EventDelays) -> Html {
         html! { <tr><th scope="row">{ &part.says }</th><td>{ slow }</td><td>{ typical }</td></tr> }
     };
     let rows = events.parts.iter().map(row).collect();
-    section(
-        "Breakdown of event delay",
-        &events.says,
-        ["Stage", "Slowest 1 %", "Typical"],
-        rows,
-    )
+    section("Breakdown of event delay", &events.says, ["Stage", "Slowest 1 %", "Typical"], rows)
 }
 
 /// A heading, a summary and a table.
@@ -179,13 +169,7 @@ fn inevitability_button(why: &views::Why, trace: &Waterfall, dispatch: &Dispatch
     let latency_limit = (!trace.failed).then_some(Span(threshold_micros * 1_000));
     let (request, dispatch) = (trace.request, dispatch.clone());
     let onclick = move |_: MouseEvent| {
-        let topic = Topic::Inevitable(
-            RequestGoal {
-                request,
-                within: latency_limit,
-            }
-            .text(),
-        );
+        let topic = Topic::Inevitable(RequestGoal { request, within: latency_limit }.text());
         dispatch.dispatch(Action::Study(Some(topic)));
     };
     html! { <button type="button" class="link" {onclick}>{ "When did this outcome become inevitable?" }</button> }

@@ -28,15 +28,11 @@ pub(crate) struct LogProps {
 #[component]
 pub(crate) fn Log(props: &LogProps) -> Html {
     let list_ref = use_node_ref();
-    use_effect_with(
-        (list_ref.clone(), props.lines.clone(), props.cursor),
-        |(list_ref, ..)| scroll_to_current(list_ref),
-    );
+    use_effect_with((list_ref.clone(), props.lines.clone(), props.cursor), |(list_ref, ..)| {
+        scroll_to_current(list_ref)
+    });
     // The current line is the last one at or before the cursor.
-    let current = props
-        .lines
-        .iter()
-        .rposition(|line| line.at <= props.cursor + 1e-9);
+    let current = props.lines.iter().rposition(|line| line.at <= props.cursor + 1e-9);
     let empty_message = if props.sought == Sought::default() {
         "No events occurred near the current time on the timeline."
     } else {
@@ -90,10 +86,7 @@ fn filter_controls(props: &LogProps) -> Html {
     let set_text = update_filter(|filter, text| text.clone_into(&mut filter.text));
     let set_node = update_filter(|filter, index| filter.node = index.parse().ok());
     let set_kind = update_filter(|filter, index| {
-        let kind = index
-            .parse()
-            .ok()
-            .and_then(|index: usize| EventKind::ALL.get(index));
+        let kind = index.parse().ok().and_then(|index: usize| EventKind::ALL.get(index));
         filter.kind = kind.map_or(EventKind::All, |(kind, _)| *kind);
     });
     let nodes = props.summary.topology.nodes.iter().zip(0..);

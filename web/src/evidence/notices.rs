@@ -26,11 +26,7 @@ pub(crate) fn first_run_placeholder(state: &State) -> Html {
 
 /// Formats a validation error, using the standard key names in its path.
 pub(crate) fn issue_text(issue: &Issue) -> String {
-    Issue {
-        path: standard_path(&issue.path),
-        problem: issue.problem.clone(),
-    }
-    .to_string()
+    Issue { path: standard_path(&issue.path), problem: issue.problem.clone() }.to_string()
 }
 
 /// Lists the validation errors, if any.

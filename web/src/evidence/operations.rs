@@ -24,27 +24,24 @@ pub(crate) fn Operations(props: &ViewProps) -> Html {
             evidence_view.request,
             props.stretch,
         );
-        use_memo(
-            (inputs, width as u32, summary),
-            move |(inputs, _, summary)| {
-                let (data, proof, request, stretch) = inputs;
-                let (data, (from, to)) = (data.as_ref()?, (*stretch)?);
-                let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
-                let highlight = Highlight {
-                    evidence: evidence.map_or(&[], |evidence| evidence.requests.as_slice()),
-                    chosen: *request,
-                };
-                let options = StretchOptions {
-                    width,
-                    from,
-                    to,
-                    cursor: None,
-                    faults: &summary.faults,
-                    interactive: true,
-                };
-                Some(Shared::new(operations::draw(data, highlight, &options)))
-            },
-        )
+        use_memo((inputs, width as u32, summary), move |(inputs, _, summary)| {
+            let (data, proof, request, stretch) = inputs;
+            let (data, (from, to)) = (data.as_ref()?, (*stretch)?);
+            let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
+            let highlight = Highlight {
+                evidence: evidence.map_or(&[], |evidence| evidence.requests.as_slice()),
+                chosen: *request,
+            };
+            let options = StretchOptions {
+                width,
+                from,
+                to,
+                cursor: None,
+                faults: &summary.faults,
+                interactive: true,
+            };
+            Some(Shared::new(operations::draw(data, highlight, &options)))
+        })
     };
     let choose = {
         let (dispatch, selection) = (props.dispatch.clone(), props.evidence_view.request);
@@ -88,11 +85,7 @@ pub(crate) fn verdict_evidence(evidence_view: &EvidenceView, dispatch: &Dispatch
 
 /// Switches between client requests and the calls to a store.
 fn source_switch(props: &ViewProps) -> Html {
-    let Some(data) = props
-        .evidence_view
-        .operations
-        .as_ref()
-        .filter(|data| data.sources.len() > 1)
+    let Some(data) = props.evidence_view.operations.as_ref().filter(|data| data.sources.len() > 1)
     else {
         return Html::default();
     };
@@ -111,9 +104,8 @@ fn source_switch(props: &ViewProps) -> Html {
 
 /// The bar of the selected request, or else of the first request in the evidence.
 fn highlighted_bar<'a>(data: &'a Seen, evidence_view: &EvidenceView) -> Option<&'a Bar> {
-    let first_in_evidence = evidence_view
-        .evidence()
-        .and_then(|evidence| evidence.requests.first().copied());
+    let first_in_evidence =
+        evidence_view.evidence().and_then(|evidence| evidence.requests.first().copied());
     let request = evidence_view.request.or(first_in_evidence)?;
     let mut bars = data.lanes.iter().flat_map(|lane| &lane.bars);
     bars.find(|bar| bar.request == request)
@@ -131,9 +123,7 @@ fn key_filter_button(props: &ViewProps) -> Html {
     let is_filtered = data.key.is_some();
     let dispatch = props.dispatch.clone();
     let toggle = move |_: MouseEvent| {
-        dispatch.dispatch(Action::Evidence(EvidenceAction::Key(
-            (!is_filtered).then_some(key),
-        )));
+        dispatch.dispatch(Action::Evidence(EvidenceAction::Key((!is_filtered).then_some(key))));
     };
     html! {
         <button type="button" class="none" aria-pressed={is_filtered.to_string()} onclick={toggle}>{ format!("Only key {key}") }</button>

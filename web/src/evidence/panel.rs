@@ -59,11 +59,7 @@ const TABS: [(Tab, &str, &str); 5] = [
 #[component]
 pub(crate) fn Panel(props: &PanelProps) -> Html {
     let node_ref = use_node_ref();
-    let open_badge = props
-        .evidence_view
-        .proof
-        .as_ref()
-        .map(|proof| proof.badge.clone());
+    let open_badge = props.evidence_view.proof.as_ref().map(|proof| proof.badge.clone());
     let is_drawn = props.evidence_view.evidence().is_some() && props.stretch.is_some();
     use_scroll_to_evidence(&node_ref, open_badge, is_drawn);
     let body_ref = use_node_ref();
@@ -142,10 +138,7 @@ fn tab_button(props: &PanelProps, tab: Tab, name: &'static str, id: &'static str
 fn arrow_key_handler(props: &PanelProps) -> Callback<KeyboardEvent> {
     let (dispatch, tab) = (props.dispatch.clone(), props.tab);
     Callback::from(move |event: KeyboardEvent| {
-        let current_index = TABS
-            .iter()
-            .position(|(candidate, ..)| *candidate == tab)
-            .unwrap_or(0);
+        let current_index = TABS.iter().position(|(candidate, ..)| *candidate == tab).unwrap_or(0);
         let next_index = match event.key().as_str() {
             "ArrowRight" => (current_index + 1) % TABS.len(),
             "ArrowLeft" => (current_index + TABS.len() - 1) % TABS.len(),

@@ -16,12 +16,7 @@ pub(crate) fn use_log(state: &StateHandle, client: &SessionClient) {
     let is_visible = state.panel.tab() == Tab::Log && state.runs.shown_id() > 0;
     let filter = state.panel.log_filter().clone();
     use_effect_with(
-        (
-            is_visible,
-            state.playback.cursor(),
-            state.runs.shown_id(),
-            filter,
-        ),
+        (is_visible, state.playback.cursor(), state.runs.shown_id(), filter),
         move |_| {
             if is_visible {
                 client.request(Request::Log {
@@ -64,19 +59,13 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
 #[hook]
 pub(crate) fn use_state_tables(state: &StateHandle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
-    let node = state
-        .inspector
-        .selected_node_index(&state.runs)
-        .filter(|_| state.runs.shown_id() > 0);
+    let node =
+        state.inspector.selected_node_index(&state.runs).filter(|_| state.runs.shown_id() > 0);
     use_effect_with(
         (node, state.playback.cursor(), state.runs.shown_id()),
         move |(node, at, run)| {
             if let Some(node) = *node {
-                client.request(Request::Inspect {
-                    run: *run,
-                    at: *at,
-                    node,
-                });
+                client.request(Request::Inspect { run: *run, at: *at, node });
             }
         },
     );
@@ -89,11 +78,7 @@ pub(crate) fn use_latency_breakdown(state: &StateHandle, client: &SessionClient)
     let is_visible = state.panel.tab() == Tab::Latencies
         && state.runs.shown_id() > 0
         && !state.settings.is_dragging();
-    let dependencies = (
-        is_visible,
-        state.runs.shown_id(),
-        state.panel.traced_requests(),
-    );
+    let dependencies = (is_visible, state.runs.shown_id(), state.panel.traced_requests());
     use_effect_with(dependencies, move |(is_visible, run, wanted)| {
         if *is_visible {
             let (run, wanted) = (*run, *wanted);

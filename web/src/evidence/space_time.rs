@@ -15,33 +15,21 @@ pub(crate) fn SpaceTime(props: &ViewProps) -> Html {
     let (node_ref, (width, _)) = use_size();
     let picture = {
         let evidence_view = &props.evidence_view;
-        let inputs = (
-            evidence_view.space_time.clone(),
-            evidence_view.proof.clone(),
-            props.stretch,
-        );
-        use_memo(
-            (inputs, width as u32, props.summary.clone()),
-            move |(inputs, _, summary)| {
-                let (data, proof, stretch) = inputs;
-                let (data, (from, to)) = (data.as_ref()?, (*stretch)?);
-                let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
-                let options = StretchOptions {
-                    width,
-                    from,
-                    to,
-                    cursor: None,
-                    faults: &summary.faults,
-                    interactive: true,
-                };
-                Some(Shared::new(space_time::draw(
-                    &summary.topology,
-                    data,
-                    evidence,
-                    &options,
-                )))
-            },
-        )
+        let inputs = (evidence_view.space_time.clone(), evidence_view.proof.clone(), props.stretch);
+        use_memo((inputs, width as u32, props.summary.clone()), move |(inputs, _, summary)| {
+            let (data, proof, stretch) = inputs;
+            let (data, (from, to)) = (data.as_ref()?, (*stretch)?);
+            let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
+            let options = StretchOptions {
+                width,
+                from,
+                to,
+                cursor: None,
+                faults: &summary.faults,
+                interactive: true,
+            };
+            Some(Shared::new(space_time::draw(&summary.topology, data, evidence, &options)))
+        })
     };
     let choose = {
         let (dispatch, selection) = (props.dispatch.clone(), props.evidence_view.event);
@@ -69,10 +57,7 @@ fn selection_details(props: &ViewProps) -> Html {
     let Some(data) = &props.evidence_view.space_time else {
         return Html::default();
     };
-    let selection = data
-        .chosen
-        .as_ref()
-        .filter(|_| props.evidence_view.event.is_some());
+    let selection = data.chosen.as_ref().filter(|_| props.evidence_view.event.is_some());
     html! {
         <div class="details" aria-live="polite">
             if let Some(selection) = selection {

@@ -29,13 +29,7 @@ pub(crate) fn StateTimelines(props: &StateTimelinesProps) -> Html {
     let summary = &props.summary;
     let draw = |state_timeline: &StateTimeline| {
         let cursor = Some(props.cursor);
-        state_timelines::draw(
-            state_timeline,
-            width,
-            summary.duration,
-            &summary.faults,
-            cursor,
-        )
+        state_timelines::draw(state_timeline, width, summary.duration, &summary.faults, cursor)
     };
     html! {
         <div class="state-timelines" ref={node_ref}>

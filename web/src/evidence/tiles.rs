@@ -44,9 +44,8 @@ pub(crate) fn Tiles(props: &TilesProps) -> Html {
     let hidden_count = metrics.len() - order.len();
     let mut visible_indices = order;
     if *shows_all {
-        let other_indices: Vec<_> = (0..metrics.len())
-            .filter(|index| !visible_indices.contains(index))
-            .collect();
+        let other_indices: Vec<_> =
+            (0..metrics.len()).filter(|index| !visible_indices.contains(index)).collect();
         visible_indices.extend(other_indices);
     }
     let columns = format!("--tiles:{}", visible_indices.len().max(1));
@@ -81,9 +80,7 @@ fn initial_tile_indices(
         let lag_index = metrics.iter().position(|metric| metric.id == "backlog");
         let lag_index = lag_index.filter(|index| *index >= DEFAULT_TILES);
         candidates.extend(
-            (0..metrics
-                .len()
-                .min(DEFAULT_TILES - usize::from(lag_index.is_some())))
+            (0..metrics.len().min(DEFAULT_TILES - usize::from(lag_index.is_some())))
                 .chain(lag_index),
         );
     }
@@ -95,9 +92,8 @@ fn initial_tile_indices(
         }
     }
     while order.len() > DEFAULT_TILES {
-        let last_unhighlighted = order
-            .iter()
-            .rposition(|index| !highlighted.contains(&metrics[*index].id));
+        let last_unhighlighted =
+            order.iter().rposition(|index| !highlighted.contains(&metrics[*index].id));
         order.remove(last_unhighlighted.unwrap_or(DEFAULT_TILES));
     }
     order
@@ -218,10 +214,8 @@ fn draw_sparkline(props: &TileProps, width: f64) -> Html {
 /// The difference from the baseline. It is not coloured, because one seed cannot show significance.
 fn baseline_difference(props: &TileProps) -> Html {
     let metric = &props.metric;
-    let baseline_result = props
-        .baseline
-        .as_ref()
-        .and_then(|baseline| baseline.summary.metric(&metric.id)?.value);
+    let baseline_result =
+        props.baseline.as_ref().and_then(|baseline| baseline.summary.metric(&metric.id)?.value);
     let (Some(now), Some(baseline_value)) = (metric.value, baseline_result) else {
         return Html::default();
     };
@@ -257,21 +251,12 @@ mod tests {
         let run = experiment::run(&presets::first().document(), 1).unwrap();
         let metrics = run.summary.metrics;
         let ids = |indices: &[usize]| -> Vec<_> {
-            indices
-                .iter()
-                .map(|index| metrics[*index].id.clone())
-                .collect()
+            indices.iter().map(|index| metrics[*index].id.clone()).collect()
         };
         assert_eq!(initial_tile_indices(&metrics, &[], &[]), [0, 1, 2, 3, 4, 5]);
         assert_eq!(initial_tile_indices(&metrics, &ids(&[7, 2]), &[]), [7, 2]);
-        assert_eq!(
-            initial_tile_indices(&metrics, &ids(&[7, 2]), &ids(&[2, 0])),
-            [7, 2, 0]
-        );
-        assert_eq!(
-            initial_tile_indices(&metrics, &[], &ids(&[7, 5])),
-            [0, 1, 2, 3, 5, 7]
-        );
+        assert_eq!(initial_tile_indices(&metrics, &ids(&[7, 2]), &ids(&[2, 0])), [7, 2, 0]);
+        assert_eq!(initial_tile_indices(&metrics, &[], &ids(&[7, 5])), [0, 1, 2, 3, 5, 7]);
         assert_eq!(
             initial_tile_indices(&metrics, &["unknown".to_owned()], &[]).len(),
             DEFAULT_TILES

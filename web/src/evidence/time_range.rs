@@ -129,10 +129,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         let drag_state = Rc::clone(&drag_state);
         Callback::from(move |event: PointerEvent| {
             let id = event.pointer_id();
-            drag_state
-                .borrow_mut()
-                .pointers
-                .retain(|entry| entry.0 != id);
+            drag_state.borrow_mut().pointers.retain(|entry| entry.0 != id);
         })
     };
     let on_click = {
@@ -240,11 +237,7 @@ fn pointer_x(event: &MouseEvent) -> f64 {
 
 /// The request or event id of the target element.
 fn target_id(target: Option<web_sys::EventTarget>) -> Option<u32> {
-    let part = target?
-        .dyn_into::<Element>()
-        .ok()?
-        .closest(CLICKABLE_SELECTOR)
-        .ok()??;
+    let part = target?.dyn_into::<Element>().ok()?.closest(CLICKABLE_SELECTOR).ok()??;
     let number = part.get_attribute("data-request");
     let number = number.or_else(|| part.get_attribute("data-event"))?;
     number.parse().ok()
@@ -333,16 +326,9 @@ fn wheel_action(event: &WheelEvent, axis: Axis) -> Option<EvidenceAction> {
     let (delta_x, delta_y) = (event.delta_x(), event.delta_y());
     if event.ctrl_key() || event.meta_key() {
         let factor = libm::pow(zoom_factor(false), (delta_y / WHEEL_STEP).clamp(-3.0, 3.0));
-        return Some(EvidenceAction::Zoom(
-            factor,
-            Some(axis.time_at_pointer(event)),
-        ));
+        return Some(EvidenceAction::Zoom(factor, Some(axis.time_at_pointer(event))));
     }
-    let pan_delta = if event.shift_key() && delta_x == 0.0 {
-        delta_y
-    } else {
-        delta_x
-    };
+    let pan_delta = if event.shift_key() && delta_x == 0.0 { delta_y } else { delta_x };
     let is_pan = pan_delta != 0.0
         && pan_delta.abs() > delta_y.abs() * if event.shift_key() { 0.0 } else { 1.0 };
     is_pan.then(|| EvidenceAction::Pan(pan_delta / axis.width.max(1.0)))

@@ -78,9 +78,7 @@ fn collapsed_keys<'a>(badges: &'a [Badge<'_>]) -> Vec<&'a str> {
     let quiet_badges = badges.iter().filter(|badge| badge.is_collapsible());
     let mut keys: Vec<_> = quiet_badges.map(|badge| badge.key.as_str()).collect();
     let free_slots = BADGES_PER_LINE.saturating_sub(badges.len() - keys.len());
-    let leading_slos = keys
-        .iter()
-        .take_while(|key| key.starts_with(SLO_KEY_PREFIX));
+    let leading_slos = keys.iter().take_while(|key| key.starts_with(SLO_KEY_PREFIX));
     keys.split_off(leading_slos.count().min(free_slots))
 }
 
@@ -93,10 +91,7 @@ fn sorted_badges(props: &VerdictsProps) -> Vec<Badge<'_>> {
     let mut result = Vec::new();
     for mut badge in badges(&props.summary, &props.caveats) {
         let id = badge.key.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&badge.key);
-        badge.is_highlighted = props
-            .highlighted
-            .iter()
-            .any(|highlighted| highlighted == id);
+        badge.is_highlighted = props.highlighted.iter().any(|highlighted| highlighted == id);
         if props.assumed.iter().any(|assumed| assumed == id) {
             badge.name += " (assumed)";
         }
@@ -130,11 +125,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     };
     let passed_label = if collapsed_count == badges.len() {
         format!("All {collapsed_count} passed")
-    } else if badges
-        .iter()
-        .filter(is_visible)
-        .all(|badge| badge.status != Holds::Yes)
-    {
+    } else if badges.iter().filter(is_visible).all(|badge| badge.status != Holds::Yes) {
         format!("{collapsed_count} passed")
     } else {
         format!("{collapsed_count} more passed")
@@ -143,9 +134,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
         let shows_all = shows_all.clone();
         Callback::from(move |_: MouseEvent| shows_all.set(!*shows_all))
     };
-    let open_badge = badges
-        .iter()
-        .find(|badge| Some(badge.key.as_str()) == open_key);
+    let open_badge = badges.iter().find(|badge| Some(badge.key.as_str()) == open_key);
     html! {
         <section class="verdicts" aria-label="Verdicts">
             <ul class="badges" style={(*height).clone()} ref={list}>
@@ -167,12 +156,8 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
 
 /// Renders the SLO badges as out of date, because their outcomes are unknown for the current design.
 fn stale_badges(badges: &[Badge<'_>]) -> Html {
-    let slos = badges
-        .iter()
-        .filter(|badge| badge.key.starts_with(SLO_KEY_PREFIX));
-    let names = ["Results"]
-        .into_iter()
-        .chain(slos.map(|badge| badge.name.as_str()));
+    let slos = badges.iter().filter(|badge| badge.key.starts_with(SLO_KEY_PREFIX));
+    let names = ["Results"].into_iter().chain(slos.map(|badge| badge.name.as_str()));
     html! {
         <section class="verdicts" aria-label="Verdicts">
             <ul class="badges" tabindex="0">
@@ -205,11 +190,7 @@ pub(crate) fn warning_list(caveats: &[&Caveat]) -> Html {
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
     let slo_text = badge.key.strip_prefix(SLO_KEY_PREFIX)?;
-    let index = props
-        .summary
-        .objectives
-        .iter()
-        .position(|slo| slo.want == slo_text)?;
+    let index = props.summary.objectives.iter().position(|slo| slo.want == slo_text)?;
     let name = format!("objectives.{index}.want");
     let entry = FieldInput::find(props.entries.as_ref()?, &name);
     let mut control = plain_control(name, "Edit SLO", Editor::Text, slo_text.to_owned());
@@ -237,10 +218,8 @@ fn draw_badge(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) 
     let expanded = open_key == Some(badge.key.as_str());
     let toggle_evidence = {
         let dispatch = props.dispatch.clone();
-        let open_verdict = OpenVerdict {
-            badge: badge.key.clone(),
-            evidence: badge.evidence.cloned(),
-        };
+        let open_verdict =
+            OpenVerdict { badge: badge.key.clone(), evidence: badge.evidence.cloned() };
         let proof = (!expanded).then_some(open_verdict);
         move |_: MouseEvent| {
             dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(proof.clone())));

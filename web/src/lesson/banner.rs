@@ -51,9 +51,7 @@ fn Banner(props: &BannerProps) -> Html {
 fn retry_callback(error: LoadError, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let dispatch = dispatch.clone();
     Callback::from(move |_| {
-        let LoadError {
-            query, fragment, ..
-        } = error.clone();
+        let LoadError { query, fragment, .. } = error.clone();
         loading::fetch_and_open(query, fragment, HistoryMode::Push, dispatch.clone());
     })
 }

@@ -19,10 +19,7 @@ use crate::ui::shared::Shared;
 /// The panel, if the scenario is a challenge.
 pub(crate) fn draw(state: &StateHandle) -> Option<Html> {
     state.settings.is_challenge().then_some(())?;
-    let link = state
-        .links()
-        .are_current()
-        .then(|| state.links().embed_url(false, &[]));
+    let link = state.links().are_current().then(|| state.links().embed_url(false, &[]));
     Some(html! {
         <Panel key={state.settings.origin().serial_number} original={state.settings.original().clone()} design={state.design().clone()}
             summary={state.runs.summary().cloned()} {link} is_start={state.settings.lab().is_some() && !state.settings.is_changed()} dispatch={state.dispatcher()} />
@@ -57,14 +54,11 @@ fn Panel(props: &PanelProps) -> Html {
     let is_replay = *use_memo((), |()| !props.is_start);
     let locks = props.original.locks();
     let dispatch = props.dispatch.clone();
-    use_effect_with(
-        locks.is_some_and(|locks| locks.in_workspace),
-        move |opens_workspace| {
-            if *opens_workspace {
-                dispatch.dispatch(Action::Editor(true));
-            }
-        },
-    );
+    use_effect_with(locks.is_some_and(|locks| locks.in_workspace), move |opens_workspace| {
+        if *opens_workspace {
+            dispatch.dispatch(Action::Editor(true));
+        }
+    });
     let (dispatch, redraw) = (props.dispatch.clone(), use_force_update());
     let id = position.map(|(path, index)| path.challenges[index].0);
     let onchange = move |event: Event| {
@@ -72,9 +66,7 @@ fn Panel(props: &PanelProps) -> Html {
         redraw.force_update();
     };
     let next = position.and_then(|(path, index)| next_destination(path, index));
-    let rules = use_memo(props.design.clone(), |design| {
-        editable_settings_json(design)
-    });
+    let rules = use_memo(props.design.clone(), |design| editable_settings_json(design));
     html! {
         <aside class="story challenge" aria-label="Challenge">
             <div class="intro">
@@ -97,10 +89,7 @@ fn Panel(props: &PanelProps) -> Html {
 fn position_in_path(challenge: &Design) -> Option<(&'static LearningPath, usize)> {
     let scenario = read_json(challenge.locks().and(Some(challenge.text()))?.as_bytes()).ok()?;
     LEARNING_PATHS.iter().find_map(|path| {
-        let index = path
-            .challenges
-            .iter()
-            .position(|(id, _)| scenario["id"] == *id)?;
+        let index = path.challenges.iter().position(|(id, _)| scenario["id"] == *id)?;
         Some((path, index))
     })
 }
@@ -110,23 +99,14 @@ fn next_destination(path: &LearningPath, index: usize) -> Option<(&'static str, 
     if let Some((id, title)) = path.challenges.get(index + 1) {
         return Some((id, format!("Next challenge: {title}")));
     }
-    let next_path = LEARNING_PATHS
-        .iter()
-        .skip_while(|candidate| *candidate != path)
-        .nth(1)?;
-    Some((
-        next_path.labs.first()?,
-        format!("Next path: {}", next_path.title),
-    ))
+    let next_path = LEARNING_PATHS.iter().skip_while(|candidate| *candidate != path).nth(1)?;
+    Some((next_path.labs.first()?, format!("Next path: {}", next_path.title)))
 }
 
 /// The name of each setting that a solution may change, as a JSON array.
 fn editable_settings_json(design: &Design) -> String {
     let scenario = read_json(design.text().as_bytes()).unwrap_or_default();
-    let rules = scenario["challenge"]["editable"]
-        .as_array()
-        .into_iter()
-        .flatten();
+    let rules = scenario["challenge"]["editable"].as_array().into_iter().flatten();
     let name = |rule: &Value| setting_name(design, rule["path"].as_str().unwrap_or_default());
     rules.map(name).collect::<Value>().to_string()
 }
@@ -137,11 +117,8 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
     };
     let link = |(index, (id, title)): (usize, &(&str, &str))| {
         let is_solved = progress::is_complete(id);
-        let label = format!(
-            "Challenge {}: {title}{}",
-            index + 1,
-            if is_solved { ", solved" } else { "" }
-        );
+        let label =
+            format!("Challenge {}: {title}{}", index + 1, if is_solved { ", solved" } else { "" });
         html! {
             <a href={lab_url(id)} class={is_solved.then_some("done")} title={label.clone()} aria-label={label}
                 aria-current={(index == current).then_some("page")} onclick={open_lab_on_click(id, dispatch)}>{ index + 1 }</a>
@@ -159,9 +136,7 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
 fn slo_labels_json(summary: &Summary) -> String {
     let mut labels = Value::Null;
     for slo in &summary.objectives {
-        labels[&slo.want] = slo_badge_name(summary, &slo.want)
-            .unwrap_or_default()
-            .into();
+        labels[&slo.want] = slo_badge_name(summary, &slo.want).unwrap_or_default().into();
     }
     labels.to_string()
 }

@@ -157,17 +157,13 @@ fn learning_path(path: &LearningPath, all_labs: &[Listed], props: &GalleryProps)
                 && path.labs.contains(&&*other.id)
                 && other.title.split(':').next() == short_title
         };
-        let name = short_title
-            .filter(|_| !all_labs.iter().any(shares_short_title))
-            .unwrap_or(&lab.title);
+        let name =
+            short_title.filter(|_| !all_labs.iter().any(shares_short_title)).unwrap_or(&lab.title);
         Some(html! {
             <li><a href={format!("?lab={id}")} title={lab.title.clone()} aria-current={aria_current} onclick={open_lab_on_click(id, &props.dispatch)}>{ name }{ progress::completion_mark(id) }</a></li>
         })
     };
-    let ids = path
-        .labs
-        .iter()
-        .chain(path.challenges.iter().map(|(id, _)| id));
+    let ids = path.labs.iter().chain(path.challenges.iter().map(|(id, _)| id));
     let completed_count = ids.clone().filter(|id| progress::is_complete(id)).count();
     html! {
         <div>

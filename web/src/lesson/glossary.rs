@@ -69,9 +69,8 @@ fn with_tooltips(text: &str, props: &ExplainedProps) -> Html {
 fn find_name(text: &str, name: &str) -> Option<Range<usize>> {
     let lowercase_text = text.to_ascii_lowercase();
     let lowercase_name = name.to_ascii_lowercase();
-    let mut ranges = lowercase_text
-        .match_indices(&lowercase_name)
-        .map(|(from, _)| from..from + name.len());
+    let mut ranges =
+        lowercase_text.match_indices(&lowercase_name).map(|(from, _)| from..from + name.len());
     let last_word = name.rsplit(' ').next()?;
     ranges.find(|range| {
         is_whole_word(text, range.start, range.end) && text[range.clone()].ends_with(last_word)
@@ -104,11 +103,7 @@ fn first_occurrences(text: &str, glossary: &[Term]) -> Vec<(usize, usize, usize)
         // Prefer the longest match at the same position.
         form_matches.min_by_key(|(from, to, _)| (*from, usize::MAX - to))
     };
-    let mut occurrences: Vec<_> = glossary
-        .iter()
-        .enumerate()
-        .filter_map(first_match)
-        .collect();
+    let mut occurrences: Vec<_> = glossary.iter().enumerate().filter_map(first_match).collect();
     sort::by_key(&mut occurrences, |(from, to, _)| (*from, usize::MAX - to));
     let mut end = 0;
     occurrences.retain(|(from, to, _)| {
@@ -151,17 +146,11 @@ mod tests {
 
     #[test]
     fn only_the_first_whole_word_match_gets_a_tooltip() {
-        let glossary = [
-            term("hint", &["hints"]),
-            term("mesh", &["meshes"]),
-            term("sloppy mesh", &[]),
-        ];
+        let glossary =
+            [term("hint", &["hints"]), term("mesh", &["meshes"]), term("sloppy mesh", &[])];
         let text = "Meshwork: a sloppy mesh keeps Hints. A mesh needs no hint.";
         let occurrences = first_occurrences(text, &glossary);
-        let words: Vec<_> = occurrences
-            .iter()
-            .map(|(from, to, _)| &text[*from..*to])
-            .collect();
+        let words: Vec<_> = occurrences.iter().map(|(from, to, _)| &text[*from..*to]).collect();
         assert_eq!(words, ["sloppy mesh", "Hints"]);
         assert_eq!(first_occurrences("Nothing of the kind.", &glossary), []);
     }

@@ -67,9 +67,7 @@ fn continues_word(letter: char) -> bool {
 /// literal text.
 fn parse_leading_span(text: &str, follows_word: bool) -> Option<(Span<'_>, usize)> {
     if let Some(rest) = text.strip_prefix('\\') {
-        return rest
-            .starts_with(['*', '_', '`', '[', '\\'])
-            .then(|| (Span::Text(&rest[..1]), 2));
+        return rest.starts_with(['*', '_', '`', '[', '\\']).then(|| (Span::Text(&rest[..1]), 2));
     }
     if let Some(rest) = text.strip_prefix('`') {
         let (code, _) = rest.split_once('`').filter(|(code, _)| !code.is_empty())?;
@@ -80,11 +78,7 @@ fn parse_leading_span(text: &str, follows_word: bool) -> Option<(Span<'_>, usize
         let address = parse_link_url(rest.strip_prefix('(')?)?;
         return Some((Span::Link { text, address }, text.len() + address.len() + 4));
     }
-    let delimiter_len = text
-        .bytes()
-        .take(2)
-        .take_while(|mark| *mark == text.as_bytes()[0])
-        .count();
+    let delimiter_len = text.bytes().take(2).take_while(|mark| *mark == text.as_bytes()[0]).count();
     let (delimiter, rest) = text.split_at(delimiter_len);
     if follows_word && !rest.starts_with(is_unspaced_script)
         || rest.starts_with(char::is_whitespace)
@@ -108,11 +102,7 @@ fn parse_leading_span(text: &str, follows_word: bool) -> Option<(Span<'_>, usize
         .filter(|end| *end > 0)
         .take(20)
         .find(closes_span)?;
-    let span = if delimiter_len == 2 {
-        Span::Bold
-    } else {
-        Span::Italic
-    };
+    let span = if delimiter_len == 2 { Span::Bold } else { Span::Italic };
     Some((span(&rest[..end]), end + 2 * delimiter_len))
 }
 
@@ -138,18 +128,9 @@ mod tests {
     fn markup_is_found() {
         assert_eq!(
             parse_spans("**a *b***, _é_ `*x*`"),
-            [
-                Bold("a *b*"),
-                Text(", "),
-                Italic("é"),
-                Text(" "),
-                Code("*x*")
-            ]
+            [Bold("a *b*"), Text(", "), Italic("é"), Text(" "), Code("*x*")]
         );
-        assert_eq!(
-            parse_spans("これは**重要**です"),
-            [Text("これは"), Bold("重要"), Text("です")]
-        );
+        assert_eq!(parse_spans("これは**重要**です"), [Text("これは"), Bold("重要"), Text("です")]);
         assert_eq!(
             parse_spans("Netsplit**の票**3つ"),
             [Text("Netsplit"), Bold("の票"), Text("3つ")]
@@ -157,13 +138,7 @@ mod tests {
         assert_eq!(parse_spans("*a **b** c*"), [Italic("a **b** c")]);
         assert_eq!(
             parse_spans("[A](https://a.org/B_(c))."),
-            [
-                Link {
-                    text: "A",
-                    address: "https://a.org/B_(c)"
-                },
-                Text(".")
-            ]
+            [Link { text: "A", address: "https://a.org/B_(c)" }, Text(".")]
         );
         assert_eq!(parse_spans("\\*a*"), [Text("*"), Text("a*")]);
     }

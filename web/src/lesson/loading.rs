@@ -36,11 +36,7 @@ thread_local! {
 pub(crate) async fn open_initial_url(worker: Option<Worker>, show: Callback<InitialLink>) {
     let (query, fragment) = address::parts();
     let source = fetch_source(query, fragment).await;
-    open_source(
-        &SessionClient::start(worker, Callback::noop()),
-        source,
-        show,
-    );
+    open_source(&SessionClient::start(worker, Callback::noop()), source, show);
 }
 
 fn open_source(
@@ -49,11 +45,8 @@ fn open_source(
     show: Callback<InitialLink>,
 ) {
     let load_error = source.as_ref().err().cloned();
-    let source = source.unwrap_or(Source::Link {
-        query: String::new(),
-        fragment: String::new(),
-        lab: None,
-    });
+    let source =
+        source.unwrap_or(Source::Link { query: String::new(), fragment: String::new(), lab: None });
     let listener_client = client.clone();
     client.set_listener(Callback::from(move |report| match edit_result(report) {
         Some(Amended::Opened(link)) => show.emit(InitialLink {
@@ -113,11 +106,8 @@ pub(crate) fn fetch_and_open(
 async fn fetch_source(query: String, fragment: String) -> Result<Source, LoadError> {
     let base_url = address::base();
     let id = Link::lab_of(&query, &fragment).filter(|id| id != DEFAULT_LAB);
-    let load_error = |message| LoadError {
-        message,
-        query: query.clone(),
-        fragment: fragment.clone(),
-    };
+    let load_error =
+        |message| LoadError { message, query: query.clone(), fragment: fragment.clone() };
     let lab = match id {
         None => None,
         Some(id) => match fetch_lab(&id, &base_url).await {
@@ -129,15 +119,9 @@ async fn fetch_source(query: String, fragment: String) -> Result<Source, LoadErr
             Err(cause) => return Err(load_error(load_failure_message(&id, &cause))),
         },
     };
-    let revisions = fetch_revisions(&query, &fragment, &base_url)
-        .await
-        .map_err(load_error)?;
+    let revisions = fetch_revisions(&query, &fragment, &base_url).await.map_err(load_error)?;
     if revisions.is_empty() || matches!(lab, Some(Err(_))) {
-        return Ok(Source::Link {
-            query,
-            fragment,
-            lab,
-        });
+        return Ok(Source::Link { query, fragment, lab });
     }
     let lab = lab.and_then(Result::ok);
     Ok(Source::LinkWithRevisions {
@@ -224,15 +208,7 @@ mod tests {
     #[test]
     fn invalid_lab_ids_are_rejected() {
         assert!(is_valid_lab_id("leader-follower") && is_valid_lab_id("s3"));
-        for id in [
-            "",
-            "../secret",
-            "a/b",
-            "A",
-            "a b",
-            "a.json",
-            &"a".repeat(100),
-        ] {
+        for id in ["", "../secret", "a/b", "A", "a b", "a.json", &"a".repeat(100)] {
             assert!(!is_valid_lab_id(id), "{id}");
         }
     }

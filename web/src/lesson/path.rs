@@ -64,10 +64,7 @@ pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
 pub(crate) fn continue_link(lab: &str, dispatch: &Dispatch) -> Html {
     let next_lab = match locate_lab(lab) {
         Some((path, index)) => path.labs.get(index + 1),
-        None => LEARNING_PATHS[0]
-            .labs
-            .first()
-            .filter(|_| lab == DEFAULT_LAB),
+        None => LEARNING_PATHS[0].labs.first().filter(|_| lab == DEFAULT_LAB),
     };
     if let Some(id) = next_lab {
         return html! { <a class="onward" href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ "Next lab" }</a> };

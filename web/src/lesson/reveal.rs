@@ -39,9 +39,7 @@ pub(crate) fn use_reveal(state: &State, is_shown: bool) {
 /// step.
 fn keep_focus() {
     if let Some(forward_button) = browser::find(".page:not(:focus-within) .step .onward") {
-        let _ = forward_button
-            .unchecked_into::<web_sys::HtmlElement>()
-            .focus();
+        let _ = forward_button.unchecked_into::<web_sys::HtmlElement>().focus();
     }
 }
 
@@ -59,11 +57,9 @@ fn scroll_to(target: Reveal, is_stepping: bool) {
             }
             &[]
         }
-        Reveal::Results if is_stepping => &[
-            ".page .canvas, .page .stage",
-            ".page .verdicts",
-            ".page .step",
-        ],
+        Reveal::Results if is_stepping => {
+            &[".page .canvas, .page .stage", ".page .verdicts", ".page .step"]
+        }
         Reveal::Results => &[".page .verdicts", ".page .intro", ".page .top"],
         Reveal::Verdict => &[".page .verdicts"],
         Reveal::Panel => &[".page .panel"],

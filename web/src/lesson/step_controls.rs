@@ -33,20 +33,17 @@ pub(super) fn other_settings(state: &State, shown: &[ControlState]) -> Html {
         .filter(|setting| clicked_part(setting).is_none());
     let hidden_settings =
         step_settings.filter(|setting| shown.iter().all(|control| control.name != setting.name));
-    let descriptions: Vec<_> = hidden_settings
-        .map(|setting| describe_setting(&position.described, setting))
-        .collect();
+    let descriptions: Vec<_> =
+        hidden_settings.map(|setting| describe_setting(&position.described, setting)).collect();
     html! { if !descriptions.is_empty() { <p class="hint">{ "With " }{ descriptions.join(" \u{b7} ") }</p> } }
 }
 
 /// Renders the step's controls and its other settings. Introduction pages after the first show the lab's main control.
 pub(super) fn draw(state: &StateHandle) -> Html {
     let controls = match state.settings.lesson_position().step {
-        Step::Introduction(1..) => opening_controls(state.design(), 0)
-            .into_iter()
-            .take(1)
-            .cloned()
-            .collect(),
+        Step::Introduction(1..) => {
+            opening_controls(state.design(), 0).into_iter().take(1).cloned().collect()
+        }
         _ => state.settings.step_controls(MAX_CONTROLS, &state.view),
     };
     let target = state.pending_target();

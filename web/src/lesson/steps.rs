@@ -51,10 +51,7 @@ pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: H
 }
 
 fn introduction_card(state: &StateHandle) -> Option<StepCard> {
-    let (page, pages) = (
-        state.playback.introduction_page()?,
-        state.introduction_pages(),
-    );
+    let (page, pages) = (state.playback.introduction_page()?, state.introduction_pages());
     let (text, _) = pages.get(page)?;
     Some(StepCard {
         title: "How it works".to_owned(),
@@ -83,25 +80,13 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     let pages = opening_pages(state);
     let (page_count, step_count) = (pages.len() as u32, state.outline().tries.len() as u32);
     let (index, title) = match state.settings.lesson_position().step {
-        Step::Introduction(page) => (
-            page,
-            if state.view.is_simple() {
-                ""
-            } else {
-                "Introduction"
-            }
-            .to_owned(),
-        ),
-        Step::Try(index) => (
-            page_count + index,
-            format!("Step {} of {step_count}", index + 1),
-        ),
+        Step::Introduction(page) => {
+            (page, if state.view.is_simple() { "" } else { "Introduction" }.to_owned())
+        }
+        Step::Try(index) => (page_count + index, format!("Step {} of {step_count}", index + 1)),
     };
-    let step_at = |index: u32| {
-        index
-            .checked_sub(page_count)
-            .map_or(Step::Introduction(index), Step::Try)
-    };
+    let step_at =
+        |index: u32| index.checked_sub(page_count).map_or(Step::Introduction(index), Step::Try);
     // Skip an empty introduction, unless the first step changes the settings.
     let first_index =
         u32::from(pages == [""] && !Step::Try(0).has_settings(state.design()) && step_count > 0);
@@ -112,10 +97,7 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
         None => pages.get(index as usize).copied().unwrap_or_default(),
     };
     let card_count = (page_count + step_count - first_index).max(1);
-    let names = state
-        .stage()
-        .drawn_figure()
-        .map_or_else(Vec::new, |figure| colored_names(&figure));
+    let names = state.stage().drawn_figure().map_or_else(Vec::new, |figure| colored_names(&figure));
     let mut text = html! { <Explained text={text.to_owned()} place="step" glossary={glossary.clone()} {names} /> };
     if number == 0 && !question(state.design()).is_empty() {
         text = question_for_run(state, text);
@@ -137,11 +119,8 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
 /// True if the current run is not the run that the scenario's question asks about.
 fn is_question_outdated(state: &State) -> bool {
     let settings = &state.settings;
-    let has_changed_control = || {
-        all_controls(state.design())
-            .iter()
-            .any(|control| control.is_changed())
-    };
+    let has_changed_control =
+        || all_controls(state.design()).iter().any(|control| control.is_changed());
     // An injected fault alone does not make this another run if the step asks for one, as on the home page. A link with a whole scenario may show
     // another run even though no control differs, because the sender's change is part of that scenario.
     !settings.has_step_settings()
@@ -189,10 +168,8 @@ fn step_callback(
 /// focus is kept.
 fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
     let is_waiting = state.settings.awaits_target_change();
-    if let Some(lab) = state
-        .settings
-        .lab()
-        .filter(|_| next.is_none() && !is_waiting && !state.view.is_embed())
+    if let Some(lab) =
+        state.settings.lab().filter(|_| next.is_none() && !is_waiting && !state.view.is_embed())
     {
         return path::continue_link(lab, &state.dispatcher());
     }
@@ -200,11 +177,7 @@ fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
         (
             "do",
             "Do it for me",
-            step_callback(
-                state,
-                Some(state.settings.lesson_position().step),
-                Action::Step,
-            ),
+            step_callback(state, Some(state.settings.lesson_position().step), Action::Step),
         )
     } else {
         ("next", "Next", step_callback(state, next, Action::Approach))

@@ -82,10 +82,7 @@ fn Notes(props: &NotesProps) -> Html {
             if !story.source.is_empty() { <p class="source">{ "Source: " }{ &story.source }</p> }
         </>
     };
-    let limitations = story
-        .not_modelled
-        .iter()
-        .map(|limitation| html! { <li>{ limitation }</li> });
+    let limitations = story.not_modelled.iter().map(|limitation| html! { <li>{ limitation }</li> });
     html! {
         <div class="notes">
             { collapsed_section("All steps", story.tries.len(), all_steps(props)) }

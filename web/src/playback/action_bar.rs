@@ -21,15 +21,9 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     let step_button = |forward: bool, icon, name| {
         let has_step = playback.is_playing()
             || figure.as_ref().is_none_or(|figure| {
-                drawing::of(figure)
-                    .step_time(playback.cursor(), forward)
-                    .is_some()
+                drawing::of(figure).step_time(playback.cursor(), forward).is_some()
             });
-        button(
-            icon,
-            name,
-            has_step.then(|| on_step.reform(move |_| forward)),
-        )
+        button(icon, name, has_step.then(|| on_step.reform(move |_| forward)))
     };
     let dispatch_on_click = |action: fn(&State) -> Action| {
         let state = state.clone();
@@ -40,10 +34,8 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>) -> Html {
     } else {
         ["Previous event", "Next event"]
     };
-    let (sentence, can_clear) = (
-        describe_current_event(state),
-        !effective_faults(state).is_empty(),
-    );
+    let (sentence, can_clear) =
+        (describe_current_event(state), !effective_faults(state).is_empty());
     let can_reset = settings.can_undo()
         || settings.is_changed() && !state.view.is_embed() && !settings.awaits_target_change();
     html! {
@@ -88,9 +80,7 @@ fn describe_current_event(state: &State) -> Option<String> {
     let cursor = state.playback.cursor();
     match state.stage().drawn_figure() {
         _ if state.playback.is_playing() => None,
-        Some(figure) => drawing::of(&figure)
-            .current_message(cursor)
-            .map(Message::sentence),
+        Some(figure) => drawing::of(&figure).current_message(cursor).map(Message::sentence),
         None => state
             .playback
             .stepped_event()
@@ -103,10 +93,8 @@ fn describe_current_event(state: &State) -> Option<String> {
 /// such as a slider's packet loss.
 fn effective_faults(state: &State) -> Vec<u32> {
     let mut indices = Vec::new();
-    let summary = state
-        .runs
-        .summary()
-        .filter(|_| !state.settings.is_challenge() && !state.is_pending());
+    let summary =
+        state.runs.summary().filter(|_| !state.settings.is_challenge() && !state.is_pending());
     for span in summary.iter().flat_map(|summary| &summary.faults) {
         let lasts_whole_run = span.from <= 0.0 && span.to >= state.settings.duration();
         if span.is_ever_active() && !lasts_whole_run && !indices.contains(&span.origin) {
@@ -119,16 +107,7 @@ fn effective_faults(state: &State) -> Vec<u32> {
 /// Switches the faults off. They stay in the scenario, because controls and steps refer to them.
 fn clear_faults(state: &State) -> Action {
     let list = FaultList::of(state.design());
-    let switch_off = |index: u32| {
-        (
-            format!("{}.enabled", list.path(index as usize)),
-            "false".to_owned(),
-        )
-    };
-    Action::Change(
-        effective_faults(state)
-            .into_iter()
-            .map(switch_off)
-            .collect(),
-    )
+    let switch_off =
+        |index: u32| (format!("{}.enabled", list.path(index as usize)), "false".to_owned());
+    Action::Change(effective_faults(state).into_iter().map(switch_off).collect())
 }

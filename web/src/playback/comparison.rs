@@ -160,10 +160,7 @@ fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
     if !needs_parameter_diff {
         controls
     } else if parameters.value.is_empty() {
-        vec![(
-            "Design".to_owned(),
-            ["as pinned", "changed"].map(str::to_owned),
-        )]
+        vec![("Design".to_owned(), ["as pinned", "changed"].map(str::to_owned))]
     } else {
         let with_label =
             |(path, values): &(String, [String; 2])| (setting_name(b, path), values.clone());
@@ -173,22 +170,14 @@ fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
 
 fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
     let is_scenario_control = |name: &str| b.controls.iter().any(|control| control.name == name);
-    let standard = b
-        .standard
-        .iter()
-        .filter(|slider| !is_scenario_control(&slider.name));
+    let standard = b.standard.iter().filter(|slider| !is_scenario_control(&slider.name));
     let value_pairs = b.controls.iter().chain(standard).filter_map(|control_b| {
-        let control_a = a
-            .controls
-            .iter()
-            .chain(&a.standard)
-            .find(|control| control.name == control_b.name)?;
+        let control_a =
+            a.controls.iter().chain(&a.standard).find(|control| control.name == control_b.name)?;
         Some((
             control_b.label.clone(),
             [control_a, control_b].map(|control| control.label_of(&control.text).to_owned()),
         ))
     });
-    value_pairs
-        .filter(|(_, [value_a, value_b])| value_a != value_b)
-        .collect()
+    value_pairs.filter(|(_, [value_a, value_b])| value_a != value_b).collect()
 }

@@ -15,9 +15,7 @@ pub(super) fn latest_narration(
     cursor: f64,
 ) -> Option<(f64, String)> {
     story_cue(outline, summary, cursor).cloned().or_else(|| {
-        let event = narration::events(summary)
-            .iter()
-            .rfind(|event| event.from <= cursor)?;
+        let event = narration::events(summary).iter().rfind(|event| event.from <= cursor)?;
         Some((event.from, event.says.clone()))
     })
 }
@@ -33,15 +31,10 @@ pub(crate) fn story_cue<'a>(
     let cues = outline.cues.iter().filter(|cue| cue.0 <= cursor);
     let cue = cues.max_by(|cue, other_cue| cue.0.total_cmp(&other_cue.0));
     let is_current = |(at, says): &&(f64, String)| {
-        let cue_range = outline
-            .slow_motion
-            .iter()
-            .find(|slow_range| slow_range.0 == *at);
+        let cue_range = outline.slow_motion.iter().find(|slow_range| slow_range.0 == *at);
         let cue_end =
             at + cue_range.map_or(MIN_CUE_FRACTION * summary.duration, |&(_, length)| length);
-        let is_derived = narration::cues(summary)
-            .iter()
-            .any(|derived| derived.says == *says);
+        let is_derived = narration::cues(summary).iter().any(|derived| derived.says == *says);
         !is_derived && (cursor <= cue_end || event.is_none_or(|event| event.from <= *at))
     };
     cue.filter(is_current)
@@ -69,9 +62,7 @@ mod tests {
             frame: Frame::default(),
         };
         let state = std::rc::Rc::new(state).reduce(Action::Received(Box::new(response)));
-        latest_narration(state.outline(), &run.summary, cursor)
-            .unwrap()
-            .1
+        latest_narration(state.outline(), &run.summary, cursor).unwrap().1
     }
 
     #[test]

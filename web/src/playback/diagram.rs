@@ -102,11 +102,8 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
     // The height only grows, to prevent layout shifts during a drag. Resizing resets it.
     let previous_size = use_mut_ref(|| ((None, 0.0), 0.0_f64));
     let (size_key, previous_height) = *previous_size.borrow();
-    let height = if size_key == (*show_all, width) {
-        fit.height.max(previous_height)
-    } else {
-        fit.height
-    };
+    let height =
+        if size_key == (*show_all, width) { fit.height.max(previous_height) } else { fit.height };
     previous_size.replace(((*show_all, width), height));
     let max_height = fit.is_clipped.then(|| format!("max-height:{height:.0}px"));
     html! {
@@ -246,9 +243,7 @@ impl DiagramFit {
         };
         Self {
             scale,
-            height: (layout.height * scale + MARGIN)
-                .max(HEIGHT_RANGE.0)
-                .min(height),
+            height: (layout.height * scale + MARGIN).max(HEIGHT_RANGE.0).min(height),
             too_small,
             is_clipped,
         }
@@ -267,21 +262,13 @@ impl DiagramFit {
         };
         let fit_scale = (width / layout.width).min((max_height - 2.0 * MARGIN) / layout.height);
         let is_narrow = layout.direction == Direction::Down && width > 0.0;
-        let scale = if fit_scale < MIN_SCALE {
-            1.0
-        } else {
-            fit_scale.min(1.0)
-        };
+        let scale = if fit_scale < MIN_SCALE { 1.0 } else { fit_scale.min(1.0) };
         if let Some(height) = narrow_height.filter(|height| is_narrow && height_at(scale) > *height)
         {
             let (is_clipped, whole_scale) = (show_all != Some(true), fit_scale.min(MAX_SCALE));
             return Self {
                 scale: if is_clipped { scale } else { whole_scale },
-                height: if is_clipped {
-                    height
-                } else {
-                    height_at(whole_scale)
-                },
+                height: if is_clipped { height } else { height_at(whole_scale) },
                 too_small: true,
                 is_clipped,
             };
@@ -289,22 +276,13 @@ impl DiagramFit {
         // Shrinking by up to 2 % is not noticeable.
         let too_small = width > 0.0 && fit_scale < 0.98;
         let is_clipped = too_small && !show_all.unwrap_or(fit_scale >= MIN_SCALE);
-        let scale = if is_clipped {
-            1.0
-        } else {
-            fit_scale.min(MAX_SCALE)
-        };
+        let scale = if is_clipped { 1.0 } else { fit_scale.min(MAX_SCALE) };
         let height = match layout.direction {
             _ if is_clipped => height_at(1.0).clamp(HEIGHT_RANGE.0, HEIGHT_RANGE.1),
             Direction::Across => height_at(scale).max(HEIGHT_RANGE.0),
             Direction::Down => height_at(scale),
         };
-        Self {
-            scale,
-            height,
-            too_small,
-            is_clipped,
-        }
+        Self { scale, height, too_small, is_clipped }
     }
 }
 
@@ -329,14 +307,9 @@ fn draw_svg(props: &DiagramProps, layout: &Layout, scale: f64) -> Html {
 /// The processes involved in any verdict's evidence at time `at`.
 pub(crate) fn evidence_processes_at(summary: &Summary, at: f64) -> Vec<u32> {
     const TOLERANCE_SECONDS: f64 = 1e-3;
-    let violations = summary
-        .verdicts
-        .iter()
-        .filter_map(|verdict| verdict.evidence.as_ref());
+    let violations = summary.verdicts.iter().filter_map(|verdict| verdict.evidence.as_ref());
     let at_cursor = violations.filter(|evidence| (evidence.at - at).abs() < TOLERANCE_SECONDS);
-    at_cursor
-        .flat_map(|evidence| evidence.processes.clone())
-        .collect()
+    at_cursor.flat_map(|evidence| evidence.processes.clone()).collect()
 }
 
 /// Converts a selection to its diagram highlight.
@@ -358,9 +331,7 @@ pub(crate) fn selection_at_target(
     topology: &Topology,
 ) -> Option<Selection> {
     let target = target?.dyn_into::<Element>().ok()?;
-    let part = target
-        .closest("[data-process], [data-node], [data-call]")
-        .ok()??;
+    let part = target.closest("[data-process], [data-node], [data-call]").ok()??;
     let attribute = |name: &str| part.get_attribute(name);
     if let Some(index) = attribute("data-process") {
         let process = topology.processes.get(index.parse::<usize>().ok()?)?;

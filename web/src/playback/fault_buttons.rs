@@ -7,12 +7,8 @@ use crate::store::Action;
 use crate::workers::reader::queries::{FaultOption, FaultOptions};
 
 /// The label and scenario value of each fault duration.
-const DURATIONS: [(&str, Option<&str>); 4] = [
-    ("1 s", Some("1s")),
-    ("5 s", Some("5s")),
-    ("20 s", Some("20s")),
-    ("until end", None),
-];
+const DURATIONS: [(&str, Option<&str>); 4] =
+    [("1 s", Some("1s")), ("5 s", Some("5s")), ("20 s", Some("20s")), ("until end", None)];
 
 pub(crate) const DEFAULT_DURATION_INDEX: usize = 1;
 

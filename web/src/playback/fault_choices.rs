@@ -24,11 +24,7 @@ pub(super) struct MenuRow {
 
 impl MenuRow {
     fn with_one_button(label: &str, intervention: Intervention, note: &str) -> Self {
-        Self {
-            lead: "",
-            buttons: vec![(label.to_owned(), intervention)],
-            note: note.to_owned(),
-        }
+        Self { lead: "", buttons: vec![(label.to_owned(), intervention)], note: note.to_owned() }
     }
 }
 
@@ -71,19 +67,12 @@ pub(super) fn message_rows(
         Delivery::Datagram => loss_row("It never arrives."),
         Delivery::Stream => loss_row("TCP resends it, so it is only delayed."),
         Delivery::Replication => loss_row("The connection breaks and reopens."),
-        Delivery::Lost => MenuRow {
-            lead: "This message does not arrive.",
-            ..MenuRow::default()
-        },
+        Delivery::Lost => MenuRow { lead: "This message does not arrive.", ..MenuRow::default() },
         Delivery::Untraced => MenuRow::default(),
     }];
     let label = format!("Crash {}", message.labels[1]);
     rows.extend(crash.map(|crash| {
-        MenuRow::with_one_button(
-            &label,
-            inject_before_arrival(message, crash),
-            "before it arrives",
-        )
+        MenuRow::with_one_button(&label, inject_before_arrival(message, crash), "before it arrives")
     }));
     if from != to {
         let fault = partition_fault(&[from], &[to], duration).to_string();
@@ -98,10 +87,7 @@ pub(super) fn message_rows(
 
 /// Buttons that crash a process just before it receives a message or sends a reaction: one button for the first message of each kind in the sequence diagram.
 pub(super) fn timed_crash_row(run: &DisplayedRun, part: &str, crash: &str) -> Option<MenuRow> {
-    let mut row = MenuRow {
-        lead: "Crash just before it",
-        ..MenuRow::default()
-    };
+    let mut row = MenuRow { lead: "Crash just before it", ..MenuRow::default() };
     let arrows = &drawing::of(run.figure.as_ref()?).arrows;
     for message in arrows.iter().filter_map(|arrow| arrow.message.as_ref()) {
         let [from, to] = message.ends.map(|process| run.process_name(process));
@@ -114,8 +100,7 @@ pub(super) fn timed_crash_row(run: &DisplayedRun, part: &str, crash: &str) -> Op
         };
         let label = format!("{verb} \u{201c}{}\u{201d}", message.name);
         if row.buttons.len() < MAX_BUTTONS && row.buttons.iter().all(|(other, _)| *other != label) {
-            row.buttons
-                .push((label, message_intervention(message, crash.to_owned(), at)));
+            row.buttons.push((label, message_intervention(message, crash.to_owned(), at)));
         }
     }
     (!row.buttons.is_empty()).then_some(row)
@@ -145,12 +130,7 @@ pub(super) fn pair_partition_row(
         let fault = partition_fault(&pair, &other_peers, duration).to_string();
         (label, Intervention::start_fault(fault, run.cursor))
     };
-    let buttons = labels
-        .into_iter()
-        .enumerate()
-        .take(MAX_BUTTONS)
-        .map(button)
-        .collect();
+    let buttons = labels.into_iter().enumerate().take(MAX_BUTTONS).map(button).collect();
     (peers.len() > 2).then_some(MenuRow {
         lead: "Cut off from the other replicas, together with",
         buttons,
@@ -170,17 +150,10 @@ pub(super) fn recovery_rows(run: &DisplayedRun, part: &str) -> Vec<MenuRow> {
     };
     let (mut rows, mut partitions) = (Vec::new(), Vec::new());
     let now = Span::from_secs(run.cursor).as_secs();
-    for span in run
-        .summary
-        .faults
-        .iter()
-        .filter(|span| (span.from..span.to).contains(&now))
-    {
+    for span in run.summary.faults.iter().filter(|span| (span.from..span.to).contains(&now)) {
         let index = span.origin as usize;
-        let setting = (
-            format!("{}.lasts", faults.path(index)),
-            Span::from_secs(now - span.from).to_string(),
-        );
+        let setting =
+            (format!("{}.lasts", faults.path(index)), Span::from_secs(now - span.from).to_string());
         let verb = match faults.kind_if_targeting(index, part) {
             _ if faults.is_partition(index) => {
                 partitions.push(setting);

@@ -48,31 +48,23 @@ pub(crate) struct DisplayedRun {
 pub(crate) fn use_fault_menu(run: Option<DisplayedRun>) -> (Callback<MenuTarget>, Html) {
     let menu_state = use_state(|| None::<(MenuTarget, bool)>);
     let setter = menu_state.setter();
-    let player = run
-        .as_ref()
-        .map(|run| (run.is_playing, run.dispatch.clone()));
+    let player = run.as_ref().map(|run| (run.is_playing, run.dispatch.clone()));
     let on_pick = use_callback(player, move |target, player| {
         if let Some((is_playing, dispatch)) = player {
             dispatch.dispatch(Action::Play(false));
             setter.set(Some((target, *is_playing)));
         }
     });
-    let menu = (*menu_state)
-        .clone()
-        .zip(run)
-        .map(|((target, was_playing), run)| {
-            let dispatch = run.dispatch.clone();
-            let on_close = move |action: Option<Action>| {
-                menu_state.set(None);
-                for action in action
-                    .into_iter()
-                    .chain(was_playing.then_some(Action::Play(true)))
-                {
-                    dispatch.dispatch(action);
-                }
-            };
-            html! { <FaultMenu {target} {run} {on_close} /> }
-        });
+    let menu = (*menu_state).clone().zip(run).map(|((target, was_playing), run)| {
+        let dispatch = run.dispatch.clone();
+        let on_close = move |action: Option<Action>| {
+            menu_state.set(None);
+            for action in action.into_iter().chain(was_playing.then_some(Action::Play(true))) {
+                dispatch.dispatch(action);
+            }
+        };
+        html! { <FaultMenu {target} {run} {on_close} /> }
+    });
     (on_pick, menu.unwrap_or_default())
 }
 
@@ -88,32 +80,24 @@ struct FaultMenuProps {
 fn FaultMenu(props: &FaultMenuProps) -> Html {
     let FaultMenuProps { target, run, .. } = props;
     let duration = use_state(|| fault_buttons::DEFAULT_DURATION_INDEX);
-    let receiver = target
-        .message
-        .as_ref()
-        .map(|message| run.process_name(message.ends[1]));
+    let receiver = target.message.as_ref().map(|message| run.process_name(message.ends[1]));
     let fault_options = use_query(Some(fault_buttons::options_query(
         receiver.unwrap_or(&target.part),
         &run.design,
     )));
     let node_ref = use_node_ref();
     // Open the dialog only after its buttons are rendered, so that the first button gets the focus.
-    use_effect_with(
-        (node_ref.clone(), fault_options.is_current),
-        |(node_ref, is_ready)| {
-            if let Some(dialog) = node_ref.cast::<HtmlDialogElement>().filter(|_| *is_ready) {
-                // Cannot fail for a mounted dialog.
-                let _ = dialog.show_modal();
-            }
-        },
-    );
+    use_effect_with((node_ref.clone(), fault_options.is_current), |(node_ref, is_ready)| {
+        if let Some(dialog) = node_ref.cast::<HtmlDialogElement>().filter(|_| *is_ready) {
+            // Cannot fail for a mounted dialog.
+            let _ = dialog.show_modal();
+        }
+    });
     let close = {
         let node_ref = node_ref.clone();
         props.on_close.reform(move |action| {
             // Close the dialog before it is unmounted, so that the browser returns the focus to the figure.
-            node_ref
-                .cast::<HtmlDialogElement>()
-                .inspect(HtmlDialogElement::close);
+            node_ref.cast::<HtmlDialogElement>().inspect(HtmlDialogElement::close);
             action
         })
     };
@@ -121,10 +105,7 @@ fn FaultMenu(props: &FaultMenuProps) -> Html {
     let on_backdrop = close.filter_reform(|event: MouseEvent| {
         event.target_dyn_into::<HtmlDialogElement>().map(|_| None)
     });
-    let at = target
-        .message
-        .as_ref()
-        .map_or(run.cursor, |message| message.sent.as_secs());
+    let at = target.message.as_ref().map_or(run.cursor, |message| message.sent.as_secs());
     let (x, y) = target.anchor;
     html! {
         <dialog class="fault-menu" aria-label={target.label.clone()} style={format!("--x:{x:.0}px;--y:{y:.0}px")} ref={node_ref}
@@ -152,21 +133,12 @@ impl DisplayedRun {
 
     /// The name of a process. It is empty if the figure arrived ahead of its run's summary, and the old summary lacks the process.
     pub(super) fn process_name(&self, process: u32) -> &str {
-        self.summary
-            .topology
-            .processes
-            .get(process as usize)
-            .map_or("", |process| &process.name)
+        self.summary.topology.processes.get(process as usize).map_or("", |process| &process.name)
     }
 
     /// The status of a process; `None` for other parts.
     pub(super) fn process_status(&self, part: &str) -> Option<&str> {
-        let mut processes = self
-            .summary
-            .topology
-            .processes
-            .iter()
-            .zip(&self.frame.processes);
+        let mut processes = self.summary.topology.processes.iter().zip(&self.frame.processes);
         let (_, snapshot) = processes.find(|(process, _)| process.name == part)?;
         Some(&snapshot.status)
     }
@@ -178,19 +150,13 @@ fn menu_contents(
     duration: &UseStateHandle<usize>,
     on_action: &Callback<Action>,
 ) -> Html {
-    let (part, fault_duration) = (
-        target.part.as_str(),
-        fault_buttons::duration_value(**duration),
-    );
+    let (part, fault_duration) = (target.part.as_str(), fault_buttons::duration_value(**duration));
     let crash = fault_options
         .iter()
         .find(|option| option.kind == "crash")
         .map(|option| option.faults[**duration].as_str());
-    let draw = |rows: Vec<MenuRow>| {
-        rows.into_iter()
-            .map(|row| draw_row(row, on_action))
-            .collect::<Html>()
-    };
+    let draw =
+        |rows: Vec<MenuRow>| rows.into_iter().map(|row| draw_row(row, on_action)).collect::<Html>();
     if let Some(message) = &target.message {
         return html! { <>{ draw(fault_choices::message_rows(run, message, crash, fault_duration)) }{ fault_buttons::draw(&[], true, duration, on_action) }</> };
     }
@@ -199,10 +165,8 @@ fn menu_contents(
         None | Some("up" | "paused") => PROCESS_FAULTS,
         Some(_) => &["cut"],
     };
-    let options: Vec<_> = fault_options
-        .iter()
-        .filter(|option| kinds.contains(&option.kind.as_str()))
-        .collect();
+    let options: Vec<_> =
+        fault_options.iter().filter(|option| kinds.contains(&option.kind.as_str())).collect();
     let crash_row = crash.and_then(|crash| fault_choices::timed_crash_row(run, part, crash));
     html! {
         <>

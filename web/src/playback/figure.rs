@@ -85,10 +85,9 @@ fn FigureView(props: &FigureProps) -> Html {
     let mut drawn = (width > 0.0).then(|| figure::draw_interactive(&props.figure, width, height));
     if let Some(scene) = &mut drawn {
         let current_message = drawing::of(&props.figure).current_message(props.figure.at);
-        for (id, class) in [
-            (props.goal.clone(), "is-goal"),
-            (current_message.map(Message::key), "is-current"),
-        ] {
+        for (id, class) in
+            [(props.goal.clone(), "is-goal"), (current_message.map(Message::key), "is-current")]
+        {
             if let Some(id) = id {
                 add_class(&mut scene.elements, &id, class);
             }
@@ -103,10 +102,8 @@ fn FigureView(props: &FigureProps) -> Html {
     let (figure, on_pick) = (props.figure.clone(), props.on_pick.clone());
     let onclick = move |event: MouseEvent| {
         let has_pointer = event.detail() > 0;
-        if let Some(mut target) = pressed_target
-            .take()
-            .filter(|_| has_pointer)
-            .or_else(|| menu_target(&event, &figure))
+        if let Some(mut target) =
+            pressed_target.take().filter(|_| has_pointer).or_else(|| menu_target(&event, &figure))
         {
             if has_pointer {
                 target.anchor = (event.client_x().into(), event.client_y().into());
@@ -133,13 +130,8 @@ fn FigureView(props: &FigureProps) -> Html {
 /// The part or message that a DOM event targets, with the menu anchored below it.
 fn menu_target(event: &Event, figure: &Figure) -> Option<MenuTarget> {
     let button = pointer::closest_element(event, ".figure .p-press")?;
-    let (rect, key) = (
-        button.get_bounding_client_rect(),
-        button.get_attribute("data-message"),
-    );
-    let message = drawing::of(figure)
-        .all_messages()
-        .find(|message| Some(message.key()) == key);
+    let (rect, key) = (button.get_bounding_client_rect(), button.get_attribute("data-message"));
+    let message = drawing::of(figure).all_messages().find(|message| Some(message.key()) == key);
     Some(MenuTarget {
         part: button
             .get_attribute("data-part")
@@ -160,11 +152,7 @@ fn is_within(part: &str, goal: &str) -> bool {
 fn add_class(elements: &mut [picture::Element], id: &str, class: &str) {
     for element in elements {
         if let picture::Shape::Group(group) = &mut element.shape {
-            if group
-                .data
-                .as_ref()
-                .is_some_and(|(_, part)| is_within(part, id))
-            {
+            if group.data.as_ref().is_some_and(|(_, part)| is_within(part, id)) {
                 element.class = format!("{} {class}", element.class).into();
             }
             add_class(&mut group.children, id, class);

@@ -88,11 +88,7 @@ impl Player {
     ) -> Self {
         let reduced_motion = matches_media("(prefers-reduced-motion: reduce)");
         let buffer = Rc::new(RefCell::new(FrameBuffer {
-            interval: if reduced_motion {
-                REDUCED_MOTION_INTERVAL
-            } else {
-                FRAME_INTERVAL
-            },
+            interval: if reduced_motion { REDUCED_MOTION_INTERVAL } else { FRAME_INTERVAL },
             frames: VecDeque::new(),
             requested_until: playback.from,
             is_request_in_flight: false,
@@ -101,10 +97,7 @@ impl Player {
             playback,
         }));
         let loop_buffer = Rc::clone(&buffer);
-        let figure = Rc::new(HeldFigure {
-            response: Cell::default(),
-            dispatch: dispatch.clone(),
-        });
+        let figure = Rc::new(HeldFigure { response: Cell::default(), dispatch: dispatch.clone() });
         let loop_figure = Rc::clone(&figure);
         let timer = Interval::new((FRAME_INTERVAL * 1000.0).round() as u32, move || {
             loop_figure.flush();
@@ -116,11 +109,7 @@ impl Player {
                 dispatch.dispatch(Action::Tick(Shared::new(frame), seeks));
             }
         });
-        Self {
-            buffer,
-            held_figure: figure,
-            _timer: timer,
-        }
+        Self { buffer, held_figure: figure, _timer: timer }
     }
 
     /// Buffers frames and figures, and dispatches any other response.
@@ -149,9 +138,7 @@ impl FrameBuffer {
     /// Buffers the frames of the latest request. Frames requested before a seek are ignored, because they would block the queue.
     fn push_frames(&mut self, run: u32, frames: Vec<Frame>) {
         if run == self.playback.run
-            && frames
-                .last()
-                .is_some_and(|last| (last.at - self.requested_until).abs() < 1e-9)
+            && frames.last().is_some_and(|last| (last.at - self.requested_until).abs() < 1e-9)
         {
             self.is_request_in_flight = false;
             self.frames.extend(frames);
@@ -166,11 +153,7 @@ impl FrameBuffer {
         let distance = (elapsed_secs + self.interval / 2.0) * self.playback.speed;
         let target_time = self.playback.speed_profile.advance(self.cursor, distance);
         let mut frame = None;
-        while self
-            .frames
-            .front()
-            .is_some_and(|next| next.at <= target_time)
-        {
+        while self.frames.front().is_some_and(|next| next.at <= target_time) {
             frame = self.frames.pop_front();
         }
         if let Some(frame) = &frame {
@@ -181,12 +164,7 @@ impl FrameBuffer {
     }
 
     fn next_request(&mut self) -> Option<Request> {
-        let PlaybackParams {
-            run,
-            duration,
-            speed,
-            ..
-        } = self.playback;
+        let PlaybackParams { run, duration, speed, .. } = self.playback;
         if self.is_request_in_flight
             || self.frames.len() > LOW_WATERMARK
             || self.requested_until >= duration
@@ -196,17 +174,12 @@ impl FrameBuffer {
         self.is_request_in_flight = true;
         let mut frame_times = Vec::with_capacity(FRAMES_PER_REQUEST);
         while frame_times.len() < FRAMES_PER_REQUEST && self.requested_until < duration {
-            let next_time = self
-                .playback
-                .speed_profile
-                .advance(self.requested_until, self.interval * speed);
+            let next_time =
+                self.playback.speed_profile.advance(self.requested_until, self.interval * speed);
             self.requested_until = next_time.min(duration);
             frame_times.push(self.requested_until);
         }
-        Some(Request::Frames {
-            run,
-            at: frame_times,
-        })
+        Some(Request::Frames { run, at: frame_times })
     }
 }
 
@@ -233,10 +206,7 @@ mod tests {
     }
 
     fn frame(at: f64) -> Frame {
-        Frame {
-            at,
-            ..Frame::default()
-        }
+        Frame { at, ..Frame::default() }
     }
 
     #[test]
@@ -263,10 +233,7 @@ mod tests {
                 event_frames += at.iter().filter(|at| (0.5..0.505).contains(*at)).count();
                 buffer.is_request_in_flight = false;
             }
-            assert!(
-                event_frames.abs_diff(expected) <= 1,
-                "{event_frames} frames"
-            );
+            assert!(event_frames.abs_diff(expected) <= 1, "{event_frames} frames");
         }
     }
 
@@ -287,9 +254,7 @@ mod tests {
     #[test]
     fn a_slow_page_skips_frames_and_a_fast_one_waits() {
         let mut buffer = buffer(1.0);
-        buffer
-            .frames
-            .extend((1..=6).map(|n| frame(f64::from(n) * FRAME_INTERVAL)));
+        buffer.frames.extend((1..=6).map(|n| frame(f64::from(n) * FRAME_INTERVAL)));
         assert_eq!(buffer.tick(1.0).0, None);
         assert_eq!(
             buffer.tick(FRAME_INTERVAL * 1000.0).0.map(|frame| frame.at),

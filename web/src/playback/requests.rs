@@ -15,21 +15,18 @@ use crate::workers::session::SessionClient;
 #[hook]
 pub(crate) fn use_frames(state: &StateHandle, client: &SessionClient) {
     let (state, client) = (state.clone(), client.clone());
-    use_effect_with(
-        (state.playback.seek_count(), state.runs.shown_id()),
-        move |_| {
-            let has_frame = state
-                .runs
-                .frame()
-                .is_some_and(|frame| (frame.at - state.playback.cursor()).abs() < 1e-9);
-            if state.runs.shown_id() > 0 && !state.playback.is_playing() && !has_frame {
-                client.request(Request::Frames {
-                    run: state.runs.shown_id(),
-                    at: vec![state.playback.cursor()],
-                });
-            }
-        },
-    );
+    use_effect_with((state.playback.seek_count(), state.runs.shown_id()), move |_| {
+        let has_frame = state
+            .runs
+            .frame()
+            .is_some_and(|frame| (frame.at - state.playback.cursor()).abs() < 1e-9);
+        if state.runs.shown_id() > 0 && !state.playback.is_playing() && !has_frame {
+            client.request(Request::Frames {
+                run: state.runs.shown_id(),
+                at: vec![state.playback.cursor()],
+            });
+        }
+    });
 }
 
 /// Requests the figure whenever the cursor moves. The request is sent before the page renders, so that the worker and the page work in parallel.

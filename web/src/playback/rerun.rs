@@ -55,8 +55,5 @@ pub(crate) fn use_rerun(
             at: 0.0,
         });
     });
-    Rerun {
-        client: (*client).clone(),
-        is_done: *is_finished,
-    }
+    Rerun { client: (*client).clone(), is_done: *is_finished }
 }

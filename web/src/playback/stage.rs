@@ -45,10 +45,7 @@ fn diagrams(state: &StateHandle) -> Html {
         return Html::default();
     };
     let (selection, dispatch) = (state.inspector.selection().cloned(), state.dispatcher());
-    let summary = state
-        .runs
-        .summary()
-        .filter(|_| !state.stage().has_early_frame());
+    let summary = state.runs.summary().filter(|_| !state.stage().has_early_frame());
     let evidence =
         summary.map_or_else(Vec::new, |summary| evidence_processes_at(summary, frame.at));
     let diagram = html! {

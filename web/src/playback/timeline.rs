@@ -75,11 +75,7 @@ pub(crate) fn Timeline(props: &TimelineProps) -> Html {
 pub(crate) fn play_button(playing: bool, dispatch: &Dispatch) -> Html {
     let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Play(!playing));
-    let (icon, name) = if playing {
-        (Icon::Pause, "Pause")
-    } else {
-        (Icon::Play, "Play")
-    };
+    let (icon, name) = if playing { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     html! { <button type="button" class="play" aria-label={name} title={name} {onclick}>{ icon.draw() }</button> }
 }
 
@@ -91,9 +87,7 @@ fn narration_line(props: &TimelineProps, profile: &SpeedProfile) -> Html {
         stepped_event.or_else(|| latest_narration(&props.outline, &props.summary, cursor));
     let cues = props.outline.cues.iter().map(|(at, _)| *at);
     let later_cues = cues.clone().filter(|at| *at > cursor + 1e-9);
-    let next_cue = later_cues
-        .reduce(f64::min)
-        .or_else(|| cues.reduce(f64::min));
+    let next_cue = later_cues.reduce(f64::min).or_else(|| cues.reduce(f64::min));
     let jump = next_cue.map(|at| {
         let dispatch = props.dispatch.clone();
         Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
@@ -224,24 +218,15 @@ struct FaultDrag {
 
 impl FaultDrag {
     fn from_event(event: &PointerEvent, summary: &Summary, grabbed_at: f64) -> Option<Self> {
-        let fault = pointer::closest_attribute(event, "data-fault")?
-            .parse()
-            .ok()?;
+        let fault = pointer::closest_attribute(event, "data-fault")?.parse().ok()?;
         let mut faults = summary.faults.iter();
         let from = faults.find(|span| span.origin == fault)?.from;
-        Some(Self {
-            index: fault,
-            original_start: from,
-            grabbed_at,
-        })
+        Some(Self { index: fault, original_start: from, grabbed_at })
     }
 
     /// The fault's new start time if it is dropped at time `at`.
     fn new_start(&self, at: f64, duration: f64) -> f64 {
-        round_time(
-            (self.original_start + at - self.grabbed_at).clamp(0.0, duration),
-            duration,
-        )
+        round_time((self.original_start + at - self.grabbed_at).clamp(0.0, duration), duration)
     }
 
     /// The setting that moves the fault; `None` below the drag threshold.
@@ -256,14 +241,10 @@ impl FaultDrag {
 /// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
 fn seek(props: &TrackProps, drag_state: Option<&FaultDrag>, at: f64, width: f64) {
     let duration = props.summary.duration;
-    let (mut target, mut snap_distance) = (
-        round_time(at, duration),
-        SNAP_PIXELS * duration / width.max(1.0),
-    );
+    let (mut target, mut snap_distance) =
+        (round_time(at, duration), SNAP_PIXELS * duration / width.max(1.0));
     // One pixel covers many milliseconds, so snap to the roundest time within a pixel or two.
-    let mut round_times = [10.0, 1.0, 0.1, 0.01]
-        .into_iter()
-        .map(|step| (at / step).round() * step);
+    let mut round_times = [10.0, 1.0, 0.1, 0.01].into_iter().map(|step| (at / step).round() * step);
     if let Some(rounded) =
         round_times.find(|candidate| (candidate - at).abs() <= snap_distance / 2.0)
     {
@@ -283,10 +264,7 @@ fn seek(props: &TrackProps, drag_state: Option<&FaultDrag>, at: f64, width: f64)
 
 fn draw_track(props: &TrackProps, width: f64, height: f64) -> Html {
     let summary = &props.summary;
-    let evidence = summary
-        .verdicts
-        .iter()
-        .filter_map(|verdict| verdict.evidence.as_ref());
+    let evidence = summary.verdicts.iter().filter_map(|verdict| verdict.evidence.as_ref());
     let evidence: Vec<_> = evidence.map(|evidence| evidence.at).collect();
     let scene = timeline::draw(&TimelineOptions {
         width,
@@ -303,11 +281,7 @@ fn draw_track(props: &TrackProps, width: f64, height: f64) -> Html {
 
 /// New position of the cursor after a key; `None` if the key does not move it.
 fn cursor_after_key(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option<f64> {
-    let step = if event.shift_key() {
-        PAGE_KEY_FRACTION
-    } else {
-        ARROW_KEY_FRACTION
-    } * duration;
+    let step = if event.shift_key() { PAGE_KEY_FRACTION } else { ARROW_KEY_FRACTION } * duration;
     match event.key().as_str() {
         "ArrowRight" | "ArrowUp" => Some(cursor + step),
         "ArrowLeft" | "ArrowDown" => Some(cursor - step),

@@ -52,11 +52,8 @@ pub(crate) fn use_variant(
     finding: Option<FindingKey>,
     dispatch: &Dispatch,
 ) -> Option<Picture> {
-    let (worker, picture, refresh) = (
-        use_mut_ref(WorkerState::default),
-        use_state(|| None),
-        use_force_update(),
-    );
+    let (worker, picture, refresh) =
+        (use_mut_ref(WorkerState::default), use_state(|| None), use_force_update());
     let client = use_memo((), |()| {
         let (worker, picture, dispatch) = (Rc::clone(&worker), picture.setter(), dispatch.clone());
         let on_report = move |report| {
@@ -83,9 +80,7 @@ pub(crate) fn use_variant(
     }
     let request = wanted_picture
         .and_then(|(at, figure)| worker.borrow().picture_request(at, figure.as_deref()));
-    use_memo(request, |request| {
-        request.clone().map(|request| client.request(request))
-    });
+    use_memo(request, |request| request.clone().map(|request| client.request(request)));
     use_memo(finding, |key| {
         if let Some((key, run)) = key.clone().zip(variant.run()) {
             client.find(&FindingRequest {
@@ -114,11 +109,7 @@ fn handle_report(
         Response::Amended(Amended::Refused(issues)) | Response::Refused { issues, .. } => {
             return (worker.finish_job(Err(issues.to_string())), None);
         }
-        Response::Ran {
-            run,
-            summary,
-            frame,
-        } => {
+        Response::Ran { run, summary, frame } => {
             if let Some(((_, seed), design)) =
                 worker.current_job.clone().zip(worker.running_design.take())
             {
@@ -139,16 +130,11 @@ fn handle_report(
         }
         Response::Figure { names, figure, .. } => {
             worker.figures = Some(names);
-            return (
-                None,
-                figure.map(|figure| Picture::Figure(Shared::new(*figure))),
-            );
+            return (None, figure.map(|figure| Picture::Figure(Shared::new(*figure))));
         }
         Response::Frames { run, mut frames } => {
-            let finished_run = worker
-                .completed_run
-                .clone()
-                .filter(|completed| completed.run == run);
+            let finished_run =
+                worker.completed_run.clone().filter(|completed| completed.run == run);
             return (
                 None,
                 finished_run
@@ -198,20 +184,12 @@ impl WorkerState {
     /// The request for the picture at time `at`. If the design lacks `figure`, its first (most specific) figure is used instead.
     fn picture_request(&self, at: f64, figure: Option<&str>) -> Option<Request> {
         let run = self.completed_run.as_ref()?.run;
-        let id = figure
-            .filter(|id| *id != DIAGRAM)
-            .and_then(|id| match &self.figures {
-                Some(names) if !names.iter().any(|name| name.matches(id)) => {
-                    names.first().map(|name| {
-                        Query {
-                            id: &name.id,
-                            ..Query::parse(id)
-                        }
-                        .to_string()
-                    })
-                }
-                _ => Some(id.to_owned()),
-            });
+        let id = figure.filter(|id| *id != DIAGRAM).and_then(|id| match &self.figures {
+            Some(names) if !names.iter().any(|name| name.matches(id)) => {
+                names.first().map(|name| Query { id: &name.id, ..Query::parse(id) }.to_string())
+            }
+            _ => Some(id.to_owned()),
+        });
         Some(match id {
             Some(id) => Request::Figure { run, at, id },
             None => Request::Frames { run, at: vec![at] },

@@ -46,14 +46,8 @@ pub(crate) fn use_address(state: &StateHandle) {
         && state.runs.shown_id() > 0
         && state.links().are_current();
     let recorded_step = use_mut_ref(|| None);
-    let step = (
-        state.settings.origin().serial_number,
-        state.settings.step_index(),
-    );
-    if !state.edits.is_busy()
-        && recorded_step
-            .borrow()
-            .is_none_or(|(opening, _)| opening != step.0)
+    let step = (state.settings.origin().serial_number, state.settings.step_index());
+    if !state.edits.is_busy() && recorded_step.borrow().is_none_or(|(opening, _)| opening != step.0)
     {
         recorded_step.replace(Some(step));
     }
@@ -69,12 +63,7 @@ pub(crate) fn use_address(state: &StateHandle) {
             }
         }
     };
-    let settings = (
-        state.address.clone(),
-        state.comparison.run_names().clone(),
-        step,
-        should_sync,
-    );
+    let settings = (state.address.clone(), state.comparison.run_names().clone(), step, should_sync);
     let write_now = update_url.clone();
     use_effect_with(settings.clone(), move |_| {
         if should_sync {
@@ -82,10 +71,7 @@ pub(crate) fn use_address(state: &StateHandle) {
         }
     });
     let view = (
-        state
-            .links()
-            .include_time()
-            .then_some(state.playback.seek_count()),
+        state.links().include_time().then_some(state.playback.seek_count()),
         state.playback.is_playing(),
         state.links().view_params(),
     );

@@ -113,11 +113,7 @@ pub(crate) fn Animation(props: &AnimationProps) -> Html {
 
 /// Returns the simulation time of each frame, in seconds.
 fn frame_times(props: &AnimationProps) -> Vec<f64> {
-    let count = if props.format == Format::Gif {
-        FRAME_COUNT
-    } else {
-        1
-    };
+    let count = if props.format == Format::Gif { FRAME_COUNT } else { 1 };
     props.profile.instants(props.stretch, count)
 }
 
@@ -132,13 +128,12 @@ impl ExportJob {
             status,
         });
         let listening_job = Rc::clone(&job);
-        job.client
-            .set_listener(Callback::from(move |report| match report {
-                Report::Failed(why) => listening_job.status.set(ExportStatus::Failed(why)),
-                Report::Response(response) => listening_job.receive(*response),
-                Report::Update(Update::Found(_)) => listening_job.request_next_or_save(Vec::new()),
-                Report::Update(_) => {}
-            }));
+        job.client.set_listener(Callback::from(move |report| match report {
+            Report::Failed(why) => listening_job.status.set(ExportStatus::Failed(why)),
+            Report::Response(response) => listening_job.receive(*response),
+            Report::Update(Update::Found(_)) => listening_job.request_next_or_save(Vec::new()),
+            Report::Update(_) => {}
+        }));
         job.client.request(Request::Run {
             run: RUN_ID,
             scenario: job.props.design.text().to_owned(),
@@ -174,10 +169,7 @@ impl ExportJob {
                     scenes.push(diagram::draw(topology, &layout, frame, &Marks::default()));
                 }
             }
-            Response::Figure {
-                figure: Some(state),
-                ..
-            } => {
+            Response::Figure { figure: Some(state), .. } => {
                 scenes.push(figure::draw(&state, FIGURE_SIZE.0, FIGURE_SIZE.1));
             }
             _ => {
@@ -199,8 +191,7 @@ impl ExportJob {
                         "This browser could not render the animation frames.".to_owned(),
                     )
                 };
-                job.status
-                    .set(job.save(scenes).await.unwrap_or_else(render_failure));
+                job.status.set(job.save(scenes).await.unwrap_or_else(render_failure));
             });
         };
         self.scenes.replace(scenes);
@@ -210,10 +201,7 @@ impl ExportJob {
                 at,
                 id: self.props.clip.query(&id, at, self.frame_times.len() > 1),
             },
-            None => Request::Frames {
-                run: RUN_ID,
-                at: self.frame_times.clone(),
-            },
+            None => Request::Frames { run: RUN_ID, at: self.frame_times.clone() },
         });
     }
 
@@ -232,25 +220,13 @@ impl ExportJob {
             return Some(ExportStatus::SavedStill);
         }
         let scale = (WIDTH_AND_MAX_SCALE.0 / first_scene.width).min(WIDTH_AND_MAX_SCALE.1);
-        let size = (
-            first_scene.width * scale,
-            (first_scene.height + FOOTER_HEIGHT) * scale,
-        );
+        let size = (first_scene.width * scale, (first_scene.height + FOOTER_HEIGHT) * scale);
         let mut writer = GifWriter::new(size.0.round() as u16, size.1.round() as u16).ok()?;
         for (index, (scene, at)) in scenes.into_iter().zip(&self.frame_times).enumerate() {
             let text = svg::standalone(&with_timestamp(scene, *at), colours);
             let pixels = images::read_pixels(&images::rasterize(&text, size).await?)?;
             let is_last = index + 1 == FRAME_COUNT;
-            writer
-                .add_frame(
-                    pixels,
-                    if is_last {
-                        LAST_FRAME_DELAY
-                    } else {
-                        FRAME_DELAY
-                    },
-                )
-                .ok()?;
+            writer.add_frame(pixels, if is_last { LAST_FRAME_DELAY } else { FRAME_DELAY }).ok()?;
             // Keep the page responsive.
             browser::yield_now().await;
             if self.cancelled.get() {

@@ -50,19 +50,13 @@ pub(crate) fn Share(props: &ShareProps) -> Html {
     let (form, moment) = (use_state_eq(|| ShareMode::Link), use_state(|| true));
     let settings = use_state(|| EmbedSettings::initial(state));
     let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
-    let link = state
-        .links()
-        .are_current()
-        .then(|| state.links().share_url(*moment));
+    let link = state.links().are_current().then(|| state.links().share_url(*moment));
     let mode_button = |(name, mode): (&'static str, ShareMode)| {
         let setter = form.setter();
         html! { <button type="button" aria-pressed={(*form == mode).to_string()} onclick={move |_| setter.set(mode)}>{ name }</button> }
     };
-    let share_modes = [
-        ("Link", ShareMode::Link),
-        ("Embed", ShareMode::Embed),
-        ("Picture", ShareMode::Picture),
-    ];
+    let share_modes =
+        [("Link", ShareMode::Link), ("Embed", ShareMode::Embed), ("Picture", ShareMode::Picture)];
     html! {
         <Modal title="Share" on_close={close}>
             if state.is_stale() {
@@ -112,10 +106,7 @@ fn stale_warning(state: &State) -> &'static str {
 }
 
 fn link_section(state: &State, link: &str) -> Html {
-    let (length, title) = (
-        link.chars().count(),
-        run_export::markdown_text(&state.outline().title),
-    );
+    let (length, title) = (link.chars().count(), run_export::markdown_text(&state.outline().title));
     html! {
         <>
             if length > TOO_LONG {
@@ -175,11 +166,8 @@ fn save_json_on_click(props: &ShareProps) -> Callback<MouseEvent> {
 fn save_text_on_click(props: &ShareProps) -> Callback<MouseEvent> {
     let (state, dispatch) = (Rc::clone(&props.state), props.dispatch.clone());
     Callback::from(move |_| {
-        let (content, dispatch, state) = (
-            state.content_json().to_string(),
-            dispatch.clone(),
-            Rc::clone(&state),
-        );
+        let (content, dispatch, state) =
+            (state.content_json().to_string(), dispatch.clone(), Rc::clone(&state));
         spawn_local(async move {
             if let Err(problem) = scripts::call("designs", "downloadContent", &content.into()).await
             {
@@ -212,12 +200,8 @@ fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> 
 fn open_file_button(props: &ShareProps) -> Html {
     let dispatch = props.dispatch.clone();
     let on_file_selected = Callback::from(move |event: Event| {
-        let input = event
-            .target()
-            .and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
-        let file = input
-            .and_then(|input| input.files())
-            .and_then(|files| files.get(0));
+        let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
+        let file = input.and_then(|input| input.files()).and_then(|files| files.get(0));
         if let Some(file) = file {
             files::open(&file, false, dispatch.clone());
         }

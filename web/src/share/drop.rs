@@ -64,10 +64,7 @@ fn open_dropped_files(
     can_import: bool,
     dispatch: UseReducerDispatcher<State>,
 ) {
-    let files = data
-        .files()
-        .map(|files| Array::from(&files))
-        .unwrap_or_default();
+    let files = data.files().map(|files| Array::from(&files)).unwrap_or_default();
     let entries = file_system_entries(data).unwrap_or_default();
     let is_folder = |entry: JsValue| {
         Reflect::get(&entry, &"isDirectory".into()).is_ok_and(|value| value.is_truthy())
@@ -76,12 +73,10 @@ fn open_dropped_files(
     spawn_local(async move {
         if can_import && (has_folder || has_importable_file(&files).await) {
             let sources = if has_folder { entries } else { files };
-            dispatch.dispatch(
-                match scripts::call("system", "importDropped", &sources).await {
-                    Ok(_) => Action::ShowDialog(Some(Dialog::Import)),
-                    Err(problem) => Action::Problem(problem),
-                },
-            );
+            dispatch.dispatch(match scripts::call("system", "importDropped", &sources).await {
+                Ok(_) => Action::ShowDialog(Some(Dialog::Import)),
+                Err(problem) => Action::Problem(problem),
+            });
         } else if let Some(first_file) = files.get(0).dyn_ref::<File>() {
             files::open(first_file, can_import, dispatch);
         }
@@ -100,10 +95,7 @@ fn file_system_entries(data: &DataTransfer) -> Result<Array, JsValue> {
 
 async fn has_importable_file(files: &Array) -> bool {
     for file in files.to_vec() {
-        let Ok(head) = file
-            .unchecked_ref::<File>()
-            .slice_with_i32_and_i32(0, SNIFF_BYTES)
-        else {
+        let Ok(head) = file.unchecked_ref::<File>().slice_with_i32_and_i32(0, SNIFF_BYTES) else {
             continue;
         };
         let head = head.text().await.ok().and_then(|text| text.as_string());
@@ -118,13 +110,9 @@ async fn has_importable_file(files: &Array) -> bool {
 /// character, and UTF-16 text contains NULs.
 fn is_importable_file(head: &str) -> bool {
     let is_text = |c: &char| !matches!(*c, '\0' | char::REPLACEMENT_CHARACTER);
-    let text: String = std::iter::once('\n')
-        .chain(head.chars().filter(is_text))
-        .collect();
+    let text: String = std::iter::once('\n').chain(head.chars().filter(is_text)).collect();
     head.starts_with("\u{1f}\u{fffd}")
-        || IMPORT_FILE_MARKERS
-            .iter()
-            .any(|marker| text.contains(marker))
+        || IMPORT_FILE_MARKERS.iter().any(|marker| text.contains(marker))
 }
 
 #[cfg(test)]
@@ -133,19 +121,12 @@ mod tests {
 
     #[test]
     fn traces_and_manifests_are_distinguished_from_scenarios() {
-        for head in [
-            "\u{1f}\u{fffd}\u{8}",
-            r#"[{"traceId":"a""#,
-            "apiVersion: v1",
-            "# x\nservices:\n",
-        ] {
+        for head in
+            ["\u{1f}\u{fffd}\u{8}", r#"[{"traceId":"a""#, "apiVersion: v1", "# x\nservices:\n"]
+        {
             assert!(is_importable_file(head), "{head}");
         }
-        for head in [
-            "",
-            r#"{"v":1,"title":"A \"traceId\" lab"}"#,
-            "v: 1\nnodes:\n  services:\n",
-        ] {
+        for head in ["", r#"{"v":1,"title":"A \"traceId\" lab"}"#, "v: 1\nnodes:\n  services:\n"] {
             assert!(!is_importable_file(head), "{head}");
         }
     }

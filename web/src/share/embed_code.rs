@@ -21,12 +21,8 @@ pub(super) struct EmbeddingProps {
 }
 
 /// The label and link value of each view. The first is the default.
-const VIEWS: [(&str, &str); 4] = [
-    ("Figure", ""),
-    ("Figure and chart", "both"),
-    ("Diagram", "diagram"),
-    ("Chart", "charts"),
-];
+const VIEWS: [(&str, &str); 4] =
+    [("Figure", ""), ("Figure and chart", "both"), ("Diagram", "diagram"), ("Chart", "charts")];
 
 /// The label and link value of each theme.
 const THEMES: [(&str, &str); 3] = [("Automatic", "auto"), ("Light", "light"), ("Dark", "dark")];
@@ -53,12 +49,8 @@ impl EmbedSettings {
     /// Returns the default settings, which need no link parameters.
     pub(super) fn initial(state: &State) -> Self {
         let embed = ViewOptions::for_design(state.design());
-        let controls = embed.shown_controls(
-            state.design(),
-            Vec::new(),
-            &[],
-            state.settings.lab().is_some(),
-        );
+        let controls =
+            embed.shown_controls(state.design(), Vec::new(), &[], state.settings.lab().is_some());
         let summary = state.runs.summary();
         let metrics = summary.map(|summary| embed.shown_metrics(summary, &state.outline().tiles));
         Self {
@@ -66,15 +58,8 @@ impl EmbedSettings {
             theme_index: 0,
             height: HEIGHTS[1],
             autoplay: !state.links().include_time(),
-            controls: controls
-                .iter()
-                .map(|control| control.name.clone())
-                .collect(),
-            metric_ids: metrics
-                .iter()
-                .flatten()
-                .map(|metric| metric.id.clone())
-                .collect(),
+            controls: controls.iter().map(|control| control.name.clone()).collect(),
+            metric_ids: metrics.iter().flatten().map(|metric| metric.id.clone()).collect(),
         }
     }
 }
@@ -122,10 +107,9 @@ pub(super) fn options_section(state: &State, settings: &UseStateHandle<EmbedSett
 
 fn embed_url(state: &State, settings: &EmbedSettings, include_view: bool) -> String {
     let embed = vec![("embed", "1".to_owned())];
-    state.links().embed_url(
-        include_view,
-        &[embed, view_params(settings, state, include_view)].concat(),
-    )
+    state
+        .links()
+        .embed_url(include_view, &[embed, view_params(settings, state, include_view)].concat())
 }
 
 /// Builds the fenced Markdown block. The fence is longer than any run of backticks in the content.
@@ -139,24 +123,14 @@ fn markdown_block(
         view.push(("height", settings.height.to_string()));
     }
     if include_view && state.links().include_time() {
-        view.push((
-            "t",
-            Span::from_secs((state.playback.cursor() * 1e3).ceil() / 1e3).to_string(),
-        ));
+        view.push(("t", Span::from_secs((state.playback.cursor() * 1e3).ceil() / 1e3).to_string()));
     }
-    let view = view
-        .into_iter()
-        .map(|(name, value)| (name.to_owned(), value));
-    let current_view = state
-        .links()
-        .view_params()
-        .into_iter()
-        .filter(|_| include_view);
+    let view = view.into_iter().map(|(name, value)| (name.to_owned(), value));
+    let current_view = state.links().view_params().into_iter().filter(|_| include_view);
     let text = block_text(
         &state.links().baseline_link_request(),
         state.seed(),
-        view.chain(current_view)
-            .chain(state.comparison.link_params()),
+        view.chain(current_view).chain(state.comparison.link_params()),
     );
     let mut fence = "```".to_owned();
     while text.contains(&fence) {
@@ -239,28 +213,18 @@ fn option_dropdowns(settings: &UseStateHandle<EmbedSettings>) -> Html {
 /// The checkboxes that select the embed's controls.
 fn control_checkboxes(state: &State, settings: &UseStateHandle<EmbedSettings>) -> Html {
     let controls = netsplit_session::internal::all_controls(state.design()).into_iter();
-    let controls: Vec<_> = controls
-        .map(|control| (&*control.name, &*control.label))
-        .collect();
-    checkboxes("Controls", &controls, settings, |settings| {
-        &mut settings.controls
-    })
+    let controls: Vec<_> = controls.map(|control| (&*control.name, &*control.label)).collect();
+    checkboxes("Controls", &controls, settings, |settings| &mut settings.controls)
 }
 
 /// Returns the ID and name of each selectable metric: the first few, those that the lab features, and those already selected.
 fn tiles<'a>(state: &'a State, settings: &EmbedSettings) -> Vec<(&'a str, &'a str)> {
-    let metrics = state
-        .runs
-        .summary()
-        .into_iter()
-        .flat_map(|summary| &summary.metrics);
+    let metrics = state.runs.summary().into_iter().flat_map(|summary| &summary.metrics);
     let is_named = |id| state.outline().tiles.contains(id) || settings.metric_ids.contains(id);
     let selectable_metrics = metrics
         .enumerate()
         .filter(|(index, metric)| *index < OFFERED_METRICS || is_named(&metric.id));
-    selectable_metrics
-        .map(|(_, metric)| (&*metric.id, &*metric.name))
-        .collect()
+    selectable_metrics.map(|(_, metric)| (&*metric.id, &*metric.name)).collect()
 }
 
 /// Renders one checkbox per `(name, label)` option. `checked_names` returns the settings field that lists the checked options.
@@ -295,11 +259,8 @@ fn snippets(
     page_url: &str,
     embed_url: &str,
 ) -> [String; 2] {
-    let (title, home, height) = (
-        escape_html(&state.outline().title),
-        address::base(),
-        settings.height,
-    );
+    let (title, home, height) =
+        (escape_html(&state.outline().title), address::base(), settings.height);
     let iframe = format!(
         "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
         escape_html(embed_url)
@@ -326,7 +287,5 @@ fn no_script_fallback(state: &State, title: &str) -> String {
 }
 
 fn escape_html(text: &str) -> String {
-    text.replace('&', "&amp;")
-        .replace('"', "&quot;")
-        .replace('<', "&lt;")
+    text.replace('&', "&amp;").replace('"', "&quot;").replace('<', "&lt;")
 }

@@ -41,10 +41,7 @@ fn export_targets(state: &State) -> Vec<ExportTarget> {
         targets.push(new_target(&picture.name, None, Some(picture.clone())));
     }
     for name in state.figures.names().iter() {
-        let is_shown = state
-            .figures
-            .current()
-            .is_some_and(|figure| figure.name == *name);
+        let is_shown = state.figures.current().is_some_and(|figure| figure.name == *name);
         let index = if is_shown { 0 } else { targets.len() };
         targets.insert(index, new_target(&name.title, Some(name.id.clone()), None));
     }
@@ -67,11 +64,8 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
     let [from, to] = *time_range;
     let is_valid_range =
         from >= 0.0 && to <= duration && to - from > duration * MIN_ANIMATION_FRACTION;
-    let can_run = state.runs.is_current()
-        && subject
-            .page_picture
-            .as_ref()
-            .is_none_or(Picture::is_diagram);
+    let can_run =
+        state.runs.is_current() && subject.page_picture.as_ref().is_none_or(Picture::is_diagram);
     let button = |label: &'static str, format| {
         let is_gif = format == Format::Gif;
         let page_picture = subject.page_picture.clone().filter(|_| !is_gif);
@@ -91,10 +85,9 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
         let animation = animation.clone();
         let onclick = Callback::from(move |_: MouseEvent| match &page_picture {
             Some(picture) => picture.save(job.theme, format),
-            None => animation.set(Some((
-                animation.as_ref().map_or(0, |last| last.0 + 1),
-                job.clone(),
-            ))),
+            None => {
+                animation.set(Some((animation.as_ref().map_or(0, |last| last.0 + 1), job.clone())))
+            }
         });
         html! { <button type="button" disabled={!enabled} {onclick}>{ label }</button> }
     };

@@ -23,14 +23,7 @@ pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispa
     let (text_promise, file) = (blob.text(), JsValue::from(file));
     spawn_local(async move {
         let text = text_promise.await.ok().and_then(|text| text.as_string());
-        decode_and_open(
-            &name,
-            text.unwrap_or_default(),
-            &file,
-            opens_workspace,
-            &dispatch,
-        )
-        .await;
+        decode_and_open(&name, text.unwrap_or_default(), &file, opens_workspace, &dispatch).await;
     });
 }
 
@@ -62,11 +55,7 @@ async fn decode_and_open(
     };
     match decode.await {
         Ok((json, text)) => {
-            let ownership = Ownership {
-                text: Some(text),
-                opens_workspace,
-                version: None,
-            };
+            let ownership = Ownership { text: Some(text), opens_workspace, version: None };
             open_own_design(name, &json, ownership, dispatch);
         }
         Err(problem) => report_error(name, &problem, dispatch),

@@ -34,11 +34,7 @@ impl GifWriter {
     pub(crate) fn new(width: u16, height: u16) -> Result<Self, EncodingError> {
         let mut encoder = Encoder::new(Vec::new(), width, height, &[])?;
         encoder.set_repeat(Repeat::Infinite)?;
-        Ok(Self {
-            encoder,
-            previous_pixels: Vec::new(),
-            width: width.into(),
-        })
+        Ok(Self { encoder, previous_pixels: Vec::new(), width: width.into() })
     }
 
     /// Adds a frame of row-major RGBA pixels, with its delay in hundredths of a second.
@@ -85,20 +81,14 @@ impl GifWriter {
             return [(0, self.width), (0, height)];
         }
         let row_bytes = self.width * BYTES_PER_PIXEL;
-        let rows = pixels
-            .chunks_exact(row_bytes)
-            .zip(self.previous_pixels.chunks_exact(row_bytes));
+        let rows = pixels.chunks_exact(row_bytes).zip(self.previous_pixels.chunks_exact(row_bytes));
         // Most rows are unchanged, and comparing a whole row is much faster.
-        let rows = rows
-            .enumerate()
-            .filter(|(_, (current, previous))| current != previous);
+        let rows = rows.enumerate().filter(|(_, (current, previous))| current != previous);
         let changed_points = rows.flat_map(|(y, (current, previous))| {
-            let pixel_pairs = current
-                .chunks_exact(BYTES_PER_PIXEL)
-                .zip(previous.chunks_exact(BYTES_PER_PIXEL));
-            let differing = pixel_pairs
-                .enumerate()
-                .filter(|(_, (current, previous))| current != previous);
+            let pixel_pairs =
+                current.chunks_exact(BYTES_PER_PIXEL).zip(previous.chunks_exact(BYTES_PER_PIXEL));
+            let differing =
+                pixel_pairs.enumerate().filter(|(_, (current, previous))| current != previous);
             differing.map(move |(x, _)| [x, y])
         });
         let bounding_box = changed_points.fold(None, |region: Option<Region>, [x, y]| {
@@ -124,10 +114,8 @@ fn quantize(pixels: &[Option<Colour>]) -> (Vec<u8>, Vec<u8>) {
     for colour in pixels.iter().flatten() {
         *counts.entry(*colour).or_default() += 1;
     }
-    let mut frequent_colours: Vec<_> = counts
-        .iter()
-        .map(|(colour, count)| (*colour, *count))
-        .collect();
+    let mut frequent_colours: Vec<_> =
+        counts.iter().map(|(colour, count)| (*colour, *count)).collect();
     sort::by_key(&mut frequent_colours, |(_, count)| usize::MAX - count);
     frequent_colours.truncate(MAX_COLOURS);
     let nearest = |colour: Colour| {
@@ -136,23 +124,15 @@ fn quantize(pixels: &[Option<Colour>]) -> (Vec<u8>, Vec<u8>) {
                 .iter()
                 .zip(other)
                 .map(|(channel, other)| u32::from(channel.abs_diff(*other)));
-            (
-                channel_deltas.map(|delta| delta * delta).sum::<u32>(),
-                index as u8,
-            )
+            (channel_deltas.map(|delta| delta * delta).sum::<u32>(), index as u8)
         };
         frequent_colours.iter().enumerate().map(distance_to).min()
     };
-    let index_by_colour: SortedMap<Colour, u8> = counts
-        .keys()
-        .filter_map(|colour| Some((*colour, nearest(*colour)?.1)))
-        .collect();
+    let index_by_colour: SortedMap<Colour, u8> =
+        counts.keys().filter_map(|colour| Some((*colour, nearest(*colour)?.1))).collect();
     let palette_index =
         |pixel: &Option<Colour>| pixel.map_or(TRANSPARENT_INDEX, |colour| index_by_colour[&colour]);
-    let mut palette = frequent_colours
-        .iter()
-        .flat_map(|(colour, _)| *colour)
-        .collect::<Vec<_>>();
+    let mut palette = frequent_colours.iter().flat_map(|(colour, _)| *colour).collect::<Vec<_>>();
     palette.resize((MAX_COLOURS + 1) * 3, 0);
     (pixels.iter().map(palette_index).collect(), palette)
 }
@@ -173,16 +153,10 @@ mod tests {
 
     #[test]
     fn gif_frames_round_trip() {
-        let frames = [
-            red_pixel_frame((1, 1)),
-            red_pixel_frame((3, 2)),
-            red_pixel_frame((3, 2)),
-        ];
+        let frames = [red_pixel_frame((1, 1)), red_pixel_frame((3, 2)), red_pixel_frame((3, 2))];
         let mut writer = GifWriter::new(SIZE.0 as u16, SIZE.1 as u16).expect("it is in memory");
         for pixels in &frames {
-            writer
-                .add_frame(pixels.clone(), 10)
-                .expect("it is in memory");
+            writer.add_frame(pixels.clone(), 10).expect("it is in memory");
         }
         let file = writer.finish().expect("it is in memory");
         let mut options = gif::DecodeOptions::new();
@@ -197,10 +171,7 @@ mod tests {
                 assert_eq!(region, (1, 1, 3, 2), "only what changed is kept");
             }
             for (index, pixel) in frame.buffer.chunks_exact(BYTES_PER_PIXEL).enumerate() {
-                let (x, y) = (
-                    index % usize::from(frame.width),
-                    index / usize::from(frame.width),
-                );
+                let (x, y) = (index % usize::from(frame.width), index / usize::from(frame.width));
                 let canvas_index =
                     (y + usize::from(frame.top)) * SIZE.0 + x + usize::from(frame.left);
                 if pixel[3] > 0 {

@@ -34,15 +34,9 @@ pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
     let (state, moment, set_status) = (props.state.clone(), props.moment, status.setter());
     let onclick = move |_: MouseEvent| {
         let controls = all_controls(state.design());
-        let names: Vec<_> = controls
-            .iter()
-            .map(|control| control.name.as_str())
-            .collect();
-        let view = [
-            ("embed", "1".to_owned()),
-            ("view", "both".to_owned()),
-            ("controls", names.join(",")),
-        ];
+        let names: Vec<_> = controls.iter().map(|control| control.name.as_str()).collect();
+        let view =
+            [("embed", "1".to_owned()), ("view", "both".to_owned()), ("controls", names.join(","))];
 
         let link = state.links().standalone_url(moment, &view);
         let name = format!("{}.html", file_stem(&state));

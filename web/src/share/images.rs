@@ -51,11 +51,7 @@ pub(crate) fn resolve_theme(page_theme: Theme) -> theme::Theme {
         Theme::Light => false,
         Theme::Dark => true,
     };
-    if is_dark {
-        theme::Theme::Dark
-    } else {
-        theme::Theme::Light
-    }
+    if is_dark { theme::Theme::Dark } else { theme::Theme::Light }
 }
 
 /// All exportable drawings on the page.
@@ -70,19 +66,11 @@ pub(crate) fn exportable_pictures() -> Vec<Picture> {
     let mut pictures: Vec<Picture> = Vec::new();
     for drawn in elements {
         let name = title(&drawn);
-        let same_name_count = pictures
-            .iter()
-            .filter(|picture| picture.name.starts_with(&name))
-            .count();
-        let name = if same_name_count == 0 {
-            name
-        } else {
-            format!("{name} {}", same_name_count + 1)
-        };
-        pictures.push(Picture {
-            name,
-            svg_element: drawn,
-        });
+        let same_name_count =
+            pictures.iter().filter(|picture| picture.name.starts_with(&name)).count();
+        let name =
+            if same_name_count == 0 { name } else { format!("{name} {}", same_name_count + 1) };
+        pictures.push(Picture { name, svg_element: drawn });
     }
     pictures
 }
@@ -105,10 +93,7 @@ fn title(element: &Element) -> String {
 impl Picture {
     /// Serializes the picture as SVG with embedded styles.
     fn standalone_svg(&self, page_theme: Theme) -> Option<String> {
-        let text = XmlSerializer::new()
-            .ok()?
-            .serialize_to_string(&self.svg_element)
-            .ok()?;
+        let text = XmlSerializer::new().ok()?.serialize_to_string(&self.svg_element).ok()?;
         let (head, shapes) = text.split_once('>')?;
         let colours = resolve_theme(page_theme);
         let background = "<rect class=\"p-ground\" width=\"100%\" height=\"100%\"/>";
@@ -158,10 +143,7 @@ pub(crate) fn file_stem(title: &str) -> String {
 
 /// Encodes SVG text as a data URL.
 fn data_url(text: &str) -> String {
-    format!(
-        "data:image/svg+xml,{}",
-        String::from(encode_uri_component(text))
-    )
+    format!("data:image/svg+xml,{}", String::from(encode_uri_component(text)))
 }
 
 /// Draws SVG text on a new canvas; `None` if the browser cannot.
@@ -187,9 +169,7 @@ pub(crate) async fn rasterize(
 /// The canvas's RGBA pixels in row-major order.
 pub(crate) fn read_pixels(canvas: &HtmlCanvasElement) -> Option<Vec<u8>> {
     let (width, height) = (canvas.width().into(), canvas.height().into());
-    let data = context_2d(canvas)?
-        .get_image_data(0.0, 0.0, width, height)
-        .ok()?;
+    let data = context_2d(canvas)?.get_image_data(0.0, 0.0, width, height).ok()?;
     Some(data.data().0)
 }
 

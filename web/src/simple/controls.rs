@@ -49,10 +49,7 @@ fn inactive_reason(
     faults: &FaultList,
     control: &ControlState,
 ) -> Option<&'static str> {
-    let summary = props
-        .summary
-        .as_ref()
-        .filter(|_| is_slider(control) && !props.is_race)?;
+    let summary = props.summary.as_ref().filter(|_| is_slider(control) && !props.is_race)?;
     let mut reason = None;
     for path in slider_paths(&props.design, &control.name) {
         reason = Some(faults.inactive_reason(path, summary)?);
@@ -98,25 +95,22 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
     let paths = state.extra_parameter_paths();
     let should_fetch = !paths.is_empty() && state.view.is_simple() && !state.settings.is_dragging();
     let state = state.clone();
-    use_effect_with(
-        should_fetch.then(|| (paths, state.design().clone())),
-        move |request| {
-            let Some((paths, design)) = request.clone() else {
-                return;
-            };
-            let query = PathControls {
-                paths,
-                scenario: design.text().to_owned(),
-                original: state.settings.original().text().to_owned(),
-            };
-            reader::ask(query, move |mut controls| {
-                for control in &mut controls {
-                    control.label = setting_name(&design, &control.name);
-                }
-                state.dispatch(Action::PathControls(design, controls));
-            });
-        },
-    );
+    use_effect_with(should_fetch.then(|| (paths, state.design().clone())), move |request| {
+        let Some((paths, design)) = request.clone() else {
+            return;
+        };
+        let query = PathControls {
+            paths,
+            scenario: design.text().to_owned(),
+            original: state.settings.original().text().to_owned(),
+        };
+        reader::ask(query, move |mut controls| {
+            for control in &mut controls {
+                control.label = setting_name(&design, &control.name);
+            }
+            state.dispatch(Action::PathControls(design, controls));
+        });
+    });
 }
 
 /// Fetches the precomputed curves of a lab or the home page whenever its default run is shown. If they are unavailable, the worker computes the curves
@@ -130,16 +124,13 @@ pub(crate) fn use_default_curves(state: &StateHandle) {
     );
     use_effect_with(lab.map(str::to_owned), move |lab| {
         // The base URL is empty in a page that was downloaded as a file, so there is nothing to fetch.
-        if let Some((lab, base_url)) = lab
-            .clone()
-            .zip(Some(address::base()).filter(|url| !url.is_empty()))
+        if let Some((lab, base_url)) =
+            lab.clone().zip(Some(address::base()).filter(|url| !url.is_empty()))
         {
             spawn_local(async move {
                 let text = download::fetch_text(&format!("{base_url}labs/{lab}.curves.json")).await;
-                if let Some(curves) = text
-                    .ok()
-                    .flatten()
-                    .and_then(|text| serde_json::from_str(&text).ok())
+                if let Some(curves) =
+                    text.ok().flatten().and_then(|text| serde_json::from_str(&text).ok())
                 {
                     dispatch.dispatch(Action::Curves(lab, curves));
                 }

@@ -61,10 +61,7 @@ impl<'a> SliderSamples<'a> {
             let (below, above) = (&self.points[..index], &self.points[index + 1..]);
             for check in &point.failed {
                 let fails = |other: &(u32, &str, &Point)| other.2.failed.contains(check);
-                let sides = [
-                    (below.last(), above, " or more"),
-                    (above.first(), below, " or less"),
-                ];
+                let sides = [(below.last(), above, " or more"), (above.first(), below, " or less")];
                 // Next to a position that has not been run, the exact boundary is unknown.
                 let is_passing_neighbour =
                     |other: &(u32, &str, &Point)| other.0.abs_diff(position) == 1 && !fails(other);
@@ -100,10 +97,8 @@ impl<'a> SliderSamples<'a> {
             sample.0 + 1 == next.0 && css_class(sample.2) == css_class(next.2)
         });
         let draw_segment = |segment: &[(u32, &str, &Point)]| {
-            let (from, to) = (
-                f64::from(segment[0].0) - 0.5,
-                f64::from(segment[segment.len() - 1].0) + 0.5,
-            );
+            let (from, to) =
+                (f64::from(segment[0].0) - 0.5, f64::from(segment[segment.len() - 1].0) + 0.5);
             html! { <i class={css_class(segment[0].2)} style={plot::span_style(self.track_fraction(from), self.track_fraction(to))} /> }
         };
         segments.map(draw_segment).collect()
@@ -118,10 +113,7 @@ impl<'a> SliderSamples<'a> {
             .enumerate()
             .filter(|(index, _)| [0, count / 2, count - 1].contains(index));
         let values = key_points.filter_map(|(_, (_, text, point))| {
-            Some(format!(
-                "{} at {text}",
-                metric.unit.print((*point.metric(&metric.id)?)?)
-            ))
+            Some(format!("{} at {text}", metric.unit.print((*point.metric(&metric.id)?)?)))
         });
         let values: Vec<_> = values.collect();
         if values.is_empty() {
@@ -139,10 +131,7 @@ fn nearest_boundary_label(current: &SliderSamples<'_>, position: u32) -> Option<
         .into_iter()
         .min_by_key(|boundary| boundary.position.abs_diff(position))?;
     Some((
-        format!(
-            "{} at {}{}",
-            boundary.check, boundary.value_text, boundary.extent
-        ),
+        format!("{} at {}{}", boundary.check, boundary.value_text, boundary.extent),
         current.track_fraction(boundary.position.into()),
     ))
 }
@@ -209,19 +198,8 @@ mod tests {
     /// Builds a curve with one character of `pattern` for each value, starting at 1: `x` fails a check, and `?` has not been simulated.
     fn curve_from_pattern(pattern: &str) -> Curve {
         let point = |(index, letter): (usize, char)| {
-            let failed = (letter == 'x')
-                .then(|| "Stale reads".to_owned())
-                .into_iter()
-                .collect();
-            (letter != '?').then(|| {
-                (
-                    (index + 1).to_string(),
-                    Point {
-                        failed,
-                        ..Point::default()
-                    },
-                )
-            })
+            let failed = (letter == 'x').then(|| "Stale reads".to_owned()).into_iter().collect();
+            (letter != '?').then(|| ((index + 1).to_string(), Point { failed, ..Point::default() }))
         };
         Curve {
             control: String::new(),

@@ -52,10 +52,8 @@ pub(crate) fn titled_step_card(state: &StateHandle) -> Html {
     let title = state.heading();
     let is_welcome = state.settings.step_index().is_none()
         && state.settings.lesson_position().prepared.is_some();
-    let visible_len = title
-        .find(':')
-        .filter(|_| !question(state.design()).is_empty())
-        .unwrap_or(title.len());
+    let visible_len =
+        title.find(':').filter(|_| !question(state.design()).is_empty()).unwrap_or(title.len());
     let heading = if is_welcome {
         html! { <h1>{ WELCOME }</h1> }
     } else {
@@ -66,13 +64,7 @@ pub(crate) fn titled_step_card(state: &StateHandle) -> Html {
 
 /// Lists the errors for invalid settings, a truncated run, and unknown metrics in the link.
 fn error_list(state: &State) -> Html {
-    let mut lines: Vec<_> = state
-        .runs
-        .issues()
-        .0
-        .iter()
-        .map(ToString::to_string)
-        .collect();
+    let mut lines: Vec<_> = state.runs.issues().0.iter().map(ToString::to_string).collect();
     if !lines.is_empty() {
         let heading = match state.runs.summary() {
             Some(_) => STALE_RESULTS_NOTICE,
@@ -84,19 +76,13 @@ fn error_list(state: &State) -> Html {
     let shown_controls = state.shown_controls();
     for entry in state.edits.field_inputs().iter() {
         if let Some(problem) = &entry.problem
-            && shown_controls
-                .iter()
-                .all(|control| control.name != entry.name)
+            && shown_controls.iter().all(|control| control.name != entry.name)
         {
             lines.push(format!("{}: {problem}", entry.name));
         }
     }
     let summaries = state.shown_summaries();
-    lines.extend(
-        summaries
-            .iter()
-            .find_map(|summary| summary.truncated.clone()),
-    );
+    lines.extend(summaries.iter().find_map(|summary| summary.truncated.clone()));
     for id in state.view.options().tiles.iter().flatten() {
         let is_known = summaries.iter().any(|summary| summary.metric(id).is_some());
         if !is_known && !summaries.is_empty() && !state.race.is_pending(&state.settings) {

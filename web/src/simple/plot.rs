@@ -61,15 +61,8 @@ pub(super) fn format_axis_value(unit: Unit, value: f64) -> String {
         return "0".to_owned();
     }
     let (number, symbol) = unit.parts(value);
-    let number = if number.contains('.') {
-        trimmed(&number)
-    } else {
-        &number
-    };
-    match number
-        .strip_suffix(",000")
-        .filter(|_| unit != Unit::Seconds)
-    {
+    let number = if number.contains('.') { trimmed(&number) } else { &number };
+    match number.strip_suffix(",000").filter(|_| unit != Unit::Seconds) {
         Some(thousands) => format!("{thousands}k {symbol}"),
         None => format!("{number} {symbol}"),
     }
@@ -78,10 +71,7 @@ pub(super) fn format_axis_value(unit: Unit, value: f64) -> String {
 /// The SVG path data of a series, including the area below the line if `is_filled`.
 fn svg_path_data(series: &Series, range: ValueRange, is_filled: bool) -> String {
     let mut data = String::new();
-    for piece in series
-        .split(|(_, value)| value.is_nan())
-        .filter(|piece| !piece.is_empty())
-    {
+    for piece in series.split(|(_, value)| value.is_nan()).filter(|piece| !piece.is_empty()) {
         for (index, (x, value)) in piece.iter().enumerate() {
             let _ = write!(
                 data,
@@ -133,10 +123,7 @@ mod tests {
             (Unit::PerSecond, Better::Lower, 50_350.0, ["0", "60k /s"]),
         ] {
             let range = ValueRange::covering(unit, better, [&vec![(0.0, value)], &Series::new()]);
-            assert_eq!(
-                [range.0, range.1].map(|end| format_axis_value(unit, end)),
-                ends
-            );
+            assert_eq!([range.0, range.1].map(|end| format_axis_value(unit, end)), ends);
         }
     }
 
@@ -144,9 +131,6 @@ mod tests {
     fn a_missing_value_leaves_a_gap() {
         let series = vec![(0.0, 1.0), (0.25, 2.0), (0.5, f64::NAN), (1.0, 4.0)];
         let range = ValueRange::covering(Unit::Count, Better::Lower, [&series, &Series::new()]);
-        assert_eq!(
-            svg_path_data(&series, range, false),
-            "M0 750L250 500h0M1000 0h0"
-        );
+        assert_eq!(svg_path_data(&series, range, false), "M0 750L250 500h0M1000 0h0");
     }
 }

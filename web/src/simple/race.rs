@@ -25,11 +25,9 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     }
     let options = state.view.options();
     let shows_chart = options.pictures == PictureLayout::Charts;
-    let figure = options.allows_figure().then(|| {
-        state
-            .playback
-            .figure_query(state.stage().wanted_figure(), &state.view)
-    });
+    let figure = options
+        .allows_figure()
+        .then(|| state.playback.figure_query(state.stage().wanted_figure(), &state.view));
     let key = finding::wanted_key(state).filter(|_| !state.settings.is_dragging());
     let panel = |(index, variant): (usize, &Variant)| {
         let summary = variant.run().map(|run| &*run.summary);
@@ -65,14 +63,8 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
         check.holds == Holds::No && !results::is_decided_later(state, summary, check)
     });
     let tiles = metrics.into_iter().map(|metric| {
-        let is_failing = failed_checks
-            .iter()
-            .any(|check| check.subject() == metric.id);
-        results::metric_tile(
-            metric,
-            value_with_previous(metric, None, metric.value),
-            is_failing,
-        )
+        let is_failing = failed_checks.iter().any(|check| check.subject() == metric.id);
+        results::metric_tile(metric, value_with_previous(metric, None, metric.value), is_failing)
     });
     html! { <div class="c-numbers">{ for tiles }</div> }
 }
@@ -96,10 +88,7 @@ struct PaneProps {
 
 #[component]
 fn Pane(props: &PaneProps) -> Html {
-    let wanted_picture = props
-        .chart
-        .is_none()
-        .then(|| (props.cursor, props.figure.clone()));
+    let wanted_picture = props.chart.is_none().then(|| (props.cursor, props.figure.clone()));
     let picture = use_variant(
         props.index,
         &props.variant,

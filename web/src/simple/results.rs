@@ -51,11 +51,8 @@ fn pending_point(state: &State) -> Option<&Point> {
 
 fn metric_tiles(state: &State, summary: &Summary) -> Html {
     let (metrics, checks) = (state.shown_metrics(), checks(summary, state.runs.caveats()));
-    let preview_point = pending_point(state).filter(|point| {
-        metrics
-            .iter()
-            .all(|metric| point.metric(&metric.id).is_some())
-    });
+    let preview_point = pending_point(state)
+        .filter(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()));
     let begins_gesture = preview_point.is_some()
         && state.runs.is_current()
         && !state.settings.is_dragging()
@@ -73,9 +70,8 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
             .and_then(|point| point.metric(&metric.id))
             .map_or(metric.value, |value| *value);
         let fails = |check: &Check<'_>| {
-            preview_point.map_or(check.holds == Holds::No, |point| {
-                point.failed.contains(&check.failure)
-            })
+            preview_point
+                .map_or(check.holds == Holds::No, |point| point.failed.contains(&check.failure))
         };
         let is_failing = checks.iter().any(|check| {
             let counts_violations =
@@ -84,11 +80,7 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
                 && fails(check)
                 && !is_decided_later(state, summary, check)
         });
-        metric_tile(
-            metric,
-            value_with_previous(metric, old_summary, value),
-            is_failing,
-        )
+        metric_tile(metric, value_with_previous(metric, old_summary, value), is_failing)
     });
     html! { <div class={classes!("c-numbers", state.view.options().tiles.is_none().then_some("is-default"), preview_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
 }
@@ -113,9 +105,7 @@ pub(super) fn is_decided_later(state: &State, summary: &Summary, check: &Check<'
         .evidence
         .filter(|evidence| check.holds == Holds::No && evidence.at < 0.9 * summary.duration);
     let decided_at = violation.map(|evidence| evidence.at).or_else(first_fault);
-    let now = at
-        .max(state.playback.clip().still)
-        .max(state.playback.cursor());
+    let now = at.max(state.playback.clip().still).max(state.playback.cursor());
     state.view.is_embed() && decided_at.is_some_and(|time| now < time)
 }
 
@@ -152,9 +142,7 @@ fn initial_prompt(state: &State) -> Html {
         }
         None => {
             let Some(finding) =
-                state
-                    .findings
-                    .for_runs(None, state.runs.shown_id(), &state.settings)
+                state.findings.for_runs(None, state.runs.shown_id(), &state.settings)
             else {
                 return Html::default();
             };
@@ -200,10 +188,8 @@ pub(super) fn check_summary(
     let mut notices = crate::store::finding::caveats(state, caveats);
     // A truncation is shown as an error.
     notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
-    let decided_checks: Vec<_> = current_checks
-        .iter()
-        .filter(|check| !is_decided_later(state, summary, check))
-        .collect();
+    let decided_checks: Vec<_> =
+        current_checks.iter().filter(|check| !is_decided_later(state, summary, check)).collect();
     let find_outcome = |holds| decided_checks.iter().find(|check| check.holds == holds);
     let worst = find_outcome(Holds::No)
         .or_else(|| find_outcome(Holds::Undecided))
@@ -218,11 +204,7 @@ pub(super) fn check_summary(
     };
     let count_label = worst.map(|worst| {
         let outcome = worst.outcome();
-        match decided_checks
-            .iter()
-            .filter(|check| check.outcome() == outcome)
-            .count()
-        {
+        match decided_checks.iter().filter(|check| check.outcome() == outcome).count() {
             1 => format!("1 check {outcome}"),
             count => format!("{count} checks {outcome}"),
         }
@@ -235,9 +217,7 @@ pub(super) fn check_summary(
         None => "All checks passed",
     };
     let line = |check: &Check<'_>| {
-        let baseline_check = baseline_checks
-            .iter()
-            .find(|pinned| pinned.name == check.name);
+        let baseline_check = baseline_checks.iter().find(|pinned| pinned.name == check.name);
         let baseline_note = baseline_check.map(|pinned| format!(" (A: {})", pinned.outcome()));
         html! { <li>{ witness_button(state, check) }<b>{ format!("{}: {}", check.name, check.outcome()) }{ baseline_note }</b>{ check.says }{ warning_list(&check.warnings) }</li> }
     };

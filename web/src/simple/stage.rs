@@ -21,11 +21,8 @@ use crate::ui::size::use_size;
 use crate::ui::{labelled_dropdown, pointer, quantize_cursor, scene};
 
 pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
-    let Some((summary, (topology, frame))) = state
-        .runs
-        .summary()
-        .cloned()
-        .zip(state.stage().drawn_frame())
+    let Some((summary, (topology, frame))) =
+        state.runs.summary().cloned().zip(state.stage().drawn_frame())
     else {
         return html! { <div class="c-stage" /> };
     };
@@ -49,11 +46,7 @@ pub(super) fn draw(state: &StateHandle, paint_stage: PaintStage) -> Html {
 }
 
 fn figure_or_diagram(state: &StateHandle, topology: Topology, frame: Shared<Frame>) -> Html {
-    match state
-        .stage()
-        .drawn_figure()
-        .filter(|_| state.view.options().allows_figure())
-    {
+    match state.stage().drawn_figure().filter(|_| state.view.options().allows_figure()) {
         Some(figure) => draw_interactive_figure(state, figure),
         None => {
             html! { <FittedDiagram positions={state.design().positions().to_vec()} {topology} {frame} selection={state.inspector.selection().cloned()} run={DisplayedRun::of(state)} /> }
@@ -127,27 +120,15 @@ pub(super) fn FittedDiagram(props: &FittedDiagramProps) -> Html {
 
 /// The node, process or call in the diagram that a DOM event targets.
 fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarget> {
-    let part = selection_at_target(event.target(), topology)?
-        .name()
-        .to_owned();
+    let part = selection_at_target(event.target(), topology)?.name().to_owned();
     let label = |name: &str| {
         let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
-        let processes = topology
-            .processes
-            .iter()
-            .map(|process| (&process.name, &process.label));
-        nodes
-            .chain(processes)
-            .find(|(id, _)| *id == name)
-            .map(|(_, label)| label.as_str())
+        let processes = topology.processes.iter().map(|process| (&process.name, &process.label));
+        nodes.chain(processes).find(|(id, _)| *id == name).map(|(_, label)| label.as_str())
     };
     let rect = pointer::closest_element(event, "g")?.get_bounding_client_rect();
     Some(MenuTarget {
-        label: part
-            .split("->")
-            .filter_map(label)
-            .collect::<Vec<_>>()
-            .join(" \u{2194} "),
+        label: part.split("->").filter_map(label).collect::<Vec<_>>().join(" \u{2194} "),
         part,
         message: None,
         anchor: (rect.x() + rect.width() / 2.0, rect.bottom()),
@@ -174,16 +155,11 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
         values.any(|value| !value.is_nan())
     };
     let charts: Vec<_> = summary.charts.iter().filter(has_values).collect();
-    let selected_chart = charts
-        .iter()
-        .find(|chart| Some(&chart.id) == selected_id.as_ref());
+    let selected_chart = charts.iter().find(|chart| Some(&chart.id) == selected_id.as_ref());
     let Some(&shown_chart) = selected_chart.or(charts.first()) else {
         return html! { <p class="c-chart" ref={node_ref}>{ "This run has no charts." }</p> };
     };
-    let mut baseline_charts = props
-        .baseline
-        .iter()
-        .flat_map(|baseline| &baseline.summary.charts);
+    let mut baseline_charts = props.baseline.iter().flat_map(|baseline| &baseline.summary.charts);
     let options = ChartOptions {
         width,
         height,
@@ -194,9 +170,7 @@ pub(super) fn FittedChart(props: &FittedChartProps) -> Html {
         baseline: baseline_charts.find(|chart| chart.id == shown_chart.id),
         ..ChartOptions::default()
     };
-    let names = charts
-        .iter()
-        .map(|chart| (chart.id.clone(), chart.title.clone()));
+    let names = charts.iter().map(|chart| (chart.id.clone(), chart.title.clone()));
     html! {
         <div class="c-chart" data-chart={shown_chart.id.clone()}>
             <div class="c-chart-legend">

@@ -24,16 +24,10 @@ fn find_time_series<'a>(
     summary: &'a Summary,
     metrics: &[&'a Metric],
 ) -> Option<(&'a Metric, &'a Chart, &'a Line)> {
-    let mut candidates = metrics
-        .iter()
-        .copied()
-        .chain(summary.metric("availability"));
+    let mut candidates = metrics.iter().copied().chain(summary.metric("availability"));
     candidates.find_map(|metric| {
         let (chart, line) = summary.line_of(metric)?;
-        line.values
-            .iter()
-            .any(|value| !value.is_nan())
-            .then_some((metric, chart, line))
+        line.values.iter().any(|value| !value.is_nan()).then_some((metric, chart, line))
     })
 }
 
@@ -43,11 +37,7 @@ fn caption<'a>(metric: &'a Metric, chart: &'a Chart) -> &'a str {
     let mut values = chart.lines.iter().flat_map(|line| &line.values);
     let is_reached = values.any(|value| Some(value * MAX_METRIC_TO_PEAK_RATIO) >= metric.value);
     let plots_metric = chart.unit == metric.unit && metric.unit != Unit::Count && is_reached;
-    if plots_metric && chart.lines.len() > 1 {
-        &metric.name
-    } else {
-        &chart.title
-    }
+    if plots_metric && chart.lines.len() > 1 { &metric.name } else { &chart.title }
 }
 
 pub(super) fn draw(state: &StateHandle) -> Html {
@@ -134,15 +124,12 @@ fn TimelinePlot(props: &TimelinePlotProps) -> Html {
         let earlier_series = props.earlier.as_ref().map(series).unwrap_or_default();
         let range =
             ValueRange::covering(unit, metric.better, [&run_series.concat(), &earlier_series]);
-        let plots = run_series
-            .iter()
-            .map(|points| plot::draw(points, &earlier_series, range));
+        let plots = run_series.iter().map(|points| plot::draw(points, &earlier_series, range));
         Some(plots.chain([range.draw_labels(unit)]).collect::<Html>())
     });
     let step = plot::round_up(duration / f64::from(MAX_TICKS), &[1.0, 2.0, 5.0]);
-    let ticks = (0..MAX_TICKS)
-        .map(|index| f64::from(index) * step)
-        .filter(|at| *at < 0.98 * duration);
+    let ticks =
+        (0..MAX_TICKS).map(|index| f64::from(index) * step).filter(|at| *at < 0.98 * duration);
     let tick = |at: f64| html! { <span class="c-tick" aria-hidden="true" style={format!("--at:{:.4}", at / duration)}>{ plot::format_axis_value(Unit::Seconds, at) }</span> };
     let faults = active_faults(&props.runs).into_iter();
     html! {

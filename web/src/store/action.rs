@@ -29,11 +29,7 @@ pub struct Intervention {
 impl Intervention {
     /// Starts a fault, given as JSON without `at`.
     pub(crate) fn start_fault(fault: String, cursor: f64) -> Self {
-        Self {
-            edit: Intention::Intervene(fault, cursor),
-            cursor,
-            request_to_trace: None,
-        }
+        Self { edit: Intention::Intervene(fault, cursor), cursor, request_to_trace: None }
     }
 }
 

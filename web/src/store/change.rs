@@ -50,11 +50,7 @@ pub enum HistoryMode {
 
 impl PendingChange {
     pub(super) fn set(name: String, text: String, is_dragging: bool) -> Self {
-        let mode = if is_dragging {
-            HistoryMode::Replace
-        } else {
-            HistoryMode::Push
-        };
+        let mode = if is_dragging { HistoryMode::Replace } else { HistoryMode::Push };
         Self::Amend(Intention::Set(name, text), mode)
     }
 
@@ -89,10 +85,7 @@ impl PendingChange {
     }
 
     pub(super) fn opens_scenario(&self) -> bool {
-        matches!(
-            self,
-            Self::Amend(Intention::Open(_), _) | Self::SetOwnership(_)
-        )
+        matches!(self, Self::Amend(Intention::Open(_), _) | Self::SetOwnership(_))
     }
 
     /// The control and the value that this change sets.
@@ -126,9 +119,7 @@ impl NodeRename {
     /// Updates the name of a node or a call.
     pub(super) fn apply(&self, name: &mut String) {
         let ends = name.split("->");
-        let ends: Vec<_> = ends
-            .map(|end| if end == self.old { &self.new } else { end })
-            .collect();
+        let ends: Vec<_> = ends.map(|end| if end == self.old { &self.new } else { end }).collect();
         *name = ends.join("->");
     }
 

@@ -196,14 +196,7 @@ impl Comparison {
         // Queue the rerun instead of starting it, because a change in flight may have claimed the next run number.
         let mut effects = effects![EditsMessage::Enqueue(PendingChange::Rerun)];
         match (self.pending_reference.take(), result) {
-            (
-                Some(PendingReference {
-                    design,
-                    seed,
-                    is_pinned,
-                }),
-                Ok((summary, frame)),
-            ) => {
+            (Some(PendingReference { design, seed, is_pinned }), Ok((summary, frame))) => {
                 if *design == **settings.design() && seed == settings.seed() {
                     effects = effects![RunsMessage::Completed(run, summary.clone(), frame.clone())];
                 }
@@ -219,12 +212,7 @@ impl Comparison {
                     is_pinned,
                 );
             }
-            (
-                Some(PendingReference {
-                    is_pinned: true, ..
-                }),
-                Err(issues),
-            ) => {
+            (Some(PendingReference { is_pinned: true, .. }), Err(issues)) => {
                 let problem = format!("The run to compare with is invalid: {issues}");
                 effects.push(ErrorsMessage::Report(problem).into());
             }

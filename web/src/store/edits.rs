@@ -59,10 +59,7 @@ pub(super) enum EditsMessage {
 
 impl PendingEdits {
     pub(super) fn reopened(&self) -> Self {
-        Self {
-            field_inputs: Shared::default(),
-            ..self.clone()
-        }
+        Self { field_inputs: Shared::default(), ..self.clone() }
     }
 
     pub(super) fn update(&mut self, message: EditsMessage, settings: &Settings) -> Effects {
@@ -164,15 +161,11 @@ impl PendingEdits {
             (PendingChange::Write(text, _), Amended::Refused(issues)) => {
                 effects![SettingsMessage::Write(text.clone(), Err(issues))]
             }
-            (PendingChange::Approach(index), amended) => effects![EditsMessage::Prepend(
-                PendingChange::after_approach(*index, amended)
-            )],
+            (PendingChange::Approach(index), amended) => {
+                effects![EditsMessage::Prepend(PendingChange::after_approach(*index, amended))]
+            }
             (PendingChange::Prepare(step, goal, _), Amended::Changed(design)) => {
-                effects![LessonMessage::Enter(
-                    *step,
-                    design.into(),
-                    Some(goal.clone())
-                )]
+                effects![LessonMessage::Enter(*step, design.into(), Some(goal.clone()))]
             }
             (PendingChange::Resume(index), Amended::Changed(step_design)) => {
                 effects![LessonMessage::Resume(Step::Try(*index), step_design.into())]
@@ -189,9 +182,9 @@ impl PendingEdits {
                 effects![ComparisonMessage::Fetch(reference)]
             }
             // The step's other settings may be invalid without its main change, so apply the whole step.
-            (PendingChange::Prepare(step, ..), _) => effects![EditsMessage::Prepend(
-                PendingChange::go_to_step(*step, settings.design())
-            )],
+            (PendingChange::Prepare(step, ..), _) => {
+                effects![EditsMessage::Prepend(PendingChange::go_to_step(*step, settings.design()))]
+            }
             _ => Effects::new(),
         }
     }
@@ -213,14 +206,7 @@ impl PendingEdits {
             (Amended::Edited { design, new, .. }, Intention::Set(name, _)) => {
                 self.apply_rename(name, design.into(), new)
             }
-            (
-                Amended::Edited {
-                    design,
-                    new,
-                    dropped,
-                },
-                _,
-            ) => {
+            (Amended::Edited { design, new, dropped }, _) => {
                 let mut effects = effects![
                     SettingsMessage::Edit(design.into(), input),
                     WorkspaceMessage::Edited(dropped)
@@ -252,20 +238,13 @@ impl PendingEdits {
         let rename = NodeRename { old, new };
         for change in &mut self.queue {
             if let PendingChange::Amend(intention, mode) = &**change {
-                *change = Shared::new(PendingChange::Amend(
-                    rename.applied_to(intention.clone()),
-                    *mode,
-                ));
+                *change =
+                    Shared::new(PendingChange::Amend(rename.applied_to(intention.clone()), *mode));
             }
         }
-        let input = EditInput {
-            control: None,
-            gesture: setting.strip_suffix(NAMED).map(str::to_owned),
-        };
-        effects![
-            SettingsMessage::Edit(design, input),
-            InspectorMessage::Rename(rename)
-        ]
+        let input =
+            EditInput { control: None, gesture: setting.strip_suffix(NAMED).map(str::to_owned) };
+        effects![SettingsMessage::Edit(design, input), InspectorMessage::Rename(rename)]
     }
 
     /// Reports a rejected change in the view that requested it.
@@ -285,15 +264,11 @@ impl PendingEdits {
             }
             Intention::Edit(_) => effects![WorkspaceMessage::EditRefused(problems.collect())],
             Intention::Open(
-                Source::Link {
-                    query, fragment, ..
-                }
-                | Source::LinkWithRevisions {
-                    query, fragment, ..
-                },
-            ) => effects![ErrorsMessage::LoadFailed(LoadError::unreadable(
-                query, fragment, issues
-            ))],
+                Source::Link { query, fragment, .. }
+                | Source::LinkWithRevisions { query, fragment, .. },
+            ) => {
+                effects![ErrorsMessage::LoadFailed(LoadError::unreadable(query, fragment, issues))]
+            }
             Intention::Open(Source::File { name, .. }) => {
                 let mut effects = report(&format!("{name}: "));
                 effects.push(ViewMessage::ShowDialog(None).into());
@@ -305,9 +280,7 @@ impl PendingEdits {
 
     /// Shows queued values in their fields, so that a slider does not jump back while it waits for the worker.
     fn sync_inputs(&mut self) {
-        self.field_inputs
-            .change()
-            .retain(|entry| entry.problem.is_some());
+        self.field_inputs.change().retain(|entry| entry.problem.is_some());
         for change in self.queue.clone() {
             if let Some((name, text)) = change.setting() {
                 self.record_input(name, text, None);
@@ -318,11 +291,7 @@ impl PendingEdits {
     fn record_input(&mut self, name: &str, text: &str, problem: Option<String>) {
         let entries = self.field_inputs.change();
         entries.retain(|entry| entry.name != name);
-        entries.push(FieldInput {
-            name: name.to_owned(),
-            text: text.to_owned(),
-            problem,
-        });
+        entries.push(FieldInput { name: name.to_owned(), text: text.to_owned(), problem });
     }
 
     pub(crate) fn sent_count(&self) -> u32 {
@@ -336,9 +305,9 @@ impl PendingEdits {
     /// The worker request for the first queued change. It must be sent whenever `PendingEdits::sent_count` increases.
     pub(crate) fn next_request(&self, settings: &Settings) -> Option<Reading> {
         let intention = match &**self.queue.first()? {
-            PendingChange::Amend(intention, _) => settings
-                .resolve_fault_slider(intention)
-                .unwrap_or_else(|| intention.clone()),
+            PendingChange::Amend(intention, _) => {
+                settings.resolve_fault_slider(intention).unwrap_or_else(|| intention.clone())
+            }
             PendingChange::Write(_, Ok(json)) => Intention::Write(json.clone()),
             PendingChange::Approach(index) | PendingChange::Resume(index) => Intention::Try(*index),
             PendingChange::Prepare(_, _, intention) | PendingChange::CompareWith(intention) => {
@@ -362,10 +331,8 @@ impl PendingEdits {
 
     /// The control and its last value, if all queued changes set that control.
     pub(crate) fn queued_value(&self) -> Option<(&str, &str)> {
-        let changes = self
-            .queue
-            .iter()
-            .filter(|change| !matches!(***change, PendingChange::EndGesture));
+        let changes =
+            self.queue.iter().filter(|change| !matches!(***change, PendingChange::EndGesture));
         let mut settings = changes.map(|change| change.setting());
         let last_setting = settings.next_back()??;
         settings

@@ -47,10 +47,7 @@ pub(super) enum ErrorsMessage {
 
 impl Errors {
     pub(super) fn for_link(link: &Opened) -> Self {
-        Self {
-            problems: Shared::new(link.problems.clone()),
-            load_error: None,
-        }
+        Self { problems: Shared::new(link.problems.clone()), load_error: None }
     }
 
     pub(super) fn update(&mut self, message: ErrorsMessage) -> Effects {
@@ -58,9 +55,7 @@ impl Errors {
             ErrorsMessage::Report(problem) if self.problems.contains(&problem) => {}
             ErrorsMessage::Report(problem) => self.problems.change().push(problem),
             ErrorsMessage::Retract(problem) => {
-                self.problems
-                    .change()
-                    .retain(|existing| existing != problem);
+                self.problems.change().retain(|existing| existing != problem);
             }
             ErrorsMessage::LoadFailed(error) => {
                 self.load_error = Some(error);

@@ -90,31 +90,20 @@ pub enum EvidenceAction {
 impl OpenVerdict {
     /// The verdict id or SLO expression.
     pub fn id(&self) -> &str {
-        self.badge
-            .strip_prefix(SLO_KEY_PREFIX)
-            .unwrap_or(&self.badge)
+        self.badge.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&self.badge)
     }
 
     /// Looks up this verdict in the summary of a new run. An SLO is matched by its index, so that it stays open when its text is edited.
     pub(crate) fn for_new_run(&self, previous: Option<&Summary>, summary: &Summary) -> Self {
         let new_slo_key = || {
             let slo_text = self.badge.strip_prefix(SLO_KEY_PREFIX)?;
-            let index = previous?
-                .objectives
-                .iter()
-                .position(|slo| slo.want == slo_text)?;
-            Some(format!(
-                "{SLO_KEY_PREFIX}{}",
-                summary.objectives.get(index)?.want
-            ))
+            let index = previous?.objectives.iter().position(|slo| slo.want == slo_text)?;
+            Some(format!("{SLO_KEY_PREFIX}{}", summary.objectives.get(index)?.want))
         };
-        let mut open_verdict = Self {
-            badge: new_slo_key().unwrap_or_else(|| self.badge.clone()),
-            evidence: None,
-        };
-        open_verdict.evidence = summary
-            .verdict(open_verdict.id())
-            .and_then(|verdict| verdict.evidence.clone());
+        let mut open_verdict =
+            Self { badge: new_slo_key().unwrap_or_else(|| self.badge.clone()), evidence: None };
+        open_verdict.evidence =
+            summary.verdict(open_verdict.id()).and_then(|verdict| verdict.evidence.clone());
         open_verdict
     }
 
@@ -133,17 +122,9 @@ impl Default for Window {
 impl Window {
     fn time_range_query(&self, approximate_count: u32) -> Stretch {
         match self {
-            Self::Around(at) => Stretch::Around {
-                at: *at,
-                about: approximate_count,
-            },
-            Self::Of(requests) => Stretch::Of {
-                requests: requests.clone(),
-            },
-            Self::Between(from, to) => Stretch::Between {
-                from: *from,
-                to: *to,
-            },
+            Self::Around(at) => Stretch::Around { at: *at, about: approximate_count },
+            Self::Of(requests) => Stretch::Of { requests: requests.clone() },
+            Self::Between(from, to) => Stretch::Between { from: *from, to: *to },
         }
     }
 }
@@ -199,9 +180,7 @@ impl EvidenceView {
         let keeps_view = previous.is_none_or(|old| old.topology == summary.topology);
         let open_verdict = self.proof.map(|proof| proof.for_new_run(previous, summary));
         let requests = open_verdict.as_ref().and_then(OpenVerdict::requests);
-        let key_of = requests
-            .as_ref()
-            .and_then(|requests| requests.first().copied());
+        let key_of = requests.as_ref().and_then(|requests| requests.first().copied());
         let window = match (self.window, requests) {
             (Window::Between(from, to), _) if keeps_view => Window::Between(from, to),
             (Window::Of(_), Some(requests)) => Window::Of(requests),

@@ -28,15 +28,11 @@ impl FaultList {
 
     /// False if the fault is switched off.
     pub fn is_enabled(&self, index: usize) -> bool {
-        self.0
-            .get(index)
-            .is_some_and(|fault| fault["enabled"] != false)
+        self.0.get(index).is_some_and(|fault| fault["enabled"] != false)
     }
 
     pub(crate) fn is_partition(&self, index: usize) -> bool {
-        self.0
-            .get(index)
-            .is_some_and(|fault| fault["fault"] == "cut")
+        self.0.get(index).is_some_and(|fault| fault["fault"] == "cut")
     }
 
     /// The scenario path of a fault, which uses the fault's name if it has one and its index otherwise.
@@ -50,13 +46,8 @@ impl FaultList {
     /// The type of the fault at `index`, if the fault may affect `part`. A target can match by name, node, role or location.
     pub fn kind_if_targeting(&self, index: usize, part: &str) -> Option<&str> {
         let fault = self.0.get(index)?;
-        let sides = ["from", "to"]
-            .into_iter()
-            .filter_map(|key| fault[key].as_array());
-        let mut targets = sides
-            .flatten()
-            .chain([&fault["target"]])
-            .filter_map(Value::as_str);
+        let sides = ["from", "to"].into_iter().filter_map(|key| fault[key].as_array());
+        let mut targets = sides.flatten().chain([&fault["target"]]).filter_map(Value::as_str);
         let may_match = |target: &str, endpoint: &str| {
             let node = endpoint.split('/').next();
             match target.split_once(':') {
@@ -80,10 +71,7 @@ impl FaultList {
         if !self.is_enabled(index) {
             return Some("No effect: this fault is switched off");
         }
-        let span = summary
-            .faults
-            .iter()
-            .find(|span| span.origin as usize == index)?;
+        let span = summary.faults.iter().find(|span| span.origin as usize == index)?;
         let mut others = summary.faults.iter();
         others
             .any(|other| self.overrides(other, span, summary))
@@ -94,19 +82,14 @@ impl FaultList {
     fn overrides(&self, crash: &FaultSpan, span: &FaultSpan, summary: &Summary) -> bool {
         let field = |span: &FaultSpan, key: &str| {
             let fault = self.0.get(span.origin as usize);
-            fault
-                .and_then(|fault| fault[key].as_str())
-                .unwrap_or_default()
+            fault.and_then(|fault| fault[key].as_str()).unwrap_or_default()
         };
         let includes = |target: &str, process: &str| {
             process == target || process.split('/').next() == Some(target)
         };
         let target = field(span, "target").trim_start_matches("leader:");
-        let mut victims = summary
-            .topology
-            .processes
-            .iter()
-            .filter(|process| includes(target, &process.name));
+        let mut victims =
+            summary.topology.processes.iter().filter(|process| includes(target, &process.name));
         crash.origin != span.origin
             && field(crash, "fault") == "crash"
             && (crash.from..crash.to).contains(&span.from)
@@ -138,24 +121,9 @@ pub struct PartSlider {
 
 /// The sliders for a single part: latency first, then the failure sliders in order of preference.
 pub static PART_SLIDERS: [PartSlider; 3] = [
-    PartSlider {
-        fault: "latency",
-        key: "add",
-        label: "Added latency",
-        kind: Kind::Time,
-    },
-    PartSlider {
-        fault: "errors",
-        key: "share",
-        label: "Error rate",
-        kind: Kind::Share,
-    },
-    PartSlider {
-        fault: "loss",
-        key: "share",
-        label: "Packet loss",
-        kind: Kind::Share,
-    },
+    PartSlider { fault: "latency", key: "add", label: "Added latency", kind: Kind::Time },
+    PartSlider { fault: "errors", key: "share", label: "Error rate", kind: Kind::Share },
+    PartSlider { fault: "loss", key: "share", label: "Packet loss", kind: Kind::Share },
 ];
 
 /// The name prefix of the faults that sliders create.

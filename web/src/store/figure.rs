@@ -51,16 +51,11 @@ impl<'a> FigureRules<'a> {
         let default = if comparison.is_pinned() {
             DIAGRAM
         } else if view.is_simple() {
-            findings
-                .suggested_figure(settings)
-                .unwrap_or(simple_figure(settings.design()))
+            findings.suggested_figure(settings).unwrap_or(simple_figure(settings.design()))
         } else {
             &settings.design().outline.figure
         };
-        Self {
-            default_figure: default,
-            is_editing: workspace.is_open(),
-        }
+        Self { default_figure: default, is_editing: workspace.is_open() }
     }
 }
 
@@ -81,9 +76,7 @@ impl Figures {
     pub(super) fn for_link(link: &Opened) -> Self {
         let implied_figure = view_param(link, "select").and(Some(DIAGRAM));
         Self {
-            chosen_id: view_param(link, "figure")
-                .or(implied_figure)
-                .map(str::to_owned),
+            chosen_id: view_param(link, "figure").or(implied_figure).map(str::to_owned),
             is_linked: true,
             ..Self::default()
         }
@@ -98,9 +91,8 @@ impl Figures {
         match message {
             FiguresMessage::Suggest(_) if self.chosen_id.is_some() => {}
             FiguresMessage::Choose(id) | FiguresMessage::Suggest(id) => {
-                let is_default = self
-                    .find(self.default_id(rules))
-                    .is_some_and(|name| name.id == id);
+                let is_default =
+                    self.find(self.default_id(rules)).is_some_and(|name| name.id == id);
                 (self.chosen_id, self.is_linked) = ((!is_default).then_some(id), false);
             }
             FiguresMessage::Reset => self.chosen_id = None,

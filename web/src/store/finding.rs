@@ -57,9 +57,7 @@ impl Findings {
     }
 
     fn first_of_step(&self, settings: &Settings) -> Option<&KeyedFinding> {
-        self.first_of_step
-            .as_ref()
-            .filter(|answer| is_for_current_step(answer, settings))
+        self.first_of_step.as_ref().filter(|answer| is_for_current_step(answer, settings))
     }
 
     /// The figure that the finding chose for a custom design.
@@ -79,9 +77,7 @@ impl Findings {
 
     /// True once a finding for this run has arrived.
     pub(crate) fn has_finding_for(&self, run: u32) -> bool {
-        self.latest
-            .as_ref()
-            .is_some_and(|answer| answer.0.run == run)
+        self.latest.as_ref().is_some_and(|answer| answer.0.run == run)
     }
 
     /// The finding for these runs, once it has arrived.
@@ -91,10 +87,8 @@ impl Findings {
         run: u32,
         settings: &Settings,
     ) -> Option<&Finding> {
-        let (key, finding) = &**self
-            .latest
-            .as_ref()
-            .filter(|answer| is_for_current_step(answer, settings))?;
+        let (key, finding) =
+            &**self.latest.as_ref().filter(|answer| is_for_current_step(answer, settings))?;
         ((key.before, key.run) == (before, run)).then_some(finding)
     }
 }
@@ -116,10 +110,7 @@ pub(crate) fn caveats(state: &State, evaluated: &[Caveat]) -> Vec<Caveat> {
 
 /// True if a custom design misses an SLO, which a parameter left at its default may explain.
 fn may_have_caveats(state: &State) -> bool {
-    let summary = state
-        .runs
-        .summary()
-        .filter(|_| state.settings.lab().is_none());
+    let summary = state.runs.summary().filter(|_| state.settings.lab().is_none());
     summary.is_some_and(|summary| summary.objectives.iter().any(|slo| slo.holds == Holds::No))
 }
 
@@ -151,9 +142,7 @@ fn initial_metrics(state: &State) -> Vec<String> {
     let step = state.settings.lesson_position().step.step_index();
     reference_summary
         .or(state.runs.summary())
-        .map_or_else(Vec::new, |summary| {
-            opening_metrics(state.outline(), step, summary)
-        })
+        .map_or_else(Vec::new, |summary| opening_metrics(state.outline(), step, summary))
 }
 
 /// The ids of the metrics to show by default, starting with the headline metric.
@@ -173,13 +162,7 @@ pub(super) fn default_metric_ids(state: &State) -> Vec<String> {
 
 /// The key of the finding that the page needs, once its runs are complete. In a race, the finding is for the design with the worst headline metric.
 pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
-    let State {
-        findings,
-        race,
-        runs,
-        settings,
-        ..
-    } = state;
+    let State { findings, race, runs, settings, .. } = state;
     let reference = comparison_run(state).filter(|_| incomparable_reason(state).is_none());
     let is_final = runs.is_current()
         && !runs.is_preview()
@@ -193,48 +176,20 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
         return None;
     }
     let (mut run, mut variant) = (runs.shown_id(), None);
-    let mut metrics = state
-        .view
-        .options()
-        .tiles
-        .clone()
-        .unwrap_or_else(|| initial_metrics(state));
+    let mut metrics = state.view.options().tiles.clone().unwrap_or_else(|| initial_metrics(state));
     if race.is_active() {
-        let results: Vec<_> = race
-            .variants()
-            .iter()
-            .map(Variant::run)
-            .collect::<Option<_>>()?;
-        metrics = state
-            .shown_metrics()
-            .iter()
-            .map(|metric| metric.id.clone())
-            .collect();
+        let results: Vec<_> = race.variants().iter().map(Variant::run).collect::<Option<_>>()?;
+        metrics = state.shown_metrics().iter().map(|metric| metric.id.clone()).collect();
         let index = worst_run(results.iter().map(|run| &*run.summary), metrics.first());
         (run, variant) = (results[index].run, Some(index as u32));
     }
-    let constraints = state
-        .playback
-        .finding_constraints(settings.lesson_position().step);
+    let constraints = state.playback.finding_constraints(settings.lesson_position().step);
     let keeps_figure = constraints.check.is_some()
-        || findings
-            .first_of_step(settings)
-            .is_some_and(|answer| answer.0.run != run);
-    let figure = state
-        .figures
-        .chosen_id()
-        .or(findings.suggested_figure(settings).filter(|_| keeps_figure));
-    let brief = Brief {
-        metrics,
-        figure: figure.map(str::to_owned),
-        ..constraints
-    };
-    Some(FindingKey {
-        run,
-        before: reference.map(|baseline| baseline.run),
-        variant,
-        brief,
-    })
+        || findings.first_of_step(settings).is_some_and(|answer| answer.0.run != run);
+    let figure =
+        state.figures.chosen_id().or(findings.suggested_figure(settings).filter(|_| keeps_figure));
+    let brief = Brief { metrics, figure: figure.map(str::to_owned), ..constraints };
+    Some(FindingKey { run, before: reference.map(|baseline| baseline.run), variant, brief })
 }
 
 /// The request for a finding of the page's own run.
@@ -253,16 +208,11 @@ pub(crate) fn request(state: &State, key: FindingKey) -> FindingRequest {
 pub(super) fn follow_up_message(state: &State) -> Option<FindingsMessage> {
     let findings = &state.findings;
     if state.workspace.is_open() {
-        return findings
-            .first_of_step
-            .is_some()
-            .then_some(FindingsMessage::Forget);
+        return findings.first_of_step.is_some().then_some(FindingsMessage::Forget);
     }
     let is_new = findings.latest != findings.displayed || state.playback.is_loop_provisional();
-    let (key, finding) = &**findings
-        .latest
-        .as_ref()
-        .filter(|_| is_new && !state.settings.is_dragging())?;
+    let (key, finding) =
+        &**findings.latest.as_ref().filter(|_| is_new && !state.settings.is_dragging())?;
     // In Explore, move the cursor only in a lesson step, or if the figure would otherwise miss an event of a few milliseconds.
     let is_on_screen = key.brief.step.is_some()
         || finding.clip.has_slow_motion() && state.stage().wanted_figure() == finding.figure;

@@ -83,12 +83,7 @@ impl UndoHistory {
             snapshot.lesson_position.step == self.current.lesson_position.step
                 && snapshot.origin == self.current.origin
         };
-        self.undo_stack
-            .iter()
-            .rev()
-            .take_while(is_in_step)
-            .last()
-            .unwrap_or(&self.current)
+        self.undo_stack.iter().rev().take_while(is_in_step).last().unwrap_or(&self.current)
     }
 
     pub(crate) fn is_typing(&self) -> bool {
@@ -129,16 +124,14 @@ impl UndoHistory {
     pub(crate) fn undo(&mut self) {
         self.end_gesture();
         if let Some(snapshot) = self.undo_stack.pop() {
-            self.redo_stack
-                .push(std::mem::replace(&mut self.current, snapshot));
+            self.redo_stack.push(std::mem::replace(&mut self.current, snapshot));
         }
     }
 
     pub(crate) fn redo(&mut self) {
         self.end_gesture();
         if let Some(snapshot) = self.redo_stack.pop() {
-            self.undo_stack
-                .push(std::mem::replace(&mut self.current, snapshot));
+            self.undo_stack.push(std::mem::replace(&mut self.current, snapshot));
         }
     }
 }

@@ -74,10 +74,7 @@ pub(super) enum InspectorMessage {
 
 impl Inspector {
     pub(super) fn for_link(link: &Opened) -> Self {
-        Self {
-            selection: view_param(link, "select").map(Selection::named),
-            state_tables: None,
-        }
+        Self { selection: view_param(link, "select").map(Selection::named), state_tables: None }
     }
 
     pub(super) fn update(&mut self, message: InspectorMessage) {
@@ -111,9 +108,7 @@ impl Inspector {
             }
             Selection::Process(name) => {
                 let mut processes = topology.processes.iter();
-                processes
-                    .find(|process| process.name == *name)
-                    .map(|process| process.node)
+                processes.find(|process| process.name == *name).map(|process| process.node)
             }
             Selection::Call(_) => None,
         }

@@ -20,11 +20,7 @@ impl State {
             && self.playback.injected_fault().is_none()
             && self.seed() == DEFAULT_SEED
             && !settings.is_changed();
-        if applies {
-            introduction(self.design())
-        } else {
-            &[]
-        }
+        if applies { introduction(self.design()) } else { &[] }
     }
 }
 
@@ -38,10 +34,7 @@ fn page_at_cursor(state: &State) -> Option<usize> {
 pub(super) fn opening_message(state: &State, link: &Opened) -> Option<PlaybackMessage> {
     let has_default_view = link.second.is_none()
         && link.window.is_none()
-        && link
-            .view
-            .iter()
-            .all(|(name, _)| name == FOLLOW || name == "theme");
+        && link.view.iter().all(|(name, _)| name == FOLLOW || name == "theme");
     if !has_default_view || state.introduction_pages().is_empty() {
         return None;
     }

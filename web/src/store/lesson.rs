@@ -130,15 +130,9 @@ impl Lesson {
             }
             LessonMessage::Resume(step, step_design) => {
                 let (design, has_sender_change) = (settings.design(), view.options().shows_change);
-                let mut position = settings
-                    .lesson_position()
-                    .entering(step, &step_design, None);
+                let mut position = settings.lesson_position().entering(step, &step_design, None);
                 // The sender's step began with the link's settings, unless the sender has changed something since.
-                let start_design = if has_sender_change {
-                    &position.base
-                } else {
-                    design
-                };
+                let start_design = if has_sender_change { &position.base } else { design };
                 position.prepared =
                     (!view.is_embed() && **design != *step_design).then(|| start_design.clone());
                 self.enter_step(position, design.clone(), playback, view)
@@ -177,13 +171,11 @@ impl Lesson {
         view: &View,
     ) -> Option<PendingChange> {
         if let Some(Step::Try(index)) = self.linked_step {
-            return Some(
-                if entry.step_replaces_settings && view.options().tried.is_some() {
-                    PendingChange::Amend(Intention::Try(index), HistoryMode::Push)
-                } else {
-                    PendingChange::Resume(index)
-                },
-            );
+            return Some(if entry.step_replaces_settings && view.options().tried.is_some() {
+                PendingChange::Amend(Intention::Try(index), HistoryMode::Push)
+            } else {
+                PendingChange::Resume(index)
+            });
         }
         // An empty introduction is skipped, unless the first step would discard a setting.
         let has_no_introduction =
@@ -198,9 +190,8 @@ impl Lesson {
         }
         // The home page is the first lab without its first fault, which the reader then causes.
         let base = settings.lesson_position().base.clone();
-        (entry.is_home && view.is_simple() && settings.lab() == Some(DEFAULT_LAB)).then_some(
-            PendingChange::Prepare(Step::Introduction(0), base, Intention::Remove(0)),
-        )
+        (entry.is_home && view.is_simple() && settings.lab() == Some(DEFAULT_LAB))
+            .then_some(PendingChange::Prepare(Step::Introduction(0), base, Intention::Remove(0)))
     }
 
     /// Enters a step, and applies its playback time and views. A time or view that the link specifies takes precedence.
@@ -213,9 +204,7 @@ impl Lesson {
     ) -> Effects {
         let (entered_step, is_linked) = (position.step, self.linked_step.take().is_some());
         let index = position.step.step_index();
-        let step = index
-            .and_then(|index| self.outline.tries.get(index as usize))
-            .cloned();
+        let step = index.and_then(|index| self.outline.tries.get(index as usize)).cloned();
         self.set_highlights(step.as_ref());
         let has_no_settings = index.is_some() && !position.step.has_settings(&design);
         let reference_edit =
@@ -292,9 +281,7 @@ impl Lesson {
         {
             let cues = narration::cues(summary).iter();
             let interval_cues = cues.clone().filter(|cue| cue.to > cue.from);
-            outline.slow_motion = interval_cues
-                .map(|cue| (cue.from, cue.to - cue.from))
-                .collect();
+            outline.slow_motion = interval_cues.map(|cue| (cue.from, cue.to - cue.from)).collect();
             outline.cues = cues.map(|cue| (cue.from, cue.says.clone())).collect();
         }
         self.set_outline(outline);
@@ -341,20 +328,16 @@ fn open_views(step: Offer, view: &View) -> Effects {
         (FiguresMessage::Suggest, Vec::new())
     };
     let figure = step.figure.map(|id| figure_message(id).into());
-    figure
-        .into_iter()
-        .chain(other_views.into_iter().flat_map(effects_to_show))
-        .collect()
+    figure.into_iter().chain(other_views.into_iter().flat_map(effects_to_show)).collect()
 }
 
 fn effects_to_show(shown: Shown) -> Effects {
     match shown {
         Shown::Metric(_) => Effects::new(),
         Shown::Verdict(id) => effects![PanelMessage::AwaitVerdict(Some(id))],
-        Shown::Tab(tab) => effects![
-            PanelMessage::OpenTab(tab),
-            LessonMessage::Reveal(Reveal::Panel)
-        ],
+        Shown::Tab(tab) => {
+            effects![PanelMessage::OpenTab(tab), LessonMessage::Reveal(Reveal::Panel)]
+        }
         Shown::Select(name) => effects![InspectorMessage::Select(Some(Selection::named(&name)))],
     }
 }

@@ -48,13 +48,7 @@ impl<'a> Links<'a> {
     /// The relative URL for another reader. It opens in the simple view, unless the sender has chosen Explore or is using a feature that needs
     /// Explore.
     pub(crate) fn relative_share_url(self, has_view: bool) -> String {
-        let State {
-            view,
-            panel,
-            comparison,
-            workspace,
-            ..
-        } = self.state;
+        let State { view, panel, comparison, workspace, .. } = self.state;
         let keeps_pin = comparison.is_pinned() && !view.is_simple();
         let needs_explore = keeps_pin || panel.is_in_use();
         let mut params = Vec::new();
@@ -97,11 +91,7 @@ impl<'a> Links<'a> {
         let is_diagram = options.contains(&("view", "diagram".to_owned()));
         let mut view = self.view_params();
         view.retain(|(name, _)| has_view && !(is_diagram && name == "figure"));
-        options
-            .iter()
-            .map(|(name, value)| param(name, value))
-            .chain(view)
-            .collect()
+        options.iter().map(|(name, value)| param(name, value)).chain(view).collect()
     }
 
     fn relative_url(self, has_time: bool, params: &[Param]) -> String {
@@ -109,36 +99,25 @@ impl<'a> Links<'a> {
         let at = (self.state.playback.cursor() * 1e6 - 1e-4).ceil() / 1e6;
         let at = (has_time && self.include_time()).then_some(at);
         let (playback, mut params) = (&self.state.playback, params.to_vec());
-        let fault = playback
-            .injected_fault()
-            .filter(|_| has_time && self.state.view.is_simple());
+        let fault = playback.injected_fault().filter(|_| has_time && self.state.view.is_simple());
         params.extend(fault.map(|fault| param(ACTED, &write_acted(fault))));
         params.extend(
             at.and(playback.followed_request())
                 .map(|request| param(FOLLOW, &write_follow(request))),
         );
-        self.state
-            .address
-            .link_prefix()
-            .address(self.state.seed(), at, &params)
+        self.state.address.link_prefix().address(self.state.seed(), at, &params)
     }
 
     /// The link parameters for the run to compare with. A pinned run stays pinned only if `may_pin` is true.
     fn comparison_params(self, may_pin: bool) -> Vec<Param> {
         let state = self.state;
-        let Some((run, encoded)) = state
-            .comparison
-            .reference_run()
-            .zip(state.address.encoded_reference())
+        let Some((run, encoded)) =
+            state.comparison.reference_run().zip(state.address.encoded_reference())
         else {
             return Vec::new();
         };
         if may_pin && state.comparison.is_pinned() {
-            return state
-                .comparison
-                .link_params()
-                .chain([param("baseline", encoded)])
-                .collect();
+            return state.comparison.link_params().chain([param("baseline", encoded)]).collect();
         }
         let is_same = *run.design == **state.design() && run.seed == state.seed();
         // Omit an earlier draft of the user's design if it needs a whole encoded scenario, which would double the length of the link.
@@ -190,16 +169,11 @@ impl<'a> Links<'a> {
     fn view_params_with(self, selection: Option<&Selection>) -> Vec<Param> {
         let (panel, stage) = (&self.state.panel, self.state.stage());
         // A link may be written with or without its step, so it must override the step's figure as well as the default.
-        let step_figure = self
-            .state
-            .settings
-            .current_step()
-            .and_then(|step| step.figure.as_deref());
+        let step_figure =
+            self.state.settings.current_step().and_then(|step| step.figure.as_deref());
         let figure = match selection {
             Some(_) => stage.linked_figure(Some(DIAGRAM)),
-            None => stage
-                .linked_figure(None)
-                .or(stage.linked_figure(step_figure)),
+            None => stage.linked_figure(None).or(stage.linked_figure(step_figure)),
         };
         let shows_charts = panel.tab() == Tab::Charts;
         let verdict = panel.evidence().proof.as_ref();
@@ -218,9 +192,6 @@ impl<'a> Links<'a> {
             ("chart", panel.linked_chart().filter(|_| shows_charts)),
             ("figure", figure),
         ];
-        params
-            .into_iter()
-            .filter_map(|(name, value)| Some(param(name, value?)))
-            .collect()
+        params.into_iter().filter_map(|(name, value)| Some(param(name, value?))).collect()
     }
 }

@@ -53,16 +53,9 @@ impl State {
     }
 
     pub(crate) fn start(link: &Opened, environment: Environment) -> Self {
-        let mut state = Self {
-            race: environment.race,
-            ..Self::new(link, environment.preferences)
-        };
+        let mut state = Self { race: environment.race, ..Self::new(link, environment.preferences) };
         let mut effects = state.start_features(link, environment.entry);
-        effects.extend(
-            environment
-                .missing
-                .map(|error| ErrorsMessage::LoadFailed(error).into()),
-        );
+        effects.extend(environment.missing.map(|error| ErrorsMessage::LoadFailed(error).into()));
         effects.push(EditsMessage::Advance.into());
         for effect in effects {
             state.deliver_with_effects(effect);
@@ -116,10 +109,8 @@ impl State {
         let needs_explore =
             needs_panel || view_param(link, "tab").is_some() || self.comparison.is_pinned();
         self.deliver_with_effects(ViewMessage::Begin { needs_explore }.into());
-        let mut effects = effects![
-            PlaybackMessage::Begin { needs_panel },
-            LessonMessage::Begin(entry)
-        ];
+        let mut effects =
+            effects![PlaybackMessage::Begin { needs_panel }, LessonMessage::Begin(entry)];
         effects.extend(super::introduction::opening_message(self, link).map(Into::into));
         effects
     }

@@ -82,11 +82,7 @@ impl ViewOptions {
 
     /// The options for embedding a design whose link has no view settings.
     pub(crate) fn for_design(design: &Design) -> Self {
-        Self {
-            is_embed: true,
-            changed_controls: changed_controls(design),
-            ..Self::default()
-        }
+        Self { is_embed: true, changed_controls: changed_controls(design), ..Self::default() }
     }
 
     /// True if the link sets no control and no step, so that the scenario's question applies.
@@ -131,14 +127,8 @@ impl ViewOptions {
         let is_custom_embed = self.is_embed && !is_lab;
         if shown.is_empty() || is_custom_embed {
             let link_controls = named_controls(design, &self.changed_controls);
-            let mut initial_controls = opening_controls(
-                design,
-                if is_custom_embed {
-                    MAX_SCENARIO_CONTROLS
-                } else {
-                    1
-                },
-            );
+            let mut initial_controls =
+                opening_controls(design, if is_custom_embed { MAX_SCENARIO_CONTROLS } else { 1 });
             initial_controls.retain(|control| !link_controls.contains(control));
             initial_controls.truncate(MAX_SCENARIO_CONTROLS.saturating_sub(link_controls.len()));
             // Skip changed default sliders here, so that they are appended in their usual order below.
@@ -175,10 +165,7 @@ impl ViewOptions {
 fn changed_controls(design: &Design) -> Vec<String> {
     let mut controls = all_controls(design);
     controls.retain(|control| control.is_changed());
-    controls
-        .iter()
-        .map(|control| control.name.clone())
-        .collect()
+    controls.iter().map(|control| control.name.clone()).collect()
 }
 
 #[cfg(test)]
@@ -190,30 +177,21 @@ mod tests {
         let link = Opened::of(&Link::open(&format!("lab=start&{query}"), "")).unwrap();
         let controls =
             ViewOptions::read(&link).shown_controls(&link.first.0, Vec::new(), &[], true);
-        controls
-            .iter()
-            .map(|control| control.name.clone())
-            .collect()
+        controls.iter().map(|control| control.name.clone()).collect()
     }
 
     #[test]
     fn a_control_that_the_link_sets_is_among_at_most_four() {
         for (name, value) in [("attempts", "2"), ("global.errors", "5%25")] {
             let names = shown_controls(&format!("{name}={value}"));
-            assert!(
-                names.len() <= 4 && names.contains(&name.to_owned()),
-                "{names:?}"
-            );
+            assert!(names.len() <= 4 && names.contains(&name.to_owned()), "{names:?}");
         }
     }
 
     #[test]
     fn a_lab_opens_with_its_own_control_then_latency_and_packet_loss() {
         assert_eq!(shown_controls(""), ["attempts", "latency", "global.loss"]);
-        assert_eq!(
-            shown_controls("global.loss=5%25"),
-            ["attempts", "latency", "global.loss"]
-        );
+        assert_eq!(shown_controls("global.loss=5%25"), ["attempts", "latency", "global.loss"]);
     }
 
     #[test]
@@ -236,10 +214,7 @@ mod tests {
         assert_eq!(embed.pictures, PictureLayout::Charts);
         assert_eq!(embed.theme, Some(Theme::Dark));
         assert_eq!(embed.window, Some((10.0, f64::INFINITY)));
-        assert_eq!(
-            (embed.tiles, embed.tried),
-            (Some(vec!["p99".to_owned()]), Some(1))
-        );
+        assert_eq!((embed.tiles, embed.tried), (Some(vec!["p99".to_owned()]), Some(1)));
         let names = embed.controls.unwrap_or_default();
         assert_eq!(names, ["rate", "latency"]);
     }

@@ -94,9 +94,7 @@ impl Panel {
     }
 
     pub(super) fn linked_tab(link: &Opened) -> Tab {
-        view_param(link, "tab")
-            .and_then(Tab::named)
-            .unwrap_or(Tab::Charts)
+        view_param(link, "tab").and_then(Tab::named).unwrap_or(Tab::Charts)
     }
 
     pub(super) fn update(&mut self, message: PanelMessage, context: &PanelContext<'_>) -> Effects {
@@ -219,10 +217,9 @@ impl Panel {
         view.proof = verdict.map(Shared::new);
         match view.evidence() {
             // Seek first, because a seek pans the time range and would override the range that the evidence sets.
-            Some(evidence) => effects![
-                PlaybackMessage::Seek(evidence.at),
-                PanelMessage::ShowEvidence
-            ],
+            Some(evidence) => {
+                effects![PlaybackMessage::Seek(evidence.at), PanelMessage::ShowEvidence]
+            }
             None => Effects::new(),
         }
     }
@@ -262,11 +259,7 @@ impl Panel {
             );
             return effects![ErrorsMessage::Report(problem)];
         }
-        let badge = if is_slo {
-            format!("{SLO_KEY_PREFIX}{id}")
-        } else {
-            id
-        };
+        let badge = if is_slo { format!("{SLO_KEY_PREFIX}{id}") } else { id };
         let evidence = verdict.and_then(|verdict| verdict.evidence.clone());
         let target = match &evidence {
             Some(violation)
@@ -284,9 +277,7 @@ impl Panel {
     /// Reports a chart that the link names and the run lacks.
     fn check_linked_chart(&mut self, runs: &Runs) -> Option<Message> {
         let charts = &runs.summary()?.charts;
-        let id = self
-            .linked_chart
-            .take_if(|id| charts.iter().all(|chart| chart.id != *id))?;
+        let id = self.linked_chart.take_if(|id| charts.iter().all(|chart| chart.id != *id))?;
         let id = shorten(&id);
         let problem =
             format!("The link refers to the chart \"{id}\", but this run has no such chart.");
@@ -336,14 +327,12 @@ impl Panel {
         let evidence_view = &self.evidence;
         match (&evidence_view.window, self.tab) {
             (Window::Between(from, to), _) => Some((*from, *to)),
-            (_, Tab::Operations) => evidence_view
-                .operations
-                .as_ref()
-                .map(|operations| (operations.from, operations.to)),
-            (_, Tab::SpaceTime) => evidence_view
-                .space_time
-                .as_ref()
-                .map(|diagram| (diagram.from, diagram.to)),
+            (_, Tab::Operations) => {
+                evidence_view.operations.as_ref().map(|operations| (operations.from, operations.to))
+            }
+            (_, Tab::SpaceTime) => {
+                evidence_view.space_time.as_ref().map(|diagram| (diagram.from, diagram.to))
+            }
             (_, Tab::Charts | Tab::Latencies | Tab::Log) => None,
         }
     }
@@ -353,8 +342,6 @@ impl Panel {
         let violated_ids: Vec<_> = runs.summary()?.violated().collect();
         let open_id = self.evidence.proof.as_ref().map(|proof| proof.id());
         let violated_open_id = open_id.filter(|id| violated_ids.contains(id));
-        violated_open_id
-            .or(violated_ids.first().copied())
-            .map(str::to_owned)
+        violated_open_id.or(violated_ids.first().copied()).map(str::to_owned)
     }
 }

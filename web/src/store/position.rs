@@ -61,11 +61,7 @@ impl LessonPosition {
         design: &Shared<Design>,
         goal: Option<Shared<Design>>,
     ) -> Self {
-        let step_design = if step.has_settings(design) {
-            design
-        } else {
-            &self.base
-        };
+        let step_design = if step.has_settings(design) { design } else { &self.base };
         Self {
             step,
             prepared: goal.is_some().then(|| design.clone()),

@@ -61,10 +61,8 @@ impl State {
     /// True if the page shows results that a response in flight will replace.
     pub(crate) fn is_pending(&self) -> bool {
         let runs = &self.runs;
-        let shows_details = matches!(
-            self.panel.tab(),
-            Tab::Log | Tab::Operations | Tab::SpaceTime
-        ) || self.inspector.selected_node_index(runs).is_some();
+        let shows_details = matches!(self.panel.tab(), Tab::Log | Tab::Operations | Tab::SpaceTime)
+            || self.inspector.selected_node_index(runs).is_some();
         let is_behind = self.edits.is_busy()
             || runs.shown_id() != runs.newest_id()
             || self.race.is_pending(&self.settings)
@@ -154,18 +152,13 @@ impl State {
     pub(crate) fn shown_summaries(&self) -> Vec<&Shared<Summary>> {
         let race_runs = self.race.variants().iter().filter_map(Variant::run);
         let main_summary = self.runs.summary().filter(|_| !self.race.is_active());
-        race_runs
-            .map(|run| &run.summary)
-            .chain(main_summary)
-            .collect()
+        race_runs.map(|run| &run.summary).chain(main_summary).collect()
     }
 
     /// The metrics of the simple view, starting with the headline metric.
     pub(crate) fn shown_metrics(&self) -> Vec<&Metric> {
         let summaries = self.shown_summaries();
-        summaries
-            .first()
-            .map_or_else(Vec::new, |summary| self.metrics_of(summary))
+        summaries.first().map_or_else(Vec::new, |summary| self.metrics_of(summary))
     }
 
     pub(crate) fn metrics_of<'a>(&self, summary: &'a Summary) -> Vec<&'a Metric> {
@@ -177,18 +170,13 @@ impl State {
     pub(crate) fn editor_text(&self) -> Option<(&str, bool)> {
         Some(match self.edits.unchecked_text() {
             Some(text) => (text, true),
-            None => (
-                &self.settings.source()?.text,
-                self.settings.invalid_draft().is_some(),
-            ),
+            None => (&self.settings.source()?.text, self.settings.invalid_draft().is_some()),
         })
     }
 
     /// The design as a `Content` of `web/workspace/versions.js`.
     pub(crate) fn content_json(&self) -> Value {
-        let draft = self
-            .editor_text()
-            .and_then(|(text, is_draft)| is_draft.then_some(text));
+        let draft = self.editor_text().and_then(|(text, is_draft)| is_draft.then_some(text));
         json!({ "title": self.outline().title, "scenario": self.design().text(), "text": self.settings.valid_text(), "draft": draft })
     }
 
@@ -199,9 +187,7 @@ impl State {
 
     /// The errors in the text editor's draft if it is invalid, or else the errors in the settings.
     pub(crate) fn issues(&self) -> &Issues {
-        self.settings
-            .invalid_draft()
-            .map_or(self.runs.issues(), |draft| &draft.issues)
+        self.settings.invalid_draft().map_or(self.runs.issues(), |draft| &draft.issues)
     }
 
     /// True if the results belong to an earlier design, because the current text or settings are invalid.

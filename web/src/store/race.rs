@@ -53,12 +53,7 @@ impl Race {
     /// Reads the `designs` of `web/element/protocol.d.ts`.
     pub(crate) fn parse_designs(json: &str) -> Self {
         let designs: Vec<_> = serde_json::from_str(json).unwrap_or_default();
-        let variant = |(name, settings, fixed)| Variant {
-            name,
-            settings,
-            fixed,
-            result: None,
-        };
+        let variant = |(name, settings, fixed)| Variant { name, settings, fixed, result: None };
         Self {
             variants: Shared::new(designs.into_iter().map(variant).collect()),
             headline_metric: None,
@@ -96,15 +91,11 @@ impl Race {
         let is_current = |result: &Shared<VariantResult>| {
             *result.shared.0 == **settings.design() && result.shared.1 == settings.seed()
         };
-        self.variants
-            .iter()
-            .any(|variant| !variant.result.as_ref().is_some_and(is_current))
+        self.variants.iter().any(|variant| !variant.result.as_ref().is_some_and(is_current))
     }
 
     /// True if a design overrides this control.
     pub(super) fn overrides_control(&self, control: &ControlState) -> bool {
-        self.variants
-            .iter()
-            .any(|variant| variant.fixed.contains(&control.name))
+        self.variants.iter().any(|variant| variant.fixed.contains(&control.name))
     }
 }

@@ -89,11 +89,7 @@ impl State {
                 return lesson.update(message, settings, runs, playback, view);
             }
             Message::Panel(message) => {
-                let context = PanelContext {
-                    runs,
-                    playback,
-                    duration: settings.duration(),
-                };
+                let context = PanelContext { runs, playback, duration: settings.duration() };
                 return panel.update(message, &context);
             }
             Message::Playback(message) => {
@@ -121,11 +117,9 @@ impl State {
                 enqueue(PendingChange::Amend(Intention::Open(source), mode))
             }
             Action::LoadFailed(error) => effects![ErrorsMessage::LoadFailed(error)],
-            Action::Set {
-                name,
-                text,
-                dragging,
-            } => enqueue(PendingChange::set(name, text, dragging)),
+            Action::Set { name, text, dragging } => {
+                enqueue(PendingChange::set(name, text, dragging))
+            }
             Action::Change(settings) => amend(Intention::Change(settings)),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
@@ -186,9 +180,7 @@ impl State {
     /// Restarts the current step. An embed returns to its author's settings, which may differ from the lab's.
     fn reset_step(&self) -> Effects {
         if !self.view.is_embed() {
-            return effects![LessonMessage::Approach(
-                self.settings.lesson_position().step
-            )];
+            return effects![LessonMessage::Approach(self.settings.lesson_position().step)];
         }
         let restore_edit = Intention::Write(self.settings.step_start().text().to_owned());
         enqueue_revert(PendingChange::Amend(restore_edit, HistoryMode::Push))
@@ -210,11 +202,7 @@ impl State {
 
     /// Starts or ends a fault. The figure keeps its current request, unless that request finishes before the fault.
     fn intervene(&self, intervention: Intervention) -> Effects {
-        let Intervention {
-            edit,
-            cursor,
-            request_to_trace: request,
-        } = intervention;
+        let Intervention { edit, cursor, request_to_trace: request } = intervention;
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
         let drawn_request = request.or_else(|| self.drawing().filter(is_affected)?.focus);
         effects![
@@ -228,15 +216,10 @@ impl State {
             let mut cursor = self.playback.cursor();
             // Playback loops, so the first message follows the last.
             if self.playback.is_playing() && drawing.step_time(cursor, forward).is_none() {
-                cursor = if forward {
-                    0.0
-                } else {
-                    self.settings.duration()
-                };
+                cursor = if forward { 0.0 } else { self.settings.duration() };
             }
-            let request = drawing
-                .adjacent_message(cursor, forward)
-                .and_then(|message| message.request);
+            let request =
+                drawing.adjacent_message(cursor, forward).and_then(|message| message.request);
             Some(effects![
                 PlaybackMessage::Play(false),
                 PlaybackMessage::Seek(drawing.step_time(cursor, forward)?),
@@ -251,14 +234,12 @@ impl State {
         let is_reference =
             |run| self.comparison.pending_reference().is_some() && run == self.runs.newest_id();
         match response {
-            Response::Ran {
-                run,
-                summary,
-                frame,
-            } if is_reference(run) => effects![ComparisonMessage::Fetched(Ok((
-                Shared::new(*summary),
-                Shared::new(frame)
-            )))],
+            Response::Ran { run, summary, frame } if is_reference(run) => {
+                effects![ComparisonMessage::Fetched(Ok((
+                    Shared::new(*summary),
+                    Shared::new(frame)
+                )))]
+            }
             Response::Refused { run, issues } if is_reference(run) => {
                 effects![ComparisonMessage::Fetched(Err(issues))]
             }
@@ -278,15 +259,9 @@ impl State {
         };
         match response {
             Response::EarlyFrame(early) => effects![RunsMessage::EarlyFrame(early)],
-            Response::Ran {
-                run,
-                summary,
-                frame,
-            } => effects![RunsMessage::Completed(
-                run,
-                Shared::new(*summary),
-                Shared::new(frame)
-            )],
+            Response::Ran { run, summary, frame } => {
+                effects![RunsMessage::Completed(run, Shared::new(*summary), Shared::new(frame))]
+            }
             Response::Refused { issues, .. } => effects![RunsMessage::Refused(issues)],
             Response::Frames { run, frames } if run == shown_run => {
                 effects![PlaybackMessage::Frames(frames)]
@@ -295,16 +270,12 @@ impl State {
                 effects![PlaybackMessage::Stepped(Shared::new(frame), says)]
             }
             Response::Log { run, lines } => detail_effects(run, PanelMessage::Log(lines).into()),
-            Response::Inspected {
-                run,
-                node,
-                state_tables,
-                ..
-            } => detail_effects(run, InspectorMessage::Tables(node, state_tables).into()),
-            Response::Operations { run, operations } => detail_effects(
-                run,
-                PanelMessage::Operations(Shared::new(operations)).into(),
-            ),
+            Response::Inspected { run, node, state_tables, .. } => {
+                detail_effects(run, InspectorMessage::Tables(node, state_tables).into())
+            }
+            Response::Operations { run, operations } => {
+                detail_effects(run, PanelMessage::Operations(Shared::new(operations)).into())
+            }
             Response::SpaceTime { run, diagram } => {
                 detail_effects(run, PanelMessage::SpaceTime(Shared::new(diagram)).into())
             }
@@ -315,10 +286,9 @@ impl State {
                 effects![FiguresMessage::Received(run, names, figure)]
             }
             Response::Amended(amended) => effects![EditsMessage::Amended(amended)],
-            Response::Linked {
-                run,
-                stem: Some(stem),
-            } => effects![AddressMessage::Encoded(run, stem)],
+            Response::Linked { run, stem: Some(stem) } => {
+                effects![AddressMessage::Encoded(run, stem)]
+            }
             Response::Linked { .. }
             | Response::Frames { .. }
             | Response::Stepped { .. }
@@ -336,12 +306,7 @@ fn enqueue_revert(change: PendingChange) -> Effects {
 impl From<Update> for Message {
     fn from(update: Update) -> Self {
         match update {
-            Update::Point {
-                run,
-                control,
-                text,
-                point,
-            } => {
+            Update::Point { run, control, text, point } => {
                 let points = vec![(text, point)];
                 SlidersMessage::Points(run, Curve { control, points }).into()
             }

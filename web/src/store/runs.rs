@@ -81,11 +81,7 @@ pub(super) enum RunsMessage {
 
 impl Runs {
     pub(super) fn starting_at(first: u32) -> Self {
-        Self {
-            newest_id: first,
-            first_id: first,
-            ..Self::default()
-        }
+        Self { newest_id: first, first_id: first, ..Self::default() }
     }
 
     pub(super) fn update(&mut self, message: RunsMessage, settings: &Settings) -> Effects {

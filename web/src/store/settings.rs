@@ -65,9 +65,7 @@ impl Settings {
             serial_number: number,
         };
         let (design, seed) = linked_run(link).clone();
-        Self {
-            history: UndoHistory::new(design.into(), seed, origin),
-        }
+        Self { history: UndoHistory::new(design.into(), seed, origin) }
     }
 
     pub(super) fn reopened(&self, link: &Opened, number: u32, mode: HistoryMode) -> Self {
@@ -159,10 +157,7 @@ impl Settings {
                 ComparisonMessage::Unpin
             ]);
         }
-        effects.extend(effects![
-            PlaybackMessage::RecallFault,
-            LessonMessage::Refresh
-        ]);
+        effects.extend(effects![PlaybackMessage::RecallFault, LessonMessage::Refresh]);
         effects
     }
 
@@ -184,10 +179,7 @@ impl Settings {
                 LessonMessage::Refresh,
                 RunsMessage::Start,
                 PlaybackMessage::FollowResult(moved_control.is_some()),
-                SlidersMessage::Outdate {
-                    moved: moved_control,
-                    is_new_gesture
-                },
+                SlidersMessage::Outdate { moved: moved_control, is_new_gesture },
             ];
         }
         let is_new_step = current.lesson_position.step != before.lesson_position.step
@@ -196,10 +188,7 @@ impl Settings {
         if current.origin != before.origin
             || is_new_step && (!is_changed || self.awaits_target_change())
         {
-            effects.extend(effects![
-                ComparisonMessage::ForgetEarlier,
-                SlidersMessage::ClearGhosts
-            ]);
+            effects.extend(effects![ComparisonMessage::ForgetEarlier, SlidersMessage::ClearGhosts]);
         }
         effects
     }
@@ -217,19 +206,11 @@ impl Settings {
         self.origin().is_user_design.set(true);
         let (design, issues, last_valid) = match validation {
             Ok(design) => (design, Issues::default(), Some(text.clone())),
-            Err(issues) => (
-                self.design().clone(),
-                issues,
-                self.valid_text().map(str::to_owned),
-            ),
+            Err(issues) => (self.design().clone(), issues, self.valid_text().map(str::to_owned)),
         };
         Snapshot {
             design,
-            source: Some(Shared::new(SourceText {
-                text,
-                issues,
-                last_valid,
-            })),
+            source: Some(Shared::new(SourceText { text, issues, last_valid })),
             ..self.history.current().clone()
         }
     }
@@ -244,11 +225,7 @@ impl Settings {
         current.source = ownership.text.map(source).map(Shared::new);
         current.origin.is_user_design.set(true);
         current.origin.version.replace(ownership.version);
-        Effects::from_iter(
-            ownership
-                .opens_workspace
-                .then(|| WorkspaceMessage::Toggle(true).into()),
-        )
+        Effects::from_iter(ownership.opens_workspace.then(|| WorkspaceMessage::Toggle(true).into()))
     }
 
     pub(super) fn design(&self) -> &Shared<Design> {
@@ -336,8 +313,7 @@ impl Settings {
     /// True once the reader has done the last step.
     pub(crate) fn is_lesson_finished(&self) -> bool {
         let step_count = self.design().outline.tries.len();
-        self.step_index()
-            .is_some_and(|index| index as usize + 1 == step_count)
+        self.step_index().is_some_and(|index| index as usize + 1 == step_count)
             && !self.awaits_target_change()
     }
 

@@ -48,20 +48,16 @@ pub(super) enum SlidersMessage {
 impl Sliders {
     /// Creates the state with no curves. Points from runs before `first_run` will be ignored.
     pub(super) fn starting_at(first_run: u32) -> Self {
-        Self {
-            first_valid_run: first_run,
-            ..Self::default()
-        }
+        Self { first_valid_run: first_run, ..Self::default() }
     }
 
     pub(super) fn update(&mut self, message: SlidersMessage, settings: &Settings, runs: &Runs) {
         match message {
             SlidersMessage::Enter(slider) => self.active = Some(Shared::new(slider)),
             SlidersMessage::Leave(name) => drop(self.active.take_if(|slider| slider.name == name)),
-            SlidersMessage::Outdate {
-                moved,
-                is_new_gesture,
-            } => self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture),
+            SlidersMessage::Outdate { moved, is_new_gesture } => {
+                self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture)
+            }
             SlidersMessage::Paths(design, controls) => {
                 if design == *settings.design() {
                     self.by_path = Shared::new(controls);
@@ -143,10 +139,7 @@ impl Sliders {
     }
 
     pub(crate) fn point(&self, control: &str, text: &str) -> Option<&Point> {
-        self.curves
-            .iter()
-            .find(|curve| curve.control == control)?
-            .at(text)
+        self.curves.iter().find(|curve| curve.control == control)?.at(text)
     }
 
     /// Adds points that were computed from the settings of `run`, unless those settings are outdated.
@@ -161,14 +154,9 @@ impl Sliders {
             return;
         }
         let curves = self.curves.change();
-        match curves
-            .iter_mut()
-            .find(|curve| curve.control == new_curve.control)
-        {
+        match curves.iter_mut().find(|curve| curve.control == new_curve.control) {
             Some(curve) => {
-                curve
-                    .points
-                    .retain(|(text, _)| new_curve.at(text).is_none());
+                curve.points.retain(|(text, _)| new_curve.at(text).is_none());
                 curve.points.extend(new_curve.points);
             }
             None => curves.push(new_curve),
@@ -178,14 +166,8 @@ impl Sliders {
 
 /// The same control with another value.
 pub(super) fn with_value(control: &ControlState, text: String) -> ControlState {
-    let mut control = ControlState {
-        text,
-        ..control.clone()
-    };
-    if let Editor::Slider {
-        kind, magnitude, ..
-    } = &mut control.editor
-    {
+    let mut control = ControlState { text, ..control.clone() };
+    if let Editor::Slider { kind, magnitude, .. } = &mut control.editor {
         *magnitude = kind.parse(&control.text).ok();
     }
     control

@@ -30,9 +30,6 @@ pub struct Ownership {
 impl Ownership {
     /// A new design that opens in the workspace.
     pub(crate) fn in_workspace() -> Self {
-        Self {
-            opens_workspace: true,
-            ..Self::default()
-        }
+        Self { opens_workspace: true, ..Self::default() }
     }
 }

@@ -93,10 +93,7 @@ impl<'a> Stage<'a> {
     pub(crate) fn drawn_frame(self) -> Option<(Topology, Shared<Frame>)> {
         Some(match self.early_picture() {
             Some(early) => (early.topology.clone(), early.frame.clone()),
-            None => (
-                self.runs.summary()?.topology.clone(),
-                self.runs.frame()?.clone(),
-            ),
+            None => (self.runs.summary()?.topology.clone(), self.runs.frame()?.clone()),
         })
     }
 
@@ -110,7 +107,6 @@ impl<'a> Stage<'a> {
 
     /// Number of the run that the picture belongs to. It exceeds `shown` while an early frame is drawn.
     pub(crate) fn pictured_run(self) -> u32 {
-        self.early_picture()
-            .map_or(self.drawn_run(), |early| early.run)
+        self.early_picture().map_or(self.drawn_run(), |early| early.run)
     }
 }

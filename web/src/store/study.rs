@@ -89,10 +89,7 @@ impl Studies {
         comparison: &Comparison,
         panel: &Panel,
     ) {
-        let violated = runs
-            .summary()
-            .into_iter()
-            .flat_map(|summary| summary.violated());
+        let violated = runs.summary().into_iter().flat_map(|summary| summary.violated());
         self.current = match message {
             StudiesMessage::Close => None,
             StudiesMessage::Start(topic) => Some(Shared::new(Study {

@@ -28,23 +28,13 @@ impl Target {
 
 /// Finds a control by its name, or by the path of a parameter that a lesson step has changed.
 pub(crate) fn find_control<'a>(design: &'a Design, name: &str) -> Option<&'a ControlState> {
-    let setting = || {
-        design
-            .try_settings()
-            .iter()
-            .find(|setting| setting.name == name)
-    };
-    let control = design
-        .control(name)
-        .or_else(|| setting()?.parameter.as_ref());
+    let setting = || design.try_settings().iter().find(|setting| setting.name == name);
+    let control = design.control(name).or_else(|| setting()?.parameter.as_ref());
     control.filter(|control| control.editor != Editor::Part)
 }
 
 pub(crate) fn settings(design: &Design, step: Step) -> impl Iterator<Item = &TrySetting> {
-    design
-        .try_settings()
-        .iter()
-        .filter(move |setting| Step::Try(setting.index) == step)
+    design.try_settings().iter().filter(move |setting| Step::Try(setting.index) == step)
 }
 
 /// The process or node to click for a setting that adds a fault or changes a fault's target.
@@ -53,12 +43,7 @@ pub(crate) fn clicked_part(setting: &TrySetting) -> Option<String> {
         return Some(setting.value.clone());
     }
     let fault = read_json(setting.value.as_bytes()).ok()?;
-    Some(
-        fault["target"]
-            .as_str()
-            .or(fault["from"][0].as_str())?
-            .to_owned(),
-    )
+    Some(fault["target"].as_str().or(fault["from"][0].as_str())?.to_owned())
 }
 
 /// True if the step asks for a click in the figure.
@@ -84,12 +69,7 @@ pub(crate) fn preparation_edit(step_design: &Design, step: Step) -> Option<Inten
     Some(Intention::Change(
         other_settings
             .map(|setting| (setting.name.clone(), setting.value.clone()))
-            .chain(
-                target
-                    .from
-                    .clone()
-                    .map(|value| (target.name.clone(), value)),
-            )
+            .chain(target.from.clone().map(|value| (target.name.clone(), value)))
             .collect(),
     ))
 }
@@ -107,11 +87,10 @@ impl Settings {
         let position = self.lesson_position();
         match position.step {
             Step::Try(_) => Some(target_setting(&position.described, position.step)?.1),
-            Step::Introduction(_) => position.prepared.as_ref().and(
-                FaultList::of(&position.described)
-                    .first_target()
-                    .map(Target::Part),
-            ),
+            Step::Introduction(_) => position
+                .prepared
+                .as_ref()
+                .and(FaultList::of(&position.described).first_target().map(Target::Part)),
         }
     }
 
@@ -145,10 +124,7 @@ impl Settings {
 
     /// Up to `count` controls that the step changes, with their current values, starting with the step's target.
     pub(crate) fn step_controls(&self, count: usize, view: &View) -> Vec<ControlState> {
-        let (design, step) = (
-            &self.lesson_position().described,
-            self.lesson_position().step,
-        );
+        let (design, step) = (&self.lesson_position().described, self.lesson_position().step);
         let target = target_setting(design, step).map(|(setting, _)| setting);
         let keeps_all = settings(design, step).all(|setting| setting.is_kept);
         let other_settings = settings(design, step)
@@ -161,9 +137,6 @@ impl Settings {
         let controls = controls.filter(|control| {
             !control.name.ends_with(".target") || view.is_embed() || !view.is_simple()
         });
-        controls
-            .take(count)
-            .map(|control| with_current_value(self.design(), control))
-            .collect()
+        controls.take(count).map(|control| with_current_value(self.design(), control)).collect()
     }
 }

@@ -39,10 +39,7 @@ pub(super) enum WorkspaceMessage {
 impl Workspace {
     /// The state after another scenario opens. Opening a lab closes the workspace.
     pub(super) fn reopened(&self, link: &Opened) -> Self {
-        Self {
-            notes: (self.is_open() && link.lab.is_none()).then(Shared::default),
-            ..*self
-        }
+        Self { notes: (self.is_open() && link.lab.is_none()).then(Shared::default), ..*self }
     }
 
     pub(super) fn update(&mut self, message: WorkspaceMessage) -> Effects {
@@ -58,9 +55,7 @@ impl Workspace {
                 let list = dropped.join(", ");
                 let note = (!dropped.is_empty())
                     .then(|| format!("Also removed: {list}. Undo restores everything."));
-                self.notes = self
-                    .is_open()
-                    .then(|| Shared::new(note.into_iter().collect()));
+                self.notes = self.is_open().then(|| Shared::new(note.into_iter().collect()));
             }
             WorkspaceMessage::EditRefused(problems) => self.notes = Some(Shared::new(problems)),
             WorkspaceMessage::Typed { is_valid } => {

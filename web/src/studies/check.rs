@@ -22,11 +22,8 @@ pub(crate) fn Check(props: &StudyCardProps) -> Html {
     let study = &props.study;
     let links = use_links(study);
     let is_current = study.was_started_with(&props.design, props.baseline.as_ref());
-    let task_handle = use_task(
-        study.number,
-        || Samples::new(study.designs(), SEED_COUNT),
-        is_current,
-    );
+    let task_handle =
+        use_task(study.number, || Samples::new(study.designs(), SEED_COUNT), is_current);
     let samples = task_handle.task.borrow();
     let results = samples.paired_results();
     let has_results = results.first().is_some_and(|runs| !runs.is_empty());
@@ -47,11 +44,7 @@ pub(crate) fn Check(props: &StudyCardProps) -> Html {
 }
 
 fn validation_errors(samples: &Samples) -> Html {
-    let names: &[&str] = if samples.design_count() == 2 {
-        &["A", "B"]
-    } else {
-        &["This design"]
-    };
+    let names: &[&str] = if samples.design_count() == 2 { &["A", "B"] } else { &["This design"] };
     let designs = names.iter().enumerate();
     let errors =
         designs.filter_map(|(design, name)| Some((name, samples.validation_error(design)?)));
@@ -146,11 +139,7 @@ fn difference_cell(row: &Compared) -> Html {
     if is_zero(&size) {
         return html! { <td class="chance">{ "same" }</td> };
     }
-    let sign = if difference.mean < 0.0 {
-        "\u{2212}"
-    } else {
-        "+"
-    };
+    let sign = if difference.mean < 0.0 { "\u{2212}" } else { "+" };
     let rating = row.word();
     html! {
         <td class={if rating.is_empty() { "chance" } else { rating }}>

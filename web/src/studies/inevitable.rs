@@ -67,12 +67,8 @@ struct ProbabilityChartProps {
 #[component]
 fn ProbabilityChart(props: &ProbabilityChartProps) -> Html {
     let (node_ref, (width, _)) = use_size();
-    let (values, means): (Vec<_>, Vec<_>) = props
-        .moments
-        .iter()
-        .cloned()
-        .map(|(value, mean)| (value, Some(mean)))
-        .unzip();
+    let (values, means): (Vec<_>, Vec<_>) =
+        props.moments.iter().cloned().map(|(value, mean)| (value, Some(mean))).unzip();
     let chart_data = chart::Sweep {
         metric: "Failure probability",
         unit: Unit::Share,

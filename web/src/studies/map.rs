@@ -104,12 +104,8 @@ fn Heatmap(props: &HeatmapProps) -> Html {
             dispatch.dispatch(Action::Change(settings));
         }
     });
-    let slo_names = props
-        .limits
-        .iter()
-        .map(|limit| limit.want.as_str())
-        .collect::<Vec<_>>()
-        .join(", ");
+    let slo_names =
+        props.limits.iter().map(|limit| limit.want.as_str()).collect::<Vec<_>>().join(", ");
     html! {
         <>
             <div class="map" ref={node_ref} {onclick} {onkeydown}>

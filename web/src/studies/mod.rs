@@ -85,11 +85,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
 #[hook]
 fn use_links(study: &Study) -> Rc<Vec<String>> {
     let links = use_query(Some(study.links_query()));
-    if links.is_current {
-        links.value
-    } else {
-        Rc::default()
-    }
+    if links.is_current { links.value } else { Rc::default() }
 }
 
 /// True unless the current design is known to differ from the study's design in anything but the swept controls.
@@ -170,12 +166,7 @@ fn use_task<T: Task + 'static>(
             stop.emit(());
         }
     });
-    TaskHandle {
-        task,
-        cancel,
-        restart,
-        is_loading,
-    }
+    TaskHandle { task, cancel, restart, is_loading }
 }
 
 /// The task's status, with a button to cancel or repeat it.

@@ -58,21 +58,13 @@ impl Samples {
     /// Makes the runs after the first seed compute only one metric: `metric_id`, or else the default of [`Self::selected_metric`].
     #[must_use]
     pub(crate) fn for_one_metric(self, metric_id: Option<String>) -> Self {
-        Self {
-            is_for_one_metric: true,
-            selected_metric_id: metric_id,
-            ..self
-        }
+        Self { is_for_one_metric: true, selected_metric_id: metric_id, ..self }
     }
 
     /// Selects another metric. Runs that did not compute it, and runs in flight, are queued again.
     pub(crate) fn choose_metric(&mut self, id: &str) {
         self.selected_metric_id = Some(id.to_owned());
-        for answers in self
-            .results
-            .iter_mut()
-            .flat_map(|seeds| seeds.iter_mut().skip(1))
-        {
+        for answers in self.results.iter_mut().flat_map(|seeds| seeds.iter_mut().skip(1)) {
             answers.take_if(|answers| answers.metrics.iter().all(|metric| metric.id != id));
         }
         self.queue_missing_runs();
@@ -80,9 +72,7 @@ impl Samples {
 
     /// The seed 1 result of the first design that has one. This result contains every metric.
     pub(crate) fn first_result(&self) -> Option<&Answers> {
-        self.results
-            .iter()
-            .find_map(|seeds| seeds.first()?.as_ref())
+        self.results.iter().find_map(|seeds| seeds.first()?.as_ref())
     }
 
     /// The selected metric. Defaults to the first metric with an SLO, or else the first metric.
@@ -93,9 +83,7 @@ impl Samples {
         };
         let selected_metric = find(&|metric| Some(&metric.id) == self.selected_metric_id.as_ref());
         let first_with_slo = || find(&|metric| !Limit::on(&metric.id, answers).is_empty());
-        selected_metric
-            .or_else(first_with_slo)
-            .or(answers.metrics.first())
+        selected_metric.or_else(first_with_slo).or(answers.metrics.first())
     }
 
     pub(crate) fn design_count(&self) -> usize {
@@ -130,9 +118,7 @@ impl Samples {
             |seed: &usize| self.results.iter().all(|answers| answers[*seed].is_some());
         let complete_seeds: Vec<_> = (0..seed_count).filter(is_complete).collect();
         let paired_results = |answers: &Vec<Option<Answers>>| {
-            let results = complete_seeds
-                .iter()
-                .filter_map(|seed| answers[*seed].clone());
+            let results = complete_seeds.iter().filter_map(|seed| answers[*seed].clone());
             results.collect()
         };
         self.results.iter().map(paired_results).collect()
@@ -147,10 +133,7 @@ impl Task for Samples {
     fn next(&mut self, _: bool) -> Option<SamplerRequest> {
         let run_id = self.queued_runs.pop()?;
         let metric = (self.is_for_one_metric && run_id.seed > 1).then(|| self.selected_metric());
-        Some(SamplerRequest::Run(
-            run_id,
-            metric.flatten().map(|metric| metric.id.clone()),
-        ))
+        Some(SamplerRequest::Run(run_id, metric.flatten().map(|metric| metric.id.clone())))
     }
 
     fn take(&mut self, response: SamplerResponse) {
@@ -210,10 +193,7 @@ mod tests {
     use crate::workers::sampler::Sampler;
 
     fn variant() -> DesignVariant {
-        DesignVariant {
-            scenario: String::new(),
-            set: Vec::new(),
-        }
+        DesignVariant { scenario: String::new(), set: Vec::new() }
     }
 
     fn response(design: u32, seed: u32, refusal: Option<&str>) -> SamplerResponse {
@@ -265,17 +245,11 @@ mod tests {
             set: vec![("rate".to_owned(), "20/s".to_owned())],
         }];
         let values = |samples: &Samples, id: &str| -> Vec<_> {
-            samples
-                .results_for(0)
-                .map(|answers| answers.value(id))
-                .collect()
+            samples.results_for(0).map(|answers| answers.value(id)).collect()
         };
         let mut unfiltered = Samples::new(designs.clone(), 3);
         let mut sweep = Samples::new(designs, 3).for_one_metric(Some("p50".to_owned()));
-        assert_eq!(
-            (run_queued(&mut unfiltered), run_queued(&mut sweep)),
-            (3, 3)
-        );
+        assert_eq!((run_queued(&mut unfiltered), run_queued(&mut sweep)), (3, 3));
         assert_eq!(values(&sweep, "p50"), values(&unfiltered, "p50"));
         assert_eq!(values(&sweep, "offered")[1..], [None, None]);
         sweep.choose_metric("offered");

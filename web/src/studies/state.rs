@@ -27,23 +27,14 @@ impl Study {
 
     /// Builds the worker query for the links to the study's designs.
     pub(crate) fn links_query(&self) -> Addresses {
-        let link = |variant: DesignVariant| WantedLink {
-            scenario: variant.scenario,
-            ..self.link.clone()
-        };
-        Addresses {
-            links: self.designs().into_iter().map(link).collect(),
-            seed: self.seed,
-        }
+        let link =
+            |variant: DesignVariant| WantedLink { scenario: variant.scenario, ..self.link.clone() };
+        Addresses { links: self.designs().into_iter().map(link).collect(), seed: self.seed }
     }
 
     /// Specifies an experiment on the study's design and seed.
     pub(crate) fn spec(&self, kind: ExperimentKind) -> ExperimentSpec {
-        ExperimentSpec {
-            link: self.link.clone(),
-            seed: self.seed,
-            kind,
-        }
+        ExperimentSpec { link: self.link.clone(), seed: self.seed, kind }
     }
 
     /// Builds a query that compares `design` with the study's design, ignoring the parameters in `except`. Each must be paired with a valid value.
@@ -72,11 +63,7 @@ impl Study {
 pub(crate) fn sliders(design: &Design) -> Vec<ControlState> {
     let mut controls = design.controls.clone();
     let standard = design.standard.iter();
-    controls.extend(
-        standard
-            .filter(|slider| !design.controls.contains(slider))
-            .cloned(),
-    );
+    controls.extend(standard.filter(|slider| !design.controls.contains(slider)).cloned());
     controls.retain(|control| matches!(control.editor, Editor::Slider { .. }));
     controls
 }
@@ -102,15 +89,7 @@ impl Sweep {
         let name = range.control.as_deref();
         let mut candidates = sliders(design).into_iter();
         let control = candidates.find(|control| name.is_none_or(|name| control.name == name))?;
-        let Editor::Slider {
-            kind,
-            min,
-            max,
-            logarithmic,
-            step,
-            ..
-        } = control.editor
-        else {
+        let Editor::Slider { kind, min, max, logarithmic, step, .. } = control.editor else {
             return None;
         };
         let parse_bound = |text: &Option<String>| kind.parse(text.as_deref()?).ok();
@@ -120,19 +99,10 @@ impl Sweep {
         let scale = Scale::new(kind, (min, max), logarithmic, step);
         let last_position = scale.last();
         let steps = last_position.clamp(1, max_values - 1);
-        let positions: Vec<_> = (0..=steps)
-            .map(|step| step * last_position / steps)
-            .collect();
+        let positions: Vec<_> = (0..=steps).map(|step| step * last_position / steps).collect();
         let values = positions.iter();
-        let values: Vec<_> = values
-            .map(|position| kind.print(scale.value(*position)))
-            .collect();
-        Some(Self {
-            control,
-            values,
-            positions,
-            scale,
-        })
+        let values: Vec<_> = values.map(|position| kind.print(scale.value(*position))).collect();
+        Some(Self { control, values, positions, scale })
     }
 
     /// Validates a bound of the range.
@@ -190,16 +160,11 @@ pub(crate) struct HeatmapAxes {
 impl HeatmapAxes {
     /// Returns `None` unless both sliders exist.
     pub(crate) fn new(design: &Design, names: &[String; 2]) -> Option<Self> {
-        let [x_range, y_range] = names.clone().map(|name| Range {
-            control: Some(name),
-            ..Range::default()
-        });
+        let [x_range, y_range] =
+            names.clone().map(|name| Range { control: Some(name), ..Range::default() });
         let y_sweep = Sweep::with_max_values(design, &y_range, MAX_AXIS_VALUES)?;
         let x_sweep = Sweep::with_max_values(design, &x_range, MAX_AXIS_VALUES)?;
-        Some(Self {
-            across: x_sweep,
-            up: y_sweep,
-        })
+        Some(Self { across: x_sweep, up: y_sweep })
     }
 
     /// Returns one variant of the design for each pair of values, row by row.
@@ -218,9 +183,6 @@ impl HeatmapAxes {
 
     /// Fractional indices of the design's values on both axes.
     pub(crate) fn fractional_indices(&self, design: &Design) -> (Option<f64>, Option<f64>) {
-        (
-            self.across.fractional_index(design),
-            self.up.fractional_index(design),
-        )
+        (self.across.fractional_index(design), self.up.fractional_index(design))
     }
 }

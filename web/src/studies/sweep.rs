@@ -32,9 +32,8 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
         Topic::Sweep(range) => range.clone(),
         _ => Range::default(),
     };
-    let swept = use_memo(study.number, |_| {
-        crate::studies::state::Sweep::new(&study.design, &range)
-    });
+    let swept =
+        use_memo(study.number, |_| crate::studies::state::Sweep::new(&study.design, &range));
     let sweeps: Vec<_> = swept.iter().collect();
     let is_current = use_is_current(props, &sweeps);
     let new_samples = || {
@@ -90,11 +89,7 @@ pub(crate) fn use_sweep(
 ) -> (TaskHandle<Samples>, Callback<String>) {
     let selected_metric = use_mut_ref(|| None::<String>);
     let metric = selected_metric.borrow().clone();
-    let task_handle = use_task(
-        number,
-        move || new_samples().for_one_metric(metric),
-        is_current,
-    );
+    let task_handle = use_task(number, move || new_samples().for_one_metric(metric), is_current);
     let (samples, restart) = (task_handle.task.clone(), task_handle.restart.clone());
     let choose = Callback::from(move |id: String| {
         samples.borrow_mut().choose_metric(&id);
@@ -106,16 +101,12 @@ pub(crate) fn use_sweep(
 
 pub(crate) fn metric_options(answers: &Answers) -> Vec<(String, String)> {
     let metrics = answers.metrics.iter();
-    metrics
-        .map(|metric| (metric.id.clone(), metric.name.clone()))
-        .collect()
+    metrics.map(|metric| (metric.id.clone(), metric.name.clone())).collect()
 }
 
 pub(crate) fn slider_options(props: &StudyCardProps) -> Vec<(String, String)> {
     let controls = sliders(&props.design).into_iter();
-    controls
-        .map(|control| (control.name, control.label))
-        .collect()
+    controls.map(|control| (control.name, control.label)).collect()
 }
 
 /// Returns one sentence per SLO that states the values at which it passes. A mean within the threshold does not count as a pass if any of its runs is
@@ -129,9 +120,7 @@ fn describe_passing_values(
     let describe = |limit: &Limit| {
         let mut means = means(samples, id);
         for (design, mean) in means.iter_mut().enumerate() {
-            let is_inconclusive = samples
-                .results_for(design)
-                .any(|run| limit.is_inconclusive(run));
+            let is_inconclusive = samples.results_for(design).any(|run| limit.is_inconclusive(run));
             mean.take_if(|estimate| is_inconclusive && limit.holds(estimate.mean));
         }
         limit.says(values, &means)
@@ -161,11 +150,7 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
     };
     let bound_field = |side: usize, label: &'static str| {
         let values = &props.swept.values;
-        let default_bound = if side == 0 {
-            values.first()
-        } else {
-            values.last()
-        };
+        let default_bound = if side == 0 { values.first() } else { values.last() };
         let (start_sweep, error) = (start_sweep.clone(), error.clone());
         let (range, sweep) = (props.range.clone(), props.swept.clone());
         let onchange = move |event: Event| {
@@ -185,10 +170,7 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
         let (start_sweep, range) = (start_sweep.clone(), props.range.clone());
         Callback::from(move |text: String| {
             let seeds = text.parse().ok();
-            start_sweep(Range {
-                seeds,
-                ..range.clone()
-            });
+            start_sweep(Range { seeds, ..range.clone() });
         })
     };
     let seed_options = SEED_OPTIONS.map(|count| (count.to_string(), count.to_string()));
@@ -286,11 +268,7 @@ fn SweepChart(props: &SweepChartProps) -> Html {
     let (dispatch, name) = (props.dispatch.clone(), props.swept.control.name.clone());
     let (onclick, onkeydown) = selection_handlers(move |text| {
         let name = name.clone();
-        dispatch.dispatch(Action::Set {
-            name,
-            text,
-            dragging: false,
-        });
+        dispatch.dispatch(Action::Set { name, text, dragging: false });
     });
     html! {
         <>

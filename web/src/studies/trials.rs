@@ -34,11 +34,7 @@ impl Trials {
             steps: (0, 1),
             ..Report::default()
         };
-        Self {
-            report,
-            spec: Some(spec),
-            ..Self::default()
-        }
+        Self { report, spec: Some(spec), ..Self::default() }
     }
 
     /// Why the experiment could not begin.
@@ -52,9 +48,7 @@ impl Trials {
         if let Some(spec) = self.spec.take() {
             return Some(SamplerRequest::Begin(Box::new(spec)));
         }
-        let trial_count = TRIAL_BACKLOG
-            .saturating_sub(self.queued.len() as u32)
-            .max(1);
+        let trial_count = TRIAL_BACKLOG.saturating_sub(self.queued.len() as u32).max(1);
         (!self.unsent_results.is_empty())
             .then(|| SamplerRequest::Advance(take(&mut self.unsent_results), trial_count))
     }
@@ -62,8 +56,7 @@ impl Trials {
     fn receive_report(&mut self, mut report: Report) {
         // Discard queued trials from earlier rounds.
         if let Some((latest, _)) = report.trials.last() {
-            self.queued
-                .retain(|(number, _)| number.round == latest.round);
+            self.queued.retain(|(number, _)| number.round == latest.round);
         }
         self.queued.extend(take(&mut report.trials));
         self.report = report;
@@ -145,11 +138,7 @@ mod tests {
         "workload": { "users": { "loop": "open", "to": "db", "rate": "20/s" } } }"#;
 
     fn run_search(check: &str, samplers: usize) -> Trials {
-        run_experiment(
-            SCENARIO,
-            ExperimentKind::Failure(Some(check.to_owned())),
-            samplers,
-        )
+        run_experiment(SCENARIO, ExperimentKind::Failure(Some(check.to_owned())), samplers)
     }
 
     /// Runs an experiment on `samplers` samplers, delivering their responses in reverse order.
@@ -160,11 +149,7 @@ mod tests {
             scenario: scenario.to_owned(),
             baseline: None,
         };
-        let mut trials = Trials::new(ExperimentSpec {
-            link,
-            seed: 1,
-            kind,
-        });
+        let mut trials = Trials::new(ExperimentSpec { link, seed: 1, kind });
         let mut samplers: Vec<_> = (0..samplers).map(|_| Sampler::default()).collect();
         while !trials.is_over() {
             let workers = samplers.iter_mut().enumerate();
@@ -172,10 +157,7 @@ mod tests {
                 workers.filter_map(|(index, sampler)| sampler.execute(trials.next(index == 0)?));
             let responses: Vec<_> = responses.collect();
             assert!(!responses.is_empty(), "all wait for each other");
-            responses
-                .into_iter()
-                .rev()
-                .for_each(|response| trials.take(response));
+            responses.into_iter().rev().for_each(|response| trials.take(response));
         }
         trials
     }
@@ -195,10 +177,7 @@ mod tests {
                 "app": { "kind": "service", "concurrency": 1, "handlers": { "any": [{ "work": "40ms" }] } } },
             "workload": { "users": { "loop": "open", "to": "app", "rate": "50/s" } },
             "objectives": [{ "want": "p99 <= 400ms" }] }"#;
-        let over = Over {
-            name: "nodes.app.replicas".to_owned(),
-            values: "1..12".to_owned(),
-        };
+        let over = Over { name: "nodes.app.replicas".to_owned(), values: "1..12".to_owned() };
         let kind = ExperimentKind::Cheapest(Request {
             over: vec![over],
             pass_percent: 100,
@@ -215,18 +194,9 @@ mod tests {
     #[test]
     fn an_objective_that_no_run_decides_is_inconclusive() {
         let report = run_search("event_p99 <= 1s", 2).report;
-        assert!(
-            report.stage.starts_with("Inconclusive: 1000 of 1000 runs"),
-            "{}",
-            report.stage
-        );
+        assert!(report.stage.starts_with("Inconclusive: 1000 of 1000 runs"), "{}", report.stage);
         assert!(report.inconclusive[0].contains("event_p99 <= 1s is inconclusive"));
-        assert!(
-            report
-                .space
-                .iter()
-                .any(|line| line.contains("individual instances of db"))
-        );
+        assert!(report.space.iter().any(|line| line.contains("individual instances of db")));
     }
 
     #[test]

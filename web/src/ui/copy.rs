@@ -25,11 +25,7 @@ pub(crate) fn Copy(props: &CopyProps) -> Html {
         Callback::from(move |_: MouseEvent| {
             let caption = caption.clone();
             browser::copy(&text.emit(()), move |succeeded| {
-                caption.set(if succeeded {
-                    "Copied"
-                } else {
-                    "Select the text and press Ctrl+C"
-                });
+                caption.set(if succeeded { "Copied" } else { "Select the text and press Ctrl+C" });
             });
         })
     };
@@ -54,9 +50,8 @@ pub(crate) struct SnippetProps {
 pub(crate) fn Snippet(props: &SnippetProps) -> Html {
     let text = props.text.clone();
     let select = Callback::from(|event: FocusEvent| {
-        if let Some(input) = event
-            .target()
-            .and_then(|target| target.dyn_into::<HtmlInputElement>().ok())
+        if let Some(input) =
+            event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok())
         {
             input.select();
         }

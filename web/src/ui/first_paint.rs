@@ -32,13 +32,10 @@ impl PaintStage {
 pub(crate) fn use_paint_stage(has_started: bool) -> PaintStage {
     let paint_stage = use_state(|| PaintStage::Metrics);
     let current_stage = *paint_stage;
-    use_effect_with(
-        (has_started, current_stage),
-        move |(has_started, current_stage)| {
-            let next = current_stage.next().filter(|_| *has_started);
-            let timer = next.map(|next| Timeout::new(0, move || paint_stage.set(next)));
-            move || drop(timer)
-        },
-    );
+    use_effect_with((has_started, current_stage), move |(has_started, current_stage)| {
+        let next = current_stage.next().filter(|_| *has_started);
+        let timer = next.map(|next| Timeout::new(0, move || paint_stage.set(next)));
+        move || drop(timer)
+    });
     current_stage
 }

@@ -36,9 +36,7 @@ pub(crate) fn Fitted(props: &FittedProps) -> Html {
 
 fn shrink_to_fit(paragraph: &Element) {
     // Measuring forces a layout, so skip it when the text is empty, as it is during a drag.
-    let has_text = paragraph
-        .text_content()
-        .is_some_and(|text| !text.is_empty());
+    let has_text = paragraph.text_content().is_some_and(|text| !text.is_empty());
     let overflows = || has_text && paragraph.scroll_height() > paragraph.client_height();
     for attribute in ["style", "tabindex"] {
         let _ = paragraph.remove_attribute(attribute);

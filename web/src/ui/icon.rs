@@ -71,11 +71,7 @@ impl Icon {
 
     /// Renders the icon, hidden from assistive technology.
     pub(crate) fn draw(self) -> Html {
-        let class = if self.is_solid() {
-            "icon solid"
-        } else {
-            "icon"
-        };
+        let class = if self.is_solid() { "icon solid" } else { "icon" };
         html! {
             <svg {class} viewBox="0 0 16 16" width="16" height="16" aria-hidden="true">
                 <path d={self.path()} />

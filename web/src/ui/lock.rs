@@ -12,11 +12,7 @@ pub(crate) fn is_locked(original: &Design, name: &str) -> bool {
 
 /// Returns `fields`, disabled if the challenge locks the control or path `name`.
 pub(crate) fn disable_if_locked(original: &Design, name: &str, fields: Html) -> Html {
-    if is_locked(original, name) {
-        locked_fieldset(fields)
-    } else {
-        fields
-    }
+    if is_locked(original, name) { locked_fieldset(fields) } else { fields }
 }
 
 pub(crate) fn locked_fieldset(fields: Html) -> Html {

@@ -26,9 +26,7 @@ use crate::browser;
 
 /// The value of the event's `input` element.
 pub(crate) fn input_value(event: &Event) -> String {
-    let input = event
-        .target()
-        .and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
+    let input = event.target().and_then(|target| target.dyn_into::<HtmlInputElement>().ok());
     input.map_or_else(String::new, |input| input.value())
 }
 

@@ -21,10 +21,7 @@ impl Observer {
     ) -> Option<Self> {
         let callback = Closure::<dyn FnMut(Array)>::new(callback);
         let stop = observe(callback.as_ref().unchecked_ref())?;
-        Some(Self {
-            stop: Box::new(stop),
-            _callback: callback,
-        })
+        Some(Self { stop: Box::new(stop), _callback: callback })
     }
 }
 

@@ -14,10 +14,7 @@ pub(crate) fn draw(scene: &Scene, extra_attributes: Vec<(&'static str, String)>)
 }
 
 fn render_siblings(siblings: &[Element]) -> impl Iterator<Item = VNode> {
-    siblings
-        .iter()
-        .zip(sibling_keys(siblings))
-        .map(render_element)
+    siblings.iter().zip(sibling_keys(siblings)).map(render_element)
 }
 
 /// Returns a key for each sibling. An element without an explicit key gets one from its tag, its first class, and its position among siblings that

@@ -150,14 +150,12 @@ impl Connection {
         let weak = Rc::downgrade(self);
         let Some(worker) = worker.or_else(program::spawn) else {
             return spawn_local(async move {
-                weak.upgrade()
-                    .inspect(|connection| connection.fail(Failure::Blocked));
+                weak.upgrade().inspect(|connection| connection.fail(Failure::Blocked));
             });
         };
         let listener = Closure::<dyn Fn(_)>::new(move |event: web_sys::Event| {
             event.prevent_default();
-            weak.upgrade()
-                .inspect(|connection| connection.receive(&event));
+            weak.upgrade().inspect(|connection| connection.receive(&event));
         });
         let listener = listener.into_js_value();
         worker.set_onmessage(Some(listener.unchecked_ref()));
@@ -201,8 +199,7 @@ impl Connection {
         if self.silent_ticks.get().is_none() && crate::browser::root().has_attribute("data-far") {
             return (self.notify)(Event::Unneeded);
         }
-        self.silent_ticks
-            .set(self.silent_ticks.get().map(|ticks| ticks + 1));
+        self.silent_ticks.set(self.silent_ticks.get().map(|ticks| ticks + 1));
         if self.silent_ticks.get() <= Some(TIMEOUT_SECONDS) {
             return;
         }

@@ -77,10 +77,7 @@ impl Pool {
     /// True while the tools binary is being downloaded and compiled.
     pub fn is_loading(&self) -> bool {
         let workers = self.0.borrow();
-        workers
-            .clients
-            .first()
-            .is_some_and(|client| !client.is_ready())
+        workers.clients.first().is_some_and(|client| !client.is_ready())
     }
 
     fn add_worker(&self, index: usize) {
@@ -129,8 +126,7 @@ impl Workers {
         self.idle.push(index);
         self.idle.retain(|&index| {
             let job = task.next(index == 0);
-            job.inspect(|job| self.clients[index].request(job))
-                .is_none()
+            job.inspect(|job| self.clients[index].request(job)).is_none()
         });
     }
 }

@@ -48,11 +48,7 @@ pub fn tools(entry_point: &str) -> JsValue {
 pub fn tools_script() -> JsValue {
     let (base, name) = (address::base(), tools_name());
     let address = format!("{base}tools-worker.js?{name}");
-    boot_message(
-        &address.into(),
-        &format!("{base}{name}_bg.wasm").into(),
-        "start",
-    )
+    boot_message(&address.into(), &format!("{base}{name}_bg.wasm").into(), "start")
 }
 
 fn tools_name() -> String {

@@ -52,10 +52,7 @@ pub struct ToolsClient {
 impl ToolsClient {
     /// Creates a client without starting its worker. `name` identifies the tool in error messages.
     pub fn new(name: String) -> Self {
-        Self {
-            name,
-            requests: Rc::default(),
-        }
+        Self { name, requests: Rc::default() }
     }
 
     /// Sends a request. On failure, the promise rejects with a message for the user.
@@ -71,11 +68,7 @@ impl ToolsClient {
         requests.client.get_or_insert_with(start).request(request);
         Promise::new(&mut |resolve, reject| {
             let progress = progress.take();
-            requests.pending.push_back(PendingRequest {
-                resolve,
-                reject,
-                on_progress: progress,
-            });
+            requests.pending.push_back(PendingRequest { resolve, reject, on_progress: progress });
         })
     }
 
@@ -90,11 +83,8 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
     match event {
         Event::Ready | Event::Unneeded => {}
         Event::Progress(value) => {
-            let progress = requests
-                .borrow()
-                .pending
-                .front()
-                .and_then(|request| request.on_progress.clone());
+            let progress =
+                requests.borrow().pending.front().and_then(|request| request.on_progress.clone());
             progress.inspect(|progress| call(progress, &value));
         }
         Event::Response(value) => {

@@ -72,10 +72,7 @@ pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
                 && !state.edits.is_busy();
             if let Some(saved) = saved.filter(|_| is_untouched) {
                 let is_already_open = state.design().text() == saved.scenario;
-                saved.open(
-                    (!is_already_open).then_some(HistoryMode::Replace),
-                    &state.dispatcher(),
-                );
+                saved.open((!is_already_open).then_some(HistoryMode::Replace), &state.dispatcher());
             }
         });
     });
@@ -128,10 +125,7 @@ fn link_or_file_source(text: String) -> Source {
             fragment: format!("s1={}", pack(&value)),
             lab: None,
         },
-        _ => Source::File {
-            name: "Saved design".to_owned(),
-            text,
-        },
+        _ => Source::File { name: "Saved design".to_owned(), text },
     }
 }
 

@@ -43,10 +43,7 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
     match scripts::texts_of(event, "scenarios").as_slice() {
         [model] => {
             let (name, text) = ("Imported system".to_owned(), model.clone());
-            dispatch.dispatch(Action::Open(
-                Source::File { name, text },
-                HistoryMode::Undoable,
-            ));
+            dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Undoable));
             dispatch.dispatch(Action::SetOwnership(Ownership::in_workspace()));
         }
         [before, after] => {

@@ -21,11 +21,7 @@ pub(super) struct InlineFieldProps {
 impl InlineFieldProps {
     fn set(&self, text: String) {
         let name = self.path.clone();
-        self.dispatch.dispatch(Action::Set {
-            name,
-            text,
-            dragging: true,
-        });
+        self.dispatch.dispatch(Action::Set { name, text, dragging: true });
     }
 }
 
@@ -35,20 +31,16 @@ impl InlineFieldProps {
 pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
     // During an edit, this holds the original text and the current text.
     let texts = use_state(|| None::<(String, String)>);
-    let (original, value) = (*texts)
-        .clone()
-        .unwrap_or_else(|| (props.value.clone(), props.value.clone()));
+    let (original, value) =
+        (*texts).clone().unwrap_or_else(|| (props.value.clone(), props.value.clone()));
     let input = use_node_ref();
-    use_effect_with(
-        (input.clone(), props.on_close.is_some()),
-        |(input, takes_focus)| {
-            if let Some(input) = input.cast::<HtmlInputElement>().filter(|_| *takes_focus) {
-                // Focusing a visible field cannot fail.
-                let _ = input.focus();
-                input.select();
-            }
-        },
-    );
+    use_effect_with((input.clone(), props.on_close.is_some()), |(input, takes_focus)| {
+        if let Some(input) = input.cast::<HtmlInputElement>().filter(|_| *takes_focus) {
+            // Focusing a visible field cannot fail.
+            let _ = input.focus();
+            input.select();
+        }
+    });
     let (input_props, setter, original_text) = (props.clone(), texts.setter(), original.clone());
     let oninput = move |event: InputEvent| {
         setter.set(Some((original_text.clone(), input_value(&event))));
@@ -66,9 +58,8 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
     };
     let blur_props = props.clone();
     let onblur = move |_: FocusEvent| {
-        if let Some((old_label, _)) = texts
-            .as_ref()
-            .filter(|_| blur_props.path.starts_with("nodes."))
+        if let Some((old_label, _)) =
+            texts.as_ref().filter(|_| blur_props.path.starts_with("nodes."))
         {
             blur_props.dispatch.dispatch(Action::Set {
                 name: format!("{}{NAMED}", blur_props.path),
@@ -78,10 +69,7 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
         }
         texts.set(None);
         blur_props.dispatch.dispatch(Action::EndGesture);
-        blur_props
-            .on_close
-            .as_ref()
-            .inspect(|on_close| on_close.emit(()));
+        blur_props.on_close.as_ref().inspect(|on_close| on_close.emit(()));
     };
     html! {
         <input type="text" class="inline" ref={input} aria-label={props.label} placeholder={props.label} autocomplete="off"

@@ -29,14 +29,9 @@ pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
             .iter()
             .any(|key| entry.name.ends_with(key))
     });
-    let messages = state
-        .workspace
-        .notes()
-        .into_iter()
-        .flat_map(|messages| messages.iter());
-    let messages: Vec<_> = messages
-        .chain(failed_fields.filter_map(|entry| entry.problem.as_ref()))
-        .collect();
+    let messages = state.workspace.notes().into_iter().flat_map(|messages| messages.iter());
+    let messages: Vec<_> =
+        messages.chain(failed_fields.filter_map(|entry| entry.problem.as_ref())).collect();
     html! {
         <section class={classes!("workspace", state.workspace.shows_text().then_some("with-text"))} id="editor" aria-label="Edit the design">
             { heading(state) }

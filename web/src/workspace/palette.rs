@@ -27,21 +27,11 @@ pub(super) fn Palette(props: &PaletteProps) -> Html {
     let parts = use_memo((), |()| palette().parts);
     let shows_all = use_state_eq(|| false);
     let button = |part: &Part| {
-        let at = props
-            .selection
-            .as_ref()
-            .map(|selection| selection.node_or_call().to_owned());
-        let add_node = Edit::Add {
-            kind: part.kind.clone(),
-            at,
-        };
+        let at = props.selection.as_ref().map(|selection| selection.node_or_call().to_owned());
+        let add_node = Edit::Add { kind: part.kind.clone(), at };
         let is_locked = |name: &str| lock::is_locked(&props.original, &format!("nodes.{name}"));
         let disabled = is_locked(&part.kind) && is_locked(&format!("{}2", part.kind));
-        let title = if disabled {
-            lock::LOCKED_TOOLTIP
-        } else {
-            &part.says
-        };
+        let title = if disabled { lock::LOCKED_TOOLTIP } else { &part.says };
         html! {
             <button key={part.kind.clone()} type="button" data-kind={part.kind.clone()} {disabled} title={title.to_owned()} onclick={super::edit_on_click(&props.dispatch, add_node)}>
                 { kind_icon(&part.kind) }{ &part.title }

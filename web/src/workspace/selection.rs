@@ -65,9 +65,7 @@ fn connect_dropdown(state: &StateHandle, node: &str) -> Html {
     let onchange = move |event: Event| {
         let (from, to) = (from.clone(), select_value(&event));
         dispatch.dispatch(Action::Edit(Edit::Connect { from, to }));
-        event
-            .target_unchecked_into::<HtmlSelectElement>()
-            .set_selected_index(0);
+        event.target_unchecked_into::<HtmlSelectElement>().set_selected_index(0);
     };
     html! {
         <select key={format!("from {node}")} aria-label="Connect to" {onchange}>

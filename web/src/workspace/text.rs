@@ -18,9 +18,7 @@ pub(super) struct TextPaneProps {
 pub(super) fn draw(state: &StateHandle) -> Html {
     let issues = state.issues().0.iter();
     let mut design = state.content_json();
-    design["issues"] = issues
-        .map(|issue| json!([issue.path, issue_text(issue)]))
-        .collect();
+    design["issues"] = issues.map(|issue| json!([issue.path, issue_text(issue)])).collect();
     // Recreate the editor for each design, so that its undo history never restores another design's text.
     let key = state.settings.origin().serial_number;
     html! { <TextPane {key} design={design.to_string()} dispatch={state.dispatcher()} /> }
@@ -37,11 +35,7 @@ fn TextPane(props: &TextPaneProps) -> Html {
         if let Ok([text, json, error]) = <[_; 3]>::try_from(scripts::texts_of(&event, "typed")) {
             dispatch.dispatch(Action::Write(
                 text,
-                if error.is_empty() {
-                    Ok(json)
-                } else {
-                    Err(error)
-                },
+                if error.is_empty() { Ok(json) } else { Err(error) },
             ));
         }
     };

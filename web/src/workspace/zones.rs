@@ -81,9 +81,7 @@ pub(super) fn outage_action(target: &str) -> Action {
 /// Renders a button for each region and zone that crashes its hosts at the current playback time. Clients keep sending, even from a failed zone.
 #[component]
 pub(super) fn Outages(props: &OutagesProps) -> Html {
-    let query = use_query(Some(queries::FaultDomains {
-        scenario: props.design.text().to_owned(),
-    }));
+    let query = use_query(Some(queries::FaultDomains { scenario: props.design.text().to_owned() }));
     let button = |target: &String| {
         let onclick = {
             let (dispatch, target) = (props.dispatch.clone(), target.clone());

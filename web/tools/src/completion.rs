@@ -17,32 +17,19 @@ use schema::{SchemaLocation, alternatives, scalar_text, spellings};
 #[wasm_bindgen(js_name = describePath, skip_typescript)]
 pub fn describe_path(document: &str, path: &str) -> String {
     let parse = |json| serde_json::from_str::<Value>(json).unwrap_or_default();
-    let path: Vec<_> = parse(path)
-        .as_array()
-        .into_iter()
-        .flatten()
-        .map(scalar_text)
-        .collect();
+    let path: Vec<_> = parse(path).as_array().into_iter().flatten().map(scalar_text).collect();
     describe(&parse(document), &path).to_string()
 }
 
 fn describe(document: &Value, path: &[String]) -> Value {
-    let item = path
-        .iter()
-        .fold(SchemaLocation::root(document), |item, part| {
-            item.child(part)
-        });
+    let item = path.iter().fold(SchemaLocation::root(document), |item, part| item.child(part));
     json!({ "help": help_text(&item), "keys": key_completions(document, &item), "values": value_completions(document, &item) })
 }
 
 /// Returns an item's help text: its description, valid range, default value and aliases.
 fn help_text(item: &SchemaLocation<'_>) -> String {
     let mut sentences = vec![item.description.to_owned()];
-    if let Some(schema) = item
-        .schemas
-        .first()
-        .filter(|schema| schema["const"].is_null())
-    {
+    if let Some(schema) = item.schemas.first().filter(|schema| schema["const"].is_null()) {
         let is_optional = schema["anyOf"][1]["type"] == "null";
         let label_if_omitted = none_label(&item.path.join(".")).filter(|_| is_optional);
         let default = default_text(schema).or(label_if_omitted.map(str::to_owned));
@@ -59,9 +46,7 @@ fn default_text(schema: &'static Value) -> Option<String> {
     let default = schema
         .get("default")
         .filter(|value| !value.is_object() && !value.is_array() && *value != "")?;
-    let option = alternatives(schema)
-        .into_iter()
-        .find(|option| option["const"] == *default);
+    let option = alternatives(schema).into_iter().find(|option| option["const"] == *default);
     Some(spellings(&scalar_text(default), option.unwrap_or(&Value::Null))[0].to_owned())
 }
 
@@ -92,10 +77,7 @@ fn key_completions(document: &Value, item: &SchemaLocation<'_>) -> Vec<Value> {
 /// Describes a value's type in one word, or by an example.
 fn type_hint(schema: &'static Value) -> String {
     let first_form = alternatives(schema).first().copied().unwrap_or(schema);
-    match (
-        first_form["examples"][0].as_str(),
-        first_form["type"].as_str(),
-    ) {
+    match (first_form["examples"][0].as_str(), first_form["type"].as_str()) {
         (Some(example), _) => format!("e.g. {example}"),
         (_, Some("array")) => "list".to_owned(),
         (_, Some(other)) => other.to_owned(),
@@ -128,20 +110,14 @@ fn value_completions(document: &Value, item: &SchemaLocation<'_>) -> Vec<Value> 
         }
     }
     if item.path == ["v"] {
-        offer(
-            &netsplit_core::scenario::VERSION.to_string(),
-            "The current version.",
-        );
+        offer(&netsplit_core::scenario::VERSION.to_string(), "The current version.");
     }
     completions
 }
 
 /// Adds a completion unless its label is already there.
 fn add_completion(completions: &mut Vec<Value>, completion: Value) {
-    if completions
-        .iter()
-        .all(|existing| existing["label"] != completion["label"])
-    {
+    if completions.iter().all(|existing| existing["label"] != completion["label"]) {
         completions.push(completion);
     }
 }

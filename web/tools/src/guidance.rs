@@ -28,10 +28,7 @@ fn with_simulator(
         let document = Document::parse(scenario)?;
         let seeds = guidance::affordable(&experiment::plan(&document)?, ADVICE_EVENT_BUDGET);
         let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
-        measure(
-            &document,
-            &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs),
-        )
+        measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs))
     };
     to_json_result(try_measure())
 }
@@ -44,16 +41,12 @@ fn with_simulator(
 pub fn advise(scenario: &str) -> Result<String, String> {
     with_simulator(scenario, |document, simulator| {
         let failures = guidance::diagnose(document, simulator)?.into_iter();
-        let failures: Value = failures
-            .map(|diagnosis| failure_json(document, diagnosis))
-            .collect();
-        let advice = advisor::grouped(document)?
-            .into_iter()
-            .map(|(representative, similar)| {
-                let mut value = json!(representative);
-                value["alike"] = similar.into_iter().map(|advice| advice.path).collect();
-                value
-            });
+        let failures: Value = failures.map(|diagnosis| failure_json(document, diagnosis)).collect();
+        let advice = advisor::grouped(document)?.into_iter().map(|(representative, similar)| {
+            let mut value = json!(representative);
+            value["alike"] = similar.into_iter().map(|advice| advice.path).collect();
+            value
+        });
         Ok(json!({
             "seeds": simulator.seeds(),
             "failures": failures,
@@ -71,12 +64,9 @@ pub fn advise(scenario: &str) -> Result<String, String> {
 pub fn worth(scenario: &str, index: usize) -> Result<String, String> {
     with_simulator(scenario, |document, simulator| {
         let advice = advisor::grouped(document)?;
-        let result = advice
-            .get(index)
-            .map(|(advice, _)| guidance::assess(document, advice, simulator));
-        Ok(result.map_or(Value::Null, |rated_fix| {
-            assessment_json(document, rated_fix)
-        }))
+        let result =
+            advice.get(index).map(|(advice, _)| guidance::assess(document, advice, simulator));
+        Ok(result.map_or(Value::Null, |rated_fix| assessment_json(document, rated_fix)))
     })
 }
 
@@ -94,10 +84,7 @@ fn failure_json(document: &Document, failure: Failure) -> Value {
 /// Converts an assessment to JSON. Its `mended` field holds the fixed scenario, or `null` for a harmful fix so that the page cannot offer it.
 fn assessment_json(document: &Document, assessment: Assessment) -> Value {
     let advice = &assessment.advice;
-    let fixed_design = advice
-        .mend(document)
-        .ok()
-        .filter(|_| assessment.rating != Rating::Harmful);
+    let fixed_design = advice.mend(document).ok().filter(|_| assessment.rating != Rating::Harmful);
     json!({
         "remedy": advice.remedy,
         "lab": advice.lab,

@@ -65,9 +65,8 @@ fn check_report_json(
     let report = report.map_err(|issue| issue.to_string())?;
     let result = &report.judged;
     let rows = evidence::rows(result).into_iter();
-    let rows: Vec<Json> = rows
-        .map(|row| json!({ "cells": row.cells, "last": row.is_last }))
-        .collect();
+    let rows: Vec<Json> =
+        rows.map(|row| json!({ "cells": row.cells, "last": row.is_last })).collect();
     let mut response = match result {
         Judged::Keys(checked) => json!({
             "says": capital(after_colon(&checked.finding.says)),
@@ -152,9 +151,8 @@ fn workload_json(result: &JudgedWorkload) -> Json {
     let judgement = &result.judgement;
     let cycle = judgement.evidence.first().map(|fault| &fault.circle);
     let cycle = cycle.into_iter().flatten();
-    let cycle: Vec<Json> = cycle
-        .map(|link| json!({ "code": link.code, "says": link.says }))
-        .collect();
+    let cycle: Vec<Json> =
+        cycle.map(|link| json!({ "code": link.code, "says": link.says })).collect();
     let mut anomalies = judgement.evidence.iter().map(|fault| fault.says.as_str());
     let is_transactional = matches!(result.workload, Workload::ListAppend | Workload::RwRegister);
     let summary = if judgement.holds == Holds::Yes && is_transactional {
@@ -202,12 +200,7 @@ fn workload_counts(result: &JudgedWorkload) -> [usize; 4] {
     let keys = micro_ops.filter_map(|part| part.list()?.get(1).and_then(Tree::leaf));
     let keys: BTreeSet<&Value> = keys.collect();
     let unknown_outcomes = steps.iter().filter(|step| step.end == End::Unknown);
-    [
-        steps.len(),
-        processes.len(),
-        keys.len(),
-        unknown_outcomes.count(),
-    ]
+    [steps.len(), processes.len(), keys.len(), unknown_outcomes.count()]
 }
 
 fn after_colon(text: &str) -> &str {
@@ -246,10 +239,7 @@ mod tests {
         let sequential = check_text(STALE_READ, r#"{ "consistency": "sequential" }"#).unwrap();
         assert_eq!(sequential["verdict"], "Sequentially consistent");
         let picture = draw_history(&result["part"].to_string(), 390.0).unwrap();
-        assert!(
-            picture.starts_with("<svg") && picture.contains("write 2"),
-            "{picture}"
-        );
+        assert!(picture.starts_with("<svg") && picture.contains("write 2"), "{picture}");
     }
 
     #[test]
@@ -270,11 +260,8 @@ mod tests {
 
     #[test]
     fn a_cycle_is_reported_with_its_anomaly_and_dependencies() {
-        let transactions = [
-            "[[:r x []] [:append y 1]]",
-            "[[:r y []] [:append x 2]]",
-            "[[:r x [2]] [:r y [1]]]",
-        ];
+        let transactions =
+            ["[[:r x []] [:append y 1]]", "[[:r y []] [:append x 2]]", "[[:r x [2]] [:r y [1]]]"];
         let events = transactions.iter().map(|transaction| {
             let event =
                 |kind| format!("{{:process 0, :type :{kind}, :f :txn, :value {transaction}}}\n");
@@ -294,10 +281,7 @@ mod tests {
         assert_eq!(snapshot_result["verdict"], "Snapshot isolation");
         let level = r#"{ "consistency": "strong-session-snapshot-isolation" }"#;
         let session_result = check_text(&text, level).unwrap();
-        assert_eq!(
-            session_result["verdict"],
-            "Not strong session snapshot isolation"
-        );
+        assert_eq!(session_result["verdict"], "Not strong session snapshot isolation");
         assert_eq!(session_result["anomalies"], json!(["G-single-process"]));
     }
 }

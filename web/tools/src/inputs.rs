@@ -36,12 +36,7 @@ pub fn decode_file(bytes: &[u8]) -> Result<String, String> {
 pub fn read_configuration(call: &str, policies: &str, bytes: &[u8], options: &str) -> String {
     let policies = serde_json::from_str(policies).unwrap_or_default();
     let existing = WholeCall::read(&policies, &mut Issues::default()).unwrap_or_default();
-    result_json(import_configuration(
-        call,
-        &existing,
-        bytes,
-        &Options::parse(options),
-    ))
+    result_json(import_configuration(call, &existing, bytes, &Options::parse(options)))
 }
 
 /// Converts measured latencies to a distribution for the setting at `path`. Returns a `Reading` (see `static/import-form.js`) as JSON.
@@ -93,9 +88,7 @@ fn import_latencies(path: &str, bytes: &[u8], user_options: &Options) -> Result<
     let mut options = LatencyOptions::default();
     options.column = user_options.get("column");
     options.series = user_options.get("series");
-    let unit = user_options
-        .get("unit")
-        .map(|unit| format!("1{unit}").parse());
+    let unit = user_options.get("unit").map(|unit| format!("1{unit}").parse());
     options.unit = unit.transpose()?;
     let import = latency_import::read(BufReader::new(Decoder::new(bytes)), &options)?;
     Ok(json!({
@@ -127,10 +120,7 @@ mod tests {
     fn a_missing_colon_is_reported_at_its_own_line() {
         for text in ["v: 1\ntitle", "v: 1\ntitle # x\n\nnodes: {}\n"] {
             let error = convert_scenario(text.as_bytes()).unwrap_err();
-            assert!(
-                error.contains("colon") && error.contains("line 2, column 6"),
-                "{error}"
-            );
+            assert!(error.contains("colon") && error.contains("line 2, column 6"), "{error}");
         }
     }
 
@@ -139,20 +129,12 @@ mod tests {
         let config = br#"{"methodConfig": [
             {"name": [{"service": "shop.Cart", "method": "Get"}], "timeout": "2s"},
             {"name": [{"service": "shop.Cart", "method": "Put"}], "timeout": "7s"}]}"#;
-        let error = parse_json(&read_configuration(
-            "lb->app",
-            "{}",
-            config,
-            r#"{"as": ""}"#,
-        ));
+        let error = parse_json(&read_configuration("lb->app", "{}", config, r#"{"as": ""}"#));
         assert_eq!(error["choice"]["option"], "method", "{error}");
         let options = json!({ "method": error["choice"]["values"][1] }).to_string();
         let result = parse_json(&read_configuration("lb->app", "{}", config, &options));
         assert_eq!(result["summary"], "Read gRPC configuration.");
-        assert!(
-            result["settings"].to_string().contains("\"7s\""),
-            "{result}"
-        );
+        assert!(result["settings"].to_string().contains("\"7s\""), "{result}");
     }
 
     #[test]
@@ -164,12 +146,7 @@ mod tests {
         // Ignore the `reconnect` settings, which every gRPC import adds.
         settings.retain(|setting| !setting[0].to_string().contains(".reconnect."));
         assert_eq!(settings, [json!(["calls.a->b.deadline", "30s"])]);
-        assert!(
-            result["notes"]
-                .to_string()
-                .contains("keep their current values"),
-            "{result}"
-        );
+        assert!(result["notes"].to_string().contains("keep their current values"), "{result}");
     }
 
     #[test]

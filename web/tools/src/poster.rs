@@ -24,8 +24,6 @@ pub fn draw_poster(text: &str, source: Option<String>) -> Result<String, String>
     let block = block.resolve(&source).map_err(first_error)?;
     let poster = Poster::of(&block).map_err(|issues| issues.to_string())?;
     let files = poster.files().map_err(|issue| issue.to_string())?;
-    Ok(
-        json!({ "name": poster_name(text, &source), "title": block.title, "files": files })
-            .to_string(),
-    )
+    Ok(json!({ "name": poster_name(text, &source), "title": block.title, "files": files })
+        .to_string())
 }

@@ -62,9 +62,7 @@ fn finding_json(finding: &Finding) -> Value {
 fn fix_json(design: &Document, finding: &Finding, fix: &Assessment, passes: bool) -> Value {
     // Drop changes to faults: a fix may retarget the injected fault, which the user's design does not have.
     let mut design_fix = fix.advice.clone();
-    design_fix
-        .fix
-        .retain(|(path, _)| !path.starts_with("faults."));
+    design_fix.fix.retain(|(path, _)| !path.starts_with("faults."));
     let apply_fix = |advice: &Advice, document: &Document| {
         let fixed_document = advice.mend(document).ok()?;
         (fix.rating != Rating::Harmful && experiment::plan(&fixed_document).is_ok())

@@ -30,9 +30,7 @@ impl SystemImport {
     pub fn new(sampling: Option<f64>) -> Result<Self, String> {
         let mut importer = Importer::default();
         let result = sampling.map_or(Ok(()), |sampling| importer.set_sampling(sampling));
-        result
-            .map(|()| Self(importer))
-            .map_err(|issues| issues.to_string())
+        result.map(|()| Self(importer)).map_err(|issues| issues.to_string())
     }
 
     /// Reads a file. Each call to `next_chunk` returns the next bytes, or an empty array at the end of the file.
@@ -50,10 +48,7 @@ impl SystemImport {
     /// # Errors
     /// Why no model can be built.
     pub fn finish(self, width: f64) -> Result<String, String> {
-        let model = self
-            .0
-            .finish()
-            .map(|model| model_json(&model, width).to_string());
+        let model = self.0.finish().map(|model| model_json(&model, width).to_string());
         model.map_err(|issues: Issues| issues.to_string())
     }
 }
@@ -106,11 +101,7 @@ fn entry_point_json(entry: &EntryFit, width: f64) -> Value {
 /// Converts evenly spaced quantiles to a histogram with equally weighted bins. The two tails become zero-width bins.
 fn histogram(quantiles: impl Iterator<Item = f64>) -> Histogram {
     let values: Vec<f64> = quantiles.collect();
-    let bounds = values
-        .first()
-        .into_iter()
-        .chain(&values)
-        .chain(values.last());
+    let bounds = values.first().into_iter().chain(&values).chain(values.last());
     let bounds: Vec<f64> = bounds.copied().collect();
     let counts = vec![1; bounds.len().saturating_sub(1)];
     Histogram { bounds, counts }
@@ -133,9 +124,6 @@ mod tests {
         let model = model_json(&importer.finish().unwrap(), 400.0);
         let entry = &model["entries"][0];
         assert_eq!([&entry["rows"][0][0], &entry["rows"][0][5]], ["p50", "yes"]);
-        assert_eq!(
-            entry["chart"].as_str().unwrap().matches("p-trace").count(),
-            2
-        );
+        assert_eq!(entry["chart"].as_str().unwrap().matches("p-trace").count(), 2);
     }
 }

@@ -18,18 +18,10 @@ use super::protocol::Packed;
 pub const TRIAL_BACKLOG: u32 = 8;
 
 /// Limits of a failure search.
-const SEARCH_BOUNDS: Bounds = Bounds {
-    runs: 1000,
-    faults: (0, 3),
-    want: None,
-};
+const SEARCH_BOUNDS: Bounds = Bounds { runs: 1000, faults: (0, 3), want: None };
 
 /// The number of branch points, and of seeds per branch point, in an inevitability analysis.
-const ANALYSIS_EXTENT: Extent = Extent {
-    moments: 12,
-    lucks: 20,
-    want: None,
-};
+const ANALYSIS_EXTENT: Extent = Extent { moments: 12, lucks: 20, want: None };
 
 /// The specification of an experiment.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -136,10 +128,7 @@ impl<T: CheckExperiment> Reporting for T {
     }
 
     fn report(&self) -> Report {
-        Report {
-            is_over: self.is_over(),
-            ..self.progress()
-        }
+        Report { is_over: self.is_over(), ..self.progress() }
     }
 }
 
@@ -152,19 +141,12 @@ impl Coordinator {
         let mut link = spec.link.link(&Documents::default())?;
         link.seed = spec.seed;
         Ok(Self(match spec.kind.clone() {
-            ExperimentKind::Failure(want) => Box::new(Search::new(
-                link,
-                Bounds {
-                    want,
-                    ..SEARCH_BOUNDS
-                },
-            )?),
-            ExperimentKind::Inevitability(want, shown) => Box::new(Inquest::of(
-                &link.document,
-                link.seed,
-                (want, shown),
-                ANALYSIS_EXTENT,
-            )?),
+            ExperimentKind::Failure(want) => {
+                Box::new(Search::new(link, Bounds { want, ..SEARCH_BOUNDS })?)
+            }
+            ExperimentKind::Inevitability(want, shown) => {
+                Box::new(Inquest::of(&link.document, link.seed, (want, shown), ANALYSIS_EXTENT)?)
+            }
             ExperimentKind::Cheapest(request) => Box::new(Optimization::new(&link, request)?),
         }))
     }
@@ -176,9 +158,7 @@ impl Coordinator {
         }
         let trials = (0..max_trials).map_while(|_| self.0.next_job());
         Box::new(Report {
-            trials: trials
-                .map(|(number, trial)| (number, Packed::of(&trial)))
-                .collect(),
+            trials: trials.map(|(number, trial)| (number, Packed::of(&trial))).collect(),
             ..self.0.report()
         })
     }
@@ -218,9 +198,7 @@ fn no_finding_status(search: &Search) -> String {
     }
     let (inconclusive, runs) = (search.inconclusive().runs, search.tried());
     if inconclusive > 0 {
-        sentences.push(format!(
-            "Inconclusive: {inconclusive} of {runs} runs could not be checked"
-        ));
+        sentences.push(format!("Inconclusive: {inconclusive} of {runs} runs could not be checked"));
     }
     sentences.push(match search.bound() {
         Some(bound) if search.outcome() == Holds::No => format!("Other checks fail in {bound}"),
@@ -277,14 +255,8 @@ impl CheckExperiment for Inquest {
 
 fn branch_point_estimate(turn: &Turn) -> (String, Estimate) {
     let failure_rate = turn.chance();
-    let ((lower, upper), mean, runs) = (
-        failure_rate.interval(),
-        failure_rate.share(),
-        failure_rate.runs,
-    );
+    let ((lower, upper), mean, runs) =
+        (failure_rate.interval(), failure_rate.share(), failure_rate.runs);
     let margin = Some((mean - lower).max(upper - mean));
-    (
-        format!("{} s", turn.at.as_secs()),
-        Estimate { mean, margin, runs },
-    )
+    (format!("{} s", turn.at.as_secs()), Estimate { mean, margin, runs })
 }

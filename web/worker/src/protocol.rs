@@ -56,9 +56,7 @@ pub fn set(object: &Object, name: &str, value: &JsValue) {
 /// Converts a value to JSON-compatible JavaScript data.
 pub fn plain<T: Serialize + ?Sized>(value: &T) -> JsValue {
     // These types hold strings, numbers, lists and options only: they always serialise.
-    value
-        .serialize(&Serializer::json_compatible())
-        .unwrap_or(JsValue::NULL)
+    value.serialize(&Serializer::json_compatible()).unwrap_or(JsValue::NULL)
 }
 
 /// Serialises a value.

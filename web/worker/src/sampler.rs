@@ -101,10 +101,7 @@ impl Sampler {
 
     fn start_experiment(&mut self, spec: &ExperimentSpec) -> Result<Box<Report>, String> {
         let coordinator = Coordinator::new(spec).map_err(|issues| issues.to_string())?;
-        Ok(self
-            .coordinator
-            .insert(coordinator)
-            .advance(Vec::new(), TRIAL_BACKLOG))
+        Ok(self.coordinator.insert(coordinator).advance(Vec::new(), TRIAL_BACKLOG))
     }
 }
 
@@ -136,17 +133,9 @@ mod tests {
             scenario: netsplit_model::presets::first().document().text(),
             set: vec![("rate".to_owned(), value.to_owned())],
         };
-        let designs: Vec<_> = [variant("200/s"), variant("fast")]
-            .iter()
-            .map(plan_design)
-            .collect();
+        let designs: Vec<_> = [variant("200/s"), variant("fast")].iter().map(plan_design).collect();
         let result_of = |design| run_sample(&designs, RunId { design, seed: 1 }, None).answers;
-        assert!(
-            result_of(0)
-                .unwrap()
-                .value("offered")
-                .is_some_and(|rate| rate > 150.0)
-        );
+        assert!(result_of(0).unwrap().value("offered").is_some_and(|rate| rate > 150.0));
         assert!(result_of(1).unwrap_err().contains("fast"));
     }
 }

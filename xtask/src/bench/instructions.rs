@@ -58,33 +58,24 @@ fn measure(cli: &Path, case: &str) -> TaskResult<u64> {
     let _ = fs::remove_file(&file);
     // Exit code 1 means that an SLO failed, as it does in many labs.
     let did_finish = matches!(output.status.code(), Some(0 | 1));
-    total_instructions(&profile)
-        .filter(|_| did_finish)
-        .ok_or_else(|| {
-            let errors = String::from_utf8_lossy(&output.stderr);
-            format!(
-                "`netsplit {case}` failed under Callgrind ({}):\n{errors}",
-                output.status
-            )
-        })
+    total_instructions(&profile).filter(|_| did_finish).ok_or_else(|| {
+        let errors = String::from_utf8_lossy(&output.stderr);
+        format!("`netsplit {case}` failed under Callgrind ({}):\n{errors}", output.status)
+    })
 }
 
 /// The instruction count in a Callgrind profile.
 fn total_instructions(profile: &str) -> Option<u64> {
-    let count = profile
-        .lines()
-        .find_map(|line| line.strip_prefix("totals:"))?;
+    let count = profile.lines().find_map(|line| line.strip_prefix("totals:"))?;
     count.trim().parse().ok()
 }
 
 fn format_row(case: &str, count: u64, baseline: Option<u64>) -> String {
     let millions = |count: u64| format!("{:.1} M", count as f64 / 1e6);
     let comparison = match baseline {
-        Some(baseline_count) => format!(
-            "{} | {:.3}",
-            millions(baseline_count),
-            count as f64 / baseline_count as f64
-        ),
+        Some(baseline_count) => {
+            format!("{} | {:.3}", millions(baseline_count), count as f64 / baseline_count as f64)
+        }
         None => "none | none".to_owned(),
     };
     format!("| `{case}` | {} | {comparison} |", millions(count))
@@ -98,20 +89,14 @@ mod tests {
     fn the_total_is_read_from_a_complete_profile_only() {
         let profile = "events: Ir\nsummary: 97\n\nfn=(1) main\n0 97\n";
         assert_eq!(total_instructions(profile), None);
-        assert_eq!(
-            total_instructions(&format!("{profile}\ntotals: 97\n")),
-            Some(97)
-        );
+        assert_eq!(total_instructions(&format!("{profile}\ntotals: 97\n")), Some(97));
     }
 
     #[test]
     fn a_row_has_the_ratio_if_there_is_a_baseline() {
         let with_baseline = format_row("run a", 80_000_000, Some(100_000_000));
         assert_eq!(with_baseline, "| `run a` | 80.0 M | 100.0 M | 0.800 |");
-        assert_eq!(
-            format_row("run a", 80_000_000, None),
-            "| `run a` | 80.0 M | none | none |"
-        );
+        assert_eq!(format_row("run a", 80_000_000, None), "| `run a` | 80.0 M | none | none |");
     }
 
     #[test]

@@ -62,9 +62,7 @@ impl Options {
             && !self.selects(Benchmark::Advice)
             && !self.selects(Benchmark::Python)
         {
-            return Err(
-                "--cli needs the part `instructions`, `sweep`, `advice` or `python`".into(),
-            );
+            return Err("--cli needs the part `instructions`, `sweep`, `advice` or `python`".into());
         }
         Ok(())
     }
@@ -87,18 +85,16 @@ impl Options {
 pub(crate) fn bench(options: &Options) -> TaskResult {
     options.validate()?;
     let parts = Benchmark::value_variants().iter().copied();
-    parts
-        .filter(|part| options.selects(*part))
-        .try_for_each(|part| match part {
-            Benchmark::Instructions => count_instructions(options),
-            Benchmark::Sweep => sweep::print_speed_up(&options.resolve_or_build_cli()?),
-            Benchmark::Advice => advice::print_times(&options.resolve_or_build_cli()?),
-            Benchmark::Python => python::bench(&options.resolve_or_build_cli()?),
-            Benchmark::Native => bench_native(),
-            Benchmark::Peers => bench_peers(),
-            Benchmark::Worker => bench_worker(),
-            Benchmark::Page => bench_page(),
-        })
+    parts.filter(|part| options.selects(*part)).try_for_each(|part| match part {
+        Benchmark::Instructions => count_instructions(options),
+        Benchmark::Sweep => sweep::print_speed_up(&options.resolve_or_build_cli()?),
+        Benchmark::Advice => advice::print_times(&options.resolve_or_build_cli()?),
+        Benchmark::Python => python::bench(&options.resolve_or_build_cli()?),
+        Benchmark::Native => bench_native(),
+        Benchmark::Peers => bench_peers(),
+        Benchmark::Worker => bench_worker(),
+        Benchmark::Page => bench_page(),
+    })
 }
 
 fn count_instructions(options: &Options) -> TaskResult {
@@ -122,13 +118,7 @@ fn bench_native() -> TaskResult {
 }
 
 fn bench_peers() -> TaskResult {
-    let peers = [
-        "run",
-        "--locked",
-        "--release",
-        "--manifest-path",
-        "peers/Cargo.toml",
-    ];
+    let peers = ["run", "--locked", "--release", "--manifest-path", "peers/Cargo.toml"];
     run_step(
         &mut command("cargo", peers),
         "Is crates.io reachable? If the lock file is outdated, run `cargo update --workspace` in `peers`.",
@@ -151,8 +141,7 @@ fn bench_page() -> TaskResult {
     build::build()?;
     scripts.into_iter().try_for_each(|script| {
         let mut node = command("node", [script]);
-        node.env("CHROME", &browser)
-            .env("NETSPLIT_DIST", paths::dist());
+        node.env("CHROME", &browser).env("NETSPLIT_DIST", paths::dist());
         run_step(&mut node, "Does `cargo xtask test e2e` pass?")
     })
 }

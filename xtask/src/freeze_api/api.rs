@@ -41,9 +41,7 @@ pub(super) fn str_or_empty(value: &Value) -> &str {
 /// The variant name and the contents of a serialised enum.
 pub(super) fn split_variant(value: &Value) -> (&str, &Value) {
     let entry = value.as_object().and_then(|map| map.iter().next());
-    entry.map_or((str_or_empty(value), &Value::Null), |(name, inner)| {
-        (name, inner)
-    })
+    entry.map_or((str_or_empty(value), &Value::Null), |(name, inner)| (name, inner))
 }
 
 /// Formats a name as a Rust identifier, using a raw identifier for keywords.
@@ -51,11 +49,7 @@ pub(super) fn identifier(name: &Value) -> String {
     const KEYWORDS: &str = "abstract as async await become box break const continue do dyn else enum extern final fn for gen if impl in \
         let loop macro match mod move mut override priv pub ref return static struct trait try type unsafe use virtual where while yield";
     let is_keyword = KEYWORDS.split(' ').any(|keyword| name == keyword);
-    format!(
-        "{}{}",
-        if is_keyword { "r#" } else { "" },
-        str_or_empty(name)
-    )
+    format!("{}{}", if is_keyword { "r#" } else { "" }, str_or_empty(name))
 }
 
 fn definition_key(summary: &Value) -> String {
@@ -68,10 +62,7 @@ fn last_segment(path: &str) -> &str {
 
 impl Api {
     pub(super) fn new(crates: Vec<Value>) -> TaskResult<Self> {
-        let mut api = Self {
-            crates,
-            ..Self::default()
-        };
+        let mut api = Self { crates, ..Self::default() };
         for (index, json) in api.crates.iter().enumerate() {
             for (id, summary) in json["paths"].as_object().into_iter().flatten() {
                 if summary["crate_id"] == 0
@@ -95,10 +86,7 @@ impl Api {
             if ["struct", "enum", "trait", "type_alias"].contains(&split_variant(&item["inner"]).0)
             {
                 let name = last_segment(&paths[0]).to_owned();
-                api.types_by_name
-                    .entry(name)
-                    .or_default()
-                    .push((*index, *id));
+                api.types_by_name.entry(name).or_default().push((*index, *id));
             }
         }
         Ok(api)
@@ -128,10 +116,7 @@ impl Api {
     }
 
     fn record_public_paths(&mut self, id: ItemId, path: &str) -> TaskResult {
-        self.public_paths
-            .entry(id)
-            .or_default()
-            .push(path.to_owned());
+        self.public_paths.entry(id).or_default().push(path.to_owned());
         if split_variant(&self.item(id)["inner"]).0 == "module" {
             let members = self.module_exports(id)?;
             for (name, member) in &members {
@@ -195,10 +180,6 @@ impl Api {
             ["serde_json", .., name] => format!("serde_json::{name}"),
             _ => return None,
         };
-        Some(if PRELUDE.contains(&&*path) {
-            last_segment(&path).to_owned()
-        } else {
-            path
-        })
+        Some(if PRELUDE.contains(&&*path) { last_segment(&path).to_owned() } else { path })
     }
 }

@@ -24,16 +24,9 @@ pub(super) fn imports(api: &Api) -> Vec<String> {
 
 /// The checks of the items that a crate defines, in the order of their paths.
 pub(super) fn crate_checks(api: &Api, index: usize) -> Vec<String> {
-    let mut items: Vec<_> = api
-        .public_paths
-        .iter()
-        .filter(|(id, _)| id.0 == index)
-        .collect();
+    let mut items: Vec<_> = api.public_paths.iter().filter(|(id, _)| id.0 == index).collect();
     items.sort_by_key(|(_, paths)| *paths);
-    items
-        .into_iter()
-        .flat_map(|(id, _)| item_checks(api, *id))
-        .collect()
+    items.into_iter().flat_map(|(id, _)| item_checks(api, *id)).collect()
 }
 
 fn item_checks(api: &Api, id: ItemId) -> Vec<String> {
@@ -43,9 +36,7 @@ fn item_checks(api: &Api, id: ItemId) -> Vec<String> {
         ("module", _) => module_checks(&scope, id),
         ("struct" | "enum", inner) => {
             let mut checks = Vec::from_iter(pattern_check(scope.clone(), name, item));
-            let blocks = api
-                .items(id.0, &inner["impls"])
-                .map(|block| &block["inner"]["impl"]);
+            let blocks = api.items(id.0, &inner["impls"]).map(|block| &block["inner"]["impl"]);
             for block in blocks.filter(|block| block["trait"].is_null()) {
                 let mut scope = scope.clone();
                 scope.self_type = scope.format_type(&block["for"]);
@@ -64,19 +55,13 @@ fn item_checks(api: &Api, id: ItemId) -> Vec<String> {
 /// Generates checks that reference every export under each of the module's paths, and that use its functions and constants.
 fn module_checks(scope: &GenericScope<'_>, id: ItemId) -> Vec<String> {
     let (api, paths) = (scope.api, &scope.api.public_paths[&id]);
-    let mut checks = vec![format!(
-        "exports! {{ {} {{{}}} }}",
-        paths.join(", "),
-        api.exports[&id].join(", ")
-    )];
-    let values = api
-        .public_paths
-        .iter()
-        .filter_map(|(member, member_paths)| {
-            let (module, name) = member_paths[0].rsplit_once("::")?;
-            paths.iter().find(|path| *path == module)?;
-            value_signature(GenericScope::new(api, member.0), name, api.item(*member))
-        });
+    let mut checks =
+        vec![format!("exports! {{ {} {{{}}} }}", paths.join(", "), api.exports[&id].join(", "))];
+    let values = api.public_paths.iter().filter_map(|(member, member_paths)| {
+        let (module, name) = member_paths[0].rsplit_once("::")?;
+        paths.iter().find(|path| *path == module)?;
+        value_signature(GenericScope::new(api, member.0), name, api.item(*member))
+    });
     checks.extend(usage_checks(&paths[0], values));
     checks
 }
@@ -169,10 +154,7 @@ fn pattern_check(mut scope: GenericScope<'_>, name: &str, item: &Value) -> Optio
         })
         .collect();
     let wildcard = if is_non_exhaustive(item) { " _" } else { "" };
-    Some(format!(
-        "variants! {{ {generics}{ty} {{{}}}{wildcard} }}",
-        variants.join(", ")
-    ))
+    Some(format!("variants! {{ {generics}{ty} {{{}}}{wildcard} }}", variants.join(", ")))
 }
 
 /// Marks a struct or variant that may gain fields.
@@ -185,10 +167,7 @@ fn format_fields(scope: &mut GenericScope<'_>, item: &Value) -> String {
     let may_gain_fields = is_non_exhaustive(item)
         || layout["has_stripped_fields"] == true
         || array_items(ids).any(Value::is_null);
-    let fields = scope
-        .api
-        .items(scope.crate_index, ids)
-        .filter(|field| !field.is_null());
+    let fields = scope.api.items(scope.crate_index, ids).filter(|field| !field.is_null());
     let fields = fields.map(|field| {
         format!(
             "{}: {}",
@@ -242,11 +221,7 @@ fn minimal_impl(mut scope: GenericScope<'_>, name: &str, inner: &Value) -> Strin
     }
     let head = format!(" {name} for Implementor<({},)>", types.join(", "));
     scope.parameters.extend(types);
-    format!(
-        "implement! {{ impl{} {{ {} }} }}",
-        scope.wrap_in_generics(&head),
-        items.join(" ")
-    )
+    format!("implement! {{ impl{} {{ {} }} }}", scope.wrap_in_generics(&head), items.join(" "))
 }
 
 fn method_stub(mut scope: GenericScope<'_>, name: &str, function: &Value) -> String {
@@ -257,8 +232,5 @@ fn method_stub(mut scope: GenericScope<'_>, name: &str, function: &Value) -> Str
     });
     let inputs = inputs.collect::<Vec<_>>().join(", ");
     let signature = format!("({inputs}){}", scope.format_return_type(&function["sig"]));
-    format!(
-        "fn {name}{} {{ any!() }}",
-        scope.wrap_in_generics(&signature)
-    )
+    format!("fn {name}{} {{ any!() }}", scope.wrap_in_generics(&signature))
 }

@@ -81,11 +81,8 @@ impl<'a> GenericScope<'a> {
 
     /// Gives a type or lifetime the bounds of a declaration.
     pub(super) fn add_bounds(&mut self, subject: &str, declaration: &Value) {
-        let bounds = self.format_bounds(
-            declaration
-                .get("bounds")
-                .unwrap_or(&declaration["outlives"]),
-        );
+        let bounds =
+            self.format_bounds(declaration.get("bounds").unwrap_or(&declaration["outlives"]));
         if !bounds.is_empty() {
             self.predicates.push(format!("{subject}: {bounds}"));
         }
@@ -111,11 +108,7 @@ impl<'a> GenericScope<'a> {
     }
 
     fn format_trait_bound(&mut self, bound: &Value) -> String {
-        let modifier = if bound["modifier"] == "maybe" {
-            "?"
-        } else {
-            ""
-        };
+        let modifier = if bound["modifier"] == "maybe" { "?" } else { "" };
         binder(bound) + modifier + &self.format_path(&bound["trait"])
     }
 
@@ -130,11 +123,9 @@ impl<'a> GenericScope<'a> {
                 elements => format!("({})", elements.join(", ")),
             },
             ("slice", element) => format!("[{}]", self.format_type(element)),
-            ("array", array) => format!(
-                "[{}; {}]",
-                self.format_type(&array["type"]),
-                str_or_empty(&array["len"])
-            ),
+            ("array", array) => {
+                format!("[{}; {}]", self.format_type(&array["type"]), str_or_empty(&array["len"]))
+            }
             ("borrowed_ref", reference) => self.format_reference(reference),
             ("dyn_trait", object) => {
                 let mut bounds: Vec<_> = array_items(&object["traits"])
@@ -152,17 +143,11 @@ impl<'a> GenericScope<'a> {
                 )
             }
             ("qualified_path", path) if path["trait"]["path"] == "" => {
-                format!(
-                    "{}::{}",
-                    self.format_type(&path["self_type"]),
-                    str_or_empty(&path["name"])
-                )
+                format!("{}::{}", self.format_type(&path["self_type"]), str_or_empty(&path["name"]))
             }
             ("qualified_path", path) => {
-                let (owner, trait_path) = (
-                    self.format_type(&path["self_type"]),
-                    self.format_path(&path["trait"]),
-                );
+                let (owner, trait_path) =
+                    (self.format_type(&path["self_type"]), self.format_path(&path["trait"]));
                 format!("<{owner} as {trait_path}>::{}", str_or_empty(&path["name"]))
             }
             ("impl_trait", bounds) => self.format_impl_trait(bounds),
@@ -174,11 +159,7 @@ impl<'a> GenericScope<'a> {
 
     fn format_reference(&mut self, reference: &Value) -> String {
         let target = self.format_type(&reference["type"]);
-        let mut_keyword = if reference["is_mutable"] == true {
-            "mut "
-        } else {
-            ""
-        };
+        let mut_keyword = if reference["is_mutable"] == true { "mut " } else { "" };
         let Some(lifetime) = reference["lifetime"].as_str() else {
             return format!("&{mut_keyword}{target}");
         };

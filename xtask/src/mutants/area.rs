@@ -29,10 +29,7 @@ static AREAS: [Area; 10] = [
 
 impl Area {
     const fn new(member: &'static str, folder: &'static str) -> Self {
-        Self {
-            crate_folder: member,
-            folder,
-        }
+        Self { crate_folder: member, folder }
     }
 
     /// Returns the name of the area's Cargo package.
@@ -47,21 +44,14 @@ impl Area {
 
     /// Returns the path prefix of the area's unit tests.
     pub(super) fn unit_test_prefix(&self) -> String {
-        let separator = if self.crate_folder == "scenario" {
-            ""
-        } else {
-            "::"
-        };
+        let separator = if self.crate_folder == "scenario" { "" } else { "::" };
         self.folder.replace('/', "::") + separator
     }
 
     /// The Cargo options that select the area's integration tests, if any.
     pub(super) fn integration_test_options(&self) -> &'static [&'static str] {
         match self.crate_folder {
-            "scenario" => &[
-                "--cargo-arg=--package=netsplit-model",
-                "--cargo-arg=--test=model",
-            ],
+            "scenario" => &["--cargo-arg=--package=netsplit-model", "--cargo-arg=--test=model"],
             _ => &[],
         }
     }
@@ -72,15 +62,11 @@ impl Area {
     }
 
     fn contains_path(&self, path: &str) -> bool {
-        path.strip_prefix(self.folder)
-            .is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
+        path.strip_prefix(self.folder).is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
     }
 
     fn all_files(&'static self) -> FileSet {
-        FileSet {
-            area: self,
-            glob: format!("{}{}/**/*.rs", self.source_folder(), self.folder),
-        }
+        FileSet { area: self, glob: format!("{}{}/**/*.rs", self.source_folder(), self.folder) }
     }
 }
 
@@ -110,26 +96,20 @@ pub(super) fn resolve_selectors(selectors: &[String]) -> TaskResult<Vec<FileSet>
     if selectors.is_empty() {
         return Ok(AREAS.iter().map(Area::all_files).collect());
     }
-    let parts: TaskResult<Vec<Vec<FileSet>>> = selectors
-        .iter()
-        .map(|selector| resolve_selector(selector))
-        .collect();
+    let parts: TaskResult<Vec<Vec<FileSet>>> =
+        selectors.iter().map(|selector| resolve_selector(selector)).collect();
     Ok(parts?.into_iter().flatten().collect())
 }
 
 /// Resolves one selector to an area and its nested areas, or to a folder or file within an area.
 fn resolve_selector(selector: &str) -> TaskResult<Vec<FileSet>> {
     let relative_path = |area: &Area| {
-        selector
-            .strip_prefix(&area.source_folder())
-            .filter(|path| area.contains_path(path))
+        selector.strip_prefix(&area.source_folder()).filter(|path| area.contains_path(path))
     };
     let path = AREAS.iter().find_map(relative_path).unwrap_or(selector);
     let path = path.trim_end_matches('/');
     if let Some(parent_area) = AREAS.iter().find(|area| area.folder == path) {
-        let areas = AREAS
-            .iter()
-            .filter(|area| parent_area.contains_path(area.folder));
+        let areas = AREAS.iter().filter(|area| parent_area.contains_path(area.folder));
         return Ok(areas.map(Area::all_files).collect());
     }
     let area = AREAS.iter().find(|area| area.contains_path(path));
@@ -142,10 +122,7 @@ fn resolve_selector(selector: &str) -> TaskResult<Vec<FileSet>> {
 
 fn unknown_area_error(selector: &str) -> String {
     let folders: Vec<&str> = AREAS.iter().map(|area| area.folder).collect();
-    format!(
-        "`{selector}` is neither one of {} nor lies in one of them",
-        folders.join(", ")
-    )
+    format!("`{selector}` is neither one of {} nor lies in one of them", folders.join(", "))
 }
 
 #[cfg(test)]
@@ -178,11 +155,7 @@ mod tests {
                 "core/checker/src/verdicts/linearizability/memo.rs",
             ),
         ] {
-            assert_eq!(
-                files(selector),
-                [(area, expected.to_string())],
-                "{selector}"
-            );
+            assert_eq!(files(selector), [(area, expected.to_string())], "{selector}");
         }
     }
 
@@ -200,10 +173,7 @@ mod tests {
     #[test]
     fn nested_areas_are_not_mutated_twice() {
         let parts = resolve_selector("verdicts").expect("it is an area");
-        let options: Vec<_> = parts
-            .iter()
-            .map(|part| part.file_options().join(" "))
-            .collect();
+        let options: Vec<_> = parts.iter().map(|part| part.file_options().join(" ")).collect();
         let nested_glob = "core/checker/src/verdicts/linearizability/**/*.rs";
         let parent_options =
             format!("--file core/checker/src/verdicts/**/*.rs --exclude {nested_glob}");

@@ -52,21 +52,13 @@ impl MutantCounts {
     pub(super) fn after_second_pass(self, missed: usize) -> Self {
         let missed = missed as f64;
         let caught = self.caught + self.missed - missed;
-        Self {
-            caught,
-            missed,
-            ..self
-        }
+        Self { caught, missed, ..self }
     }
 
     /// The mutation score: the ratio of caught mutants among those that compile.
     pub(super) fn score(&self) -> f64 {
         let viable = self.caught + self.missed;
-        if viable == 0.0 {
-            1.0
-        } else {
-            self.caught / viable
-        }
+        if viable == 0.0 { 1.0 } else { self.caught / viable }
     }
 
     /// The counts as a sentence.
@@ -86,11 +78,7 @@ mod tests {
     use super::*;
     use serde_json::json;
 
-    const FIRST_PASS: MutantCounts = MutantCounts {
-        caught: 8.0,
-        missed: 2.0,
-        unviable: 10.0,
-    };
+    const FIRST_PASS: MutantCounts = MutantCounts { caught: 8.0, missed: 2.0, unviable: 10.0 };
 
     #[test]
     fn a_timed_out_mutant_counts_as_caught() {

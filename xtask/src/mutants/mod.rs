@@ -65,11 +65,7 @@ fn test_file_set(part: &FileSet, program: &Path, shard: Option<&str>) -> TaskRes
         // `netsplit-scenario` is so large that optimising it for each mutant would take longer than running the tests.
         opt_level: u8::from(part.area.package() != "netsplit-scenario"),
         workspace_root: &workspace_root,
-        selection_options: shard_options
-            .into_iter()
-            .flatten()
-            .map(String::from)
-            .collect(),
+        selection_options: shard_options.into_iter().flatten().map(String::from).collect(),
         test_arguments: &[&area_tests, "--", "--skip", SLOW_TEST_FILTER],
     };
     let output = quick_pass.run(part, program)?;
@@ -83,11 +79,8 @@ fn test_file_set(part: &FileSet, program: &Path, shard: Option<&str>) -> TaskRes
         opt_level: 1,
         workspace_root: &workspace_root,
         // Unlike `--test-workspace`, this also widens the baseline run, from which the timeout is derived.
-        selection_options: [
-            name_filters(&quick_survivors),
-            vec!["--cargo-arg=--workspace".into()],
-        ]
-        .concat(),
+        selection_options: [name_filters(&quick_survivors), vec!["--cargo-arg=--workspace".into()]]
+            .concat(),
         test_arguments: &[["--"].as_slice(), WITH_SLOW_TESTS.as_slice()].concat(),
     };
     let output = thorough_pass.run(part, program)?;
@@ -113,11 +106,7 @@ struct Pass<'a> {
 impl Pass<'_> {
     /// Runs cargo-mutants and returns the folder with its results.
     fn run(&self, part: &FileSet, program: &Path) -> TaskResult<PathBuf> {
-        println!(
-            "\n== {}, tests: {}",
-            part.glob,
-            self.test_arguments.join(" ")
-        );
+        println!("\n== {}, tests: {}", part.glob, self.test_arguments.join(" "));
         let output = self.workspace_root.join(self.name).join(part.area.name());
         fs::create_dir_all(&output)
             .map_err(|cause| format!("{} cannot be written: {cause}", output.display()))?;
@@ -137,12 +126,8 @@ impl Pass<'_> {
 
     fn command(&self, part: &FileSet, program: &Path, output: &Path) -> Command {
         let mut cargo = command(&program.to_string_lossy(), ["mutants", "--in-place"]);
-        cargo
-            .current_dir(self.workspace_root)
-            .env_remove("CARGO_TARGET_DIR");
-        cargo
-            .args(["--package", &part.area.package()])
-            .args(FAST_BUILD_OPTIONS);
+        cargo.current_dir(self.workspace_root).env_remove("CARGO_TARGET_DIR");
+        cargo.args(["--package", &part.area.package()]).args(FAST_BUILD_OPTIONS);
         cargo.args(part.area.integration_test_options());
         cargo.args(
             workspace_copy::opt_level_options(self.opt_level)
@@ -150,9 +135,7 @@ impl Pass<'_> {
         );
         cargo.args(["--minimum-test-timeout", MIN_TIMEOUT_SECS]);
         cargo.arg("--output").arg(output);
-        cargo
-            .args(part.file_options())
-            .args(&self.selection_options);
+        cargo.args(part.file_options()).args(&self.selection_options);
         cargo.arg("--").args(self.test_arguments);
         cargo
     }
@@ -167,9 +150,7 @@ fn read_missed_names(file: &Path) -> TaskResult<Vec<String>> {
 
 /// The options that select mutants by name.
 fn name_filters(names: &[String]) -> Vec<String> {
-    let options = names
-        .iter()
-        .map(|name| ["--re".to_string(), exact_regex(name)]);
+    let options = names.iter().map(|name| ["--re".to_string(), exact_regex(name)]);
     options.flatten().collect()
 }
 

@@ -51,15 +51,9 @@ fn copy_workspace(
         }
         copy_folder(&checkout.join(folder), &destination)?;
     }
-    fs::copy(
-        checkout.join("Cargo.lock"),
-        workspace_root.join("Cargo.lock"),
-    )?;
+    fs::copy(checkout.join("Cargo.lock"), workspace_root.join("Cargo.lock"))?;
     let workspace = fs::read_to_string(checkout.join("Cargo.toml"))?;
-    fs::write(
-        workspace_root.join("Cargo.toml"),
-        manifest_with_members(members, &workspace),
-    )
+    fs::write(workspace_root.join("Cargo.toml"), manifest_with_members(members, &workspace))
 }
 
 fn copy_folder(from: &Path, to: &Path) -> io::Result<()> {
@@ -105,9 +99,7 @@ mod tests {
     #[test]
     fn every_core_crate_is_listed() {
         let entries = fs::read_dir(paths::root().join("core")).expect("it is readable");
-        let crates = entries
-            .flatten()
-            .filter(|entry| entry.path().join("Cargo.toml").exists());
+        let crates = entries.flatten().filter(|entry| entry.path().join("Cargo.toml").exists());
         let mut actual: Vec<_> = crates.map(|entry| entry.file_name()).collect();
         actual.push("core".into());
         actual.sort();

@@ -11,30 +11,19 @@ pub(crate) fn install(packages: &[&str], description: &str) -> TaskResult {
     static REFRESHED: OnceLock<TaskResult> = OnceLock::new();
     let names = packages.join(" ");
     if !is_on_path("apt-get") {
-        return Err(format!(
-            "{description} is missing: install it, then run this command again"
-        ));
+        return Err(format!("{description} is missing: install it, then run this command again"));
     }
-    let commands = [
-        "apt-get update".to_owned(),
-        format!("apt-get install {names}"),
-    ];
+    let commands = ["apt-get update".to_owned(), format!("apt-get install {names}")];
     let root_access = root::obtain(&format!("{description} is missing"), &commands)?;
     let apt_get = |subcommand: &str| {
         let mut apt = root_access.command("env");
-        apt.args([
-            "DEBIAN_FRONTEND=noninteractive",
-            "apt-get",
-            subcommand,
-            "--quiet=2",
-        ]);
+        apt.args(["DEBIAN_FRONTEND=noninteractive", "apt-get", subcommand, "--quiet=2"]);
         apt
     };
     let refresh = || run(&mut apt_get("update"), "Is the package archive reachable?");
     REFRESHED.get_or_init(refresh).clone()?;
     println!("installing {names}, under a minute, once");
     let mut apt = apt_get("install");
-    apt.args(["--yes", "--no-install-recommends"])
-        .args(packages);
+    apt.args(["--yes", "--no-install-recommends"]).args(packages);
     run(&mut apt, &format!("Install {description} another way."))
 }

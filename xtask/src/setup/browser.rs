@@ -24,12 +24,8 @@ pub(crate) const FLAGS: [&str; 7] = [
     "--disable-quic",
 ];
 
-const CHROME_NAMES: [&str; 4] = [
-    "chromium",
-    "google-chrome",
-    "google-chrome-stable",
-    "chromium-browser",
-];
+const CHROME_NAMES: [&str; 4] =
+    ["chromium", "google-chrome", "google-chrome-stable", "chromium-browser"];
 
 const CHROME_INSTALL_PATHS: [&str; 3] = [
     "Applications/Google Chrome.app/Contents/MacOS/Google Chrome",
@@ -56,21 +52,15 @@ pub(crate) fn install_without_driver() -> TaskResult<PathBuf> {
         paths::find_on_path(SHELL).ok_or_else(|| format!("{SHELL} is not on PATH: set CHROME"))
     };
     let existing_path = path_from_env("CHROME").or_else(|| paths::find_on_path(SHELL));
-    existing_path
-        .or_else(find_chrome)
-        .map_or_else(install_shell, Ok)
+    existing_path.or_else(find_chrome).map_or_else(install_shell, Ok)
 }
 
 /// Chrome or Chromium: on the search path, or in the folders that installers use on macOS and Windows.
 fn find_chrome() -> Option<PathBuf> {
     let variables = ["HOME", "PROGRAMFILES", "PROGRAMFILES(X86)", "LOCALAPPDATA"];
-    let roots = variables
-        .into_iter()
-        .filter_map(env::var_os)
-        .map(PathBuf::from);
-    let mut files = roots
-        .chain(["/".into()])
-        .flat_map(|root| CHROME_INSTALL_PATHS.map(|file| root.join(file)));
+    let roots = variables.into_iter().filter_map(env::var_os).map(PathBuf::from);
+    let mut files =
+        roots.chain(["/".into()]).flat_map(|root| CHROME_INSTALL_PATHS.map(|file| root.join(file)));
     let on_path = CHROME_NAMES.into_iter().find_map(paths::find_on_path);
     on_path.or_else(|| files.find(|file| file.is_file()))
 }
@@ -110,9 +100,7 @@ fn find_browser() -> Option<Browser> {
 }
 
 fn path_from_env(variable: &str) -> Option<PathBuf> {
-    env::var_os(variable)
-        .map(PathBuf::from)
-        .filter(|file| file.is_file())
+    env::var_os(variable).map(PathBuf::from).filter(|file| file.is_file())
 }
 
 /// Finds the driver on GitHub-hosted runners, which set `CHROMEWEBDRIVER` to the folder of the driver that matches their Chrome.

@@ -182,19 +182,12 @@ impl CargoTool {
     }
 
     fn compile(&self) -> TaskResult {
-        let Self {
-            package,
-            version,
-            compile_minutes: minutes,
-            ..
-        } = self;
+        let Self { package, version, compile_minutes: minutes, .. } = self;
         println!("compiling {package} {version}, about {minutes} minutes, once");
         let scratch = paths::cache()?.join("build").join(self.name);
         let mut cargo = command("cargo", ["install", package, "--version", version]);
         cargo.args(self.install_options);
-        cargo
-            .arg("--root")
-            .arg(paths::tool_folder(self.name, self.version)?);
+        cargo.arg("--root").arg(paths::tool_folder(self.name, self.version)?);
         cargo.arg("--target-dir").arg(&scratch);
         // These tools run for seconds, so full optimisation would cost more time than it saves.
         cargo.env("CARGO_PROFILE_RELEASE_OPT_LEVEL", "1");

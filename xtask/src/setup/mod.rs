@@ -93,21 +93,14 @@ pub(crate) fn for_fidelity() -> TaskResult {
         ("etcd", "etcd-server"),
         ("redis-server", "redis-server"),
     ];
-    let mut missing_servers = servers
-        .into_iter()
-        .filter(|(program, _)| !is_on_path(program));
+    let mut missing_servers = servers.into_iter().filter(|(program, _)| !is_on_path(program));
     missing_servers.try_for_each(|(_, package)| apt::install(&[package], package))
 }
 
 /// Returns Consul's path, installing it from conda-forge if possible, because Debian does not package it.
 pub(crate) fn install_consul() -> Option<PathBuf> {
-    let program = generators::install_with_conda("consul", "1.7.3")
-        .ok()?
-        .join("consul");
-    program
-        .exists()
-        .then_some(program)
-        .or_else(|| paths::find_on_path("consul"))
+    let program = generators::install_with_conda("consul", "1.7.3").ok()?.join("consul");
+    program.exists().then_some(program).or_else(|| paths::find_on_path("consul"))
 }
 
 /// Installs Valgrind, which counts instructions.
@@ -130,15 +123,9 @@ pub(crate) fn for_audit() -> TaskResult<PathBuf> {
 
 /// Folders of the pinned tools, to be put first on the search path.
 pub(crate) fn tool_folders() -> TaskResult<Vec<PathBuf>> {
-    let tools = [
-        &cargo_tools::TRUNK,
-        &cargo_tools::WASM_BINDGEN,
-        &cargo_tools::BINDGEN_ONLY,
-    ];
-    let mut folders: Vec<PathBuf> = tools
-        .into_iter()
-        .map(cargo_tools::CargoTool::bin_folder)
-        .collect::<TaskResult<_>>()?;
+    let tools = [&cargo_tools::TRUNK, &cargo_tools::WASM_BINDGEN, &cargo_tools::BINDGEN_ONLY];
+    let mut folders: Vec<PathBuf> =
+        tools.into_iter().map(cargo_tools::CargoTool::bin_folder).collect::<TaskResult<_>>()?;
     folders.push(npm::wasm_opt_folder()?);
     Ok(folders)
 }

@@ -21,24 +21,12 @@ pub(crate) fn install_wasm_opt() -> TaskResult {
     fs::create_dir_all(&folder)
         .map_err(|cause| format!("{} cannot be made: {cause}", folder.display()))?;
     let package = format!("binaryen@{BINARYEN_VERSION}");
-    run_npm(
-        &[
-            "install",
-            "--no-save",
-            "--no-package-lock",
-            "--prefix",
-            ".",
-            &package,
-        ],
-        folder,
-    )
+    run_npm(&["install", "--no-save", "--no-package-lock", "--prefix", ".", &package], folder)
 }
 
 /// Folder of the installed optimiser.
 pub(crate) fn wasm_opt_folder() -> TaskResult<PathBuf> {
-    Ok(paths::tool_folder("binaryen", BINARYEN_VERSION)?
-        .join("node_modules")
-        .join(".bin"))
+    Ok(paths::tool_folder("binaryen", BINARYEN_VERSION)?.join("node_modules").join(".bin"))
 }
 
 /// Installs the text editor and its bundler.

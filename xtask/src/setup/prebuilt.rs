@@ -107,10 +107,7 @@ mod tests {
         let (tool, archive) = (folder.join("greet-1"), folder.join("greet.tar.gz"));
         fs::create_dir(&tool).expect("the folder is empty");
         fs::write(tool.join("greet"), script).expect("the folder is there");
-        succeeds_within(
-            command("chmod", ["+x"]).arg(tool.join("greet")),
-            DOWNLOAD_TIMEOUT,
-        );
+        succeeds_within(command("chmod", ["+x"]).arg(tool.join("greet")), DOWNLOAD_TIMEOUT);
         let mut tar = command("tar", ["-czf"]);
         tar.arg(&archive).arg("-C").arg(&folder).arg("greet-1");
         assert!(succeeds_within(&mut tar, DOWNLOAD_TIMEOUT));
@@ -167,11 +164,8 @@ mod tests {
         let folder = create_scratch_folder("other");
         let digest = sha256(b"another file");
         assert!(
-            !release(
-                serve_once(build_archive("is-silent", "#!/bin/sh\n")),
-                digest
-            )
-            .install(&folder, "greet")
+            !release(serve_once(build_archive("is-silent", "#!/bin/sh\n")), digest)
+                .install(&folder, "greet")
         );
         assert!(!folder.exists());
     }

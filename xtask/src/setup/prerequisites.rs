@@ -11,20 +11,12 @@ const MIN_NODE_VERSION: u32 = 20;
 /// Checks the prerequisites for building the web page. The error lists every missing program.
 pub(super) fn check_for_page() -> TaskResult {
     let has_wasm = is_on_path("rustup") || toolchain::wasm_toolchain().is_some();
-    fail_if_missing(&missing_programs(
-        has_wasm,
-        node_version().as_deref(),
-        is_on_path("npm"),
-    ))
+    fail_if_missing(&missing_programs(has_wasm, node_version().as_deref(), is_on_path("npm")))
 }
 
 /// Checks the prerequisites for installing npm packages.
 pub(super) fn check_for_npm() -> TaskResult {
-    fail_if_missing(&missing_programs(
-        true,
-        node_version().as_deref(),
-        is_on_path("npm"),
-    ))
+    fail_if_missing(&missing_programs(true, node_version().as_deref(), is_on_path("npm")))
 }
 
 fn node_version() -> Option<String> {
@@ -68,11 +60,7 @@ mod tests {
     #[test]
     fn one_error_names_every_missing_program() {
         let error = fail_if_missing(&missing_programs(false, None, false)).unwrap_err();
-        for expected in [
-            "https://rustup.rs",
-            "Node 20 or newer; found none",
-            "- npm.",
-        ] {
+        for expected in ["https://rustup.rs", "Node 20 or newer; found none", "- npm."] {
             assert!(error.contains(expected), "{error}");
         }
     }
@@ -80,10 +68,7 @@ mod tests {
     #[test]
     fn node_versions_are_compared_as_numbers() {
         for version in ["v20.0.0", "v24.1.0", "v100.0.0"] {
-            assert_eq!(
-                fail_if_missing(&missing_programs(true, Some(version), true)),
-                Ok(())
-            );
+            assert_eq!(fail_if_missing(&missing_programs(true, Some(version), true)), Ok(()));
         }
         for version in ["v18.19.0", "v8.17.0", "unknown"] {
             let error = fail_if_missing(&missing_programs(true, Some(version), true)).unwrap_err();

@@ -46,9 +46,5 @@ pub(super) fn install(name: &str, requirements: &str) -> TaskResult<PathBuf> {
 
 /// The interpreter of a virtual environment.
 pub(crate) fn interpreter_path(environment: &Path) -> PathBuf {
-    environment.join(if cfg!(windows) {
-        "Scripts/python.exe"
-    } else {
-        "bin/python"
-    })
+    environment.join(if cfg!(windows) { "Scripts/python.exe" } else { "bin/python" })
 }

@@ -39,10 +39,8 @@ pub(crate) fn install() -> TaskResult {
 
 fn try_rustup_add() -> bool {
     println!("adding {WASM_TARGET} to the Rust toolchain, once");
-    succeeds_within(
-        &mut command("rustup", ["target", "add", WASM_TARGET]),
-        DOWNLOAD_TIMEOUT,
-    ) && wasm_toolchain().is_some()
+    succeeds_within(&mut command("rustup", ["target", "add", WASM_TARGET]), DOWNLOAD_TIMEOUT)
+        && wasm_toolchain().is_some()
 }
 
 fn install_debian_rust() -> TaskResult {
@@ -64,9 +62,7 @@ fn linker_package() -> TaskResult<String> {
 }
 
 fn llvm_major(version: &str) -> Option<&str> {
-    let line = version
-        .lines()
-        .find_map(|line| line.strip_prefix("LLVM version: "))?;
+    let line = version.lines().find_map(|line| line.strip_prefix("LLVM version: "))?;
     line.split('.').next()
 }
 
@@ -79,12 +75,8 @@ fn compile_library() -> TaskResult {
     cargo.args(["build", "--release", "--target", WASM_TARGET]);
     // Browser tests need the `test` crate, and link-time optimisation of the page needs embedded bitcode.
     cargo.arg("-Zbuild-std=std,panic_abort,panic_unwind,proc_macro,test");
-    cargo
-        .env("RUSTC_BOOTSTRAP", "1")
-        .env("RUSTFLAGS", "-Cembed-bitcode=yes");
-    cargo
-        .env("CARGO_TARGET_DIR", scratch.join("target"))
-        .current_dir(&scratch);
+    cargo.env("RUSTC_BOOTSTRAP", "1").env("RUSTFLAGS", "-Cembed-bitcode=yes");
+    cargo.env("CARGO_TARGET_DIR", scratch.join("target")).current_dir(&scratch);
     run(&mut cargo, "Is the crates registry reachable?")?;
     install_library(&scratch)?;
     let _ = fs::remove_dir_all(scratch);
@@ -100,24 +92,15 @@ fn write_empty_crate(folder: &Path) -> std::io::Result<()> {
 }
 
 fn install_library(scratch: &Path) -> TaskResult {
-    let library_folder = Toolchain::Debian
-        .wasm_library_folder()
-        .ok_or("Debian's rustc does not run")?;
+    let library_folder =
+        Toolchain::Debian.wasm_library_folder().ok_or("Debian's rustc does not run")?;
     let stamp = scratch.join(STAMP_FILE);
     fs::write(&stamp, Toolchain::Debian.version().unwrap_or_default())
         .map_err(|cause| format!("{} cannot be written: {cause}", stamp.display()))?;
-    let files = library_files(
-        &scratch
-            .join("target")
-            .join(WASM_TARGET)
-            .join("release")
-            .join("deps"),
-    )?;
-    let sources: Vec<_> = files
-        .iter()
-        .chain([&stamp])
-        .map(|file| format!("'{}'", file.display()))
-        .collect();
+    let files =
+        library_files(&scratch.join("target").join(WASM_TARGET).join("release").join("deps"))?;
+    let sources: Vec<_> =
+        files.iter().chain([&stamp]).map(|file| format!("'{}'", file.display())).collect();
     let copy = format!("cp {}", sources.join(" "));
     let commands = ["rm -rf", "mkdir -p", &copy]
         .map(|prefix| format!("{prefix} '{}'", library_folder.display()));
@@ -127,22 +110,9 @@ fn install_library(scratch: &Path) -> TaskResult {
     )?;
     let advice = "Run `cargo xtask setup` as a user who may write there.";
     // The library of an older compiler must not stay beside the new one.
-    run(
-        root_access.command("rm").arg("-rf").arg(&library_folder),
-        advice,
-    )?;
-    run(
-        root_access.command("mkdir").arg("-p").arg(&library_folder),
-        advice,
-    )?;
-    run(
-        root_access
-            .command("cp")
-            .args(files)
-            .arg(stamp)
-            .arg(&library_folder),
-        advice,
-    )
+    run(root_access.command("rm").arg("-rf").arg(&library_folder), advice)?;
+    run(root_access.command("mkdir").arg("-p").arg(&library_folder), advice)?;
+    run(root_access.command("cp").args(files).arg(stamp).arg(&library_folder), advice)
 }
 
 fn library_files(folder: &Path) -> TaskResult<Vec<PathBuf>> {
@@ -153,12 +123,9 @@ fn library_files(folder: &Path) -> TaskResult<Vec<PathBuf>> {
 }
 
 fn is_library(file: &Path) -> bool {
-    let is_empty_crate = file
-        .file_stem()
-        .is_some_and(|name| name.to_string_lossy().starts_with("libempty-"));
-    file.extension()
-        .is_some_and(|extension| extension == "rlib")
-        && !is_empty_crate
+    let is_empty_crate =
+        file.file_stem().is_some_and(|name| name.to_string_lossy().starts_with("libempty-"));
+    file.extension().is_some_and(|extension| extension == "rlib") && !is_empty_crate
 }
 
 #[cfg(test)]
@@ -167,10 +134,7 @@ mod tests {
 
     #[test]
     fn the_linker_version_matches_the_llvm_of_rustc() {
-        assert_eq!(
-            llvm_major("rustc 1.96.0\nrelease: 1.96.0\nLLVM version: 22.1.8\n"),
-            Some("22")
-        );
+        assert_eq!(llvm_major("rustc 1.96.0\nrelease: 1.96.0\nLLVM version: 22.1.8\n"), Some("22"));
         assert_eq!(llvm_major("rustc 1.96.0"), None);
     }
 

@@ -85,19 +85,12 @@ const DRIVER_TIMEOUT: &str = "60";
 const FUZZ_SECONDS: u64 = 600;
 
 /// The environment variables that `--full` sets.
-const FULL_TEST_ENV: [(&str, &str); 3] = [
-    ("NETSPLIT_SEEDS", "100"),
-    ("NETSPLIT_HISTORIES", "100000"),
-    ("NETSPLIT_FULL", "1"),
-];
+const FULL_TEST_ENV: [(&str, &str); 3] =
+    [("NETSPLIT_SEEDS", "100"), ("NETSPLIT_HISTORIES", "100000"), ("NETSPLIT_FULL", "1")];
 
 /// Runs the stages in order. A failure does not stop the later ones.
 pub(crate) fn test(options: &Options) -> TaskResult {
-    let run = TestRun {
-        options,
-        serve_build: OnceLock::new(),
-        release_build: OnceLock::new(),
-    };
+    let run = TestRun { options, serve_build: OnceLock::new(), release_build: OnceLock::new() };
     let stages = options.stages();
     let needs_site = stages.contains(&Stage::Journeys) || stages.contains(&Stage::E2e);
     // Set-up may prompt for `sudo`, so it runs before the long builds.
@@ -123,9 +116,7 @@ pub(crate) fn test(options: &Options) -> TaskResult {
 
 impl Options {
     fn builds_native_tests(&self) -> bool {
-        self.stages()
-            .iter()
-            .any(|stage| matches!(stage, Stage::Native | Stage::Slow))
+        self.stages().iter().any(|stage| matches!(stage, Stage::Native | Stage::Slow))
     }
 
     fn stages(&self) -> Vec<Stage> {
@@ -180,18 +171,10 @@ impl TestRun<'_> {
     fn test_webkit(&self) -> TaskResult {
         setup::for_webkit()?;
         let mut node = command("node", ["--test-reporter=spec"]);
-        node.args(
-            self.options
-                .only
-                .iter()
-                .map(|name| format!("--test-name-pattern={name}")),
-        )
-        .arg("tests/e2e/webkit/tests.mjs")
-        .envs(full_test_env(self.options.full))
-        .env(
-            "NETSPLIT_DIST",
-            self.build_site_once(OptimisationScope::Everything)?,
-        );
+        node.args(self.options.only.iter().map(|name| format!("--test-name-pattern={name}")))
+            .arg("tests/e2e/webkit/tests.mjs")
+            .envs(full_test_env(self.options.full))
+            .env("NETSPLIT_DIST", self.build_site_once(OptimisationScope::Everything)?);
         run_step(&mut node, "Run one test with `--only <name>`.")
     }
 
@@ -202,9 +185,7 @@ impl TestRun<'_> {
             (&self.serve_build, paths::target().join("tested-site"))
         };
         let reuses_tests = self.options.builds_native_tests();
-        build_result
-            .get_or_init(|| build::build_site(optimised, &folder, reuses_tests))
-            .clone()?;
+        build_result.get_or_init(|| build::build_site(optimised, &folder, reuses_tests)).clone()?;
         Ok(folder)
     }
 
@@ -240,17 +221,11 @@ impl TestRun<'_> {
             node.env("NETSPLIT_RELEASE", "1");
         }
         let name_filter = self.options.only.as_ref();
-        if name_filter.map_or(matches!(tier, "rest" | "all"), |name| {
-            name.starts_with("posts")
-        }) {
+        if name_filter.map_or(matches!(tier, "rest" | "all"), |name| name.starts_with("posts")) {
             node.env("NETSPLIT_PROGRAMS", self.posts_search_path()?);
         }
         // The test of `serve` runs the site generator.
-        node.envs(
-            self.options
-                .builds_native_tests()
-                .then_some(("NETSPLIT_BESIDE_TESTS", "1")),
-        );
+        node.envs(self.options.builds_native_tests().then_some(("NETSPLIT_BESIDE_TESTS", "1")));
         node.args(&self.options.only)
             .envs(full_test_env(self.options.full))
             .env_remove("FIREFOX")
@@ -271,11 +246,7 @@ fn full_test_env(full: bool) -> impl Iterator<Item = (&'static str, &'static str
 /// Runs the web page's browser tests. They use the same profile and features as `serve`, so only the tests need compiling.
 fn test_page() -> TaskResult {
     let mut cargo = browser_cargo_command("test")?;
-    cargo.args([
-        "--profile=serve",
-        "--package=netsplit-web",
-        "--test=browser",
-    ]);
+    cargo.args(["--profile=serve", "--package=netsplit-web", "--test=browser"]);
     run_step(&mut cargo, "The tests are in web/tests/browser.rs.")
 }
 
@@ -313,16 +284,10 @@ pub(crate) fn browser_cargo_command(subcommand: &str) -> TaskResult<Command> {
     let browser = setup::for_browser_tests()?;
     let mut cargo = toolchain::page_command("cargo")?;
     cargo.args([subcommand, "--target", WASM_TARGET]);
-    cargo.env(
-        "CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER",
-        "wasm-bindgen-test-runner",
-    );
+    cargo.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", "wasm-bindgen-test-runner");
     cargo.env("WASM_BINDGEN_USE_BROWSER", "1");
     cargo.env("CHROMEDRIVER", &browser.driver);
-    cargo.env(
-        "WASM_BINDGEN_TEST_WEBDRIVER_JSON",
-        write_capabilities(&browser)?,
-    );
+    cargo.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", write_capabilities(&browser)?);
     cargo.env("WASM_BINDGEN_TEST_TIMEOUT", BROWSER_TEST_TIMEOUT);
     cargo.env("WASM_BINDGEN_TEST_DRIVER_TIMEOUT", DRIVER_TIMEOUT);
     Ok(cargo)

@@ -10,13 +10,8 @@ use std::process::Command;
 const FAILURE_ADVICE: &str = "A failing test prints its seed or its input: run it alone with `cargo test NAME -- --include-ignored`.";
 
 /// The packages with tests that are not default members. The growth tests have their own stage.
-const NON_DEFAULT_PACKAGES: [&str; 5] = [
-    "netsplit-site",
-    "netsplit-tools",
-    "netsplit-web",
-    "netsplit-worker",
-    "netsplit-xtask",
-];
+const NON_DEFAULT_PACKAGES: [&str; 5] =
+    ["netsplit-site", "netsplit-tools", "netsplit-web", "netsplit-worker", "netsplit-xtask"];
 
 /// Name filters for tests that are marked `#[ignore]` for a reason other than being slow.
 const FREEZE_TESTS: &str = "compatibility::freeze::";
@@ -61,17 +56,10 @@ pub(super) fn run_non_default_tests(full: bool) -> TaskResult {
     }
     let data = paths::shared_data();
     if !data.is_dir() {
-        println!(
-            "\nskipped: the `shared_data` tests, because {} does not exist",
-            data.display()
-        );
+        println!("\nskipped: the `shared_data` tests, because {} does not exist", data.display());
         slow_tests.args(["--skip", SHARED_DATA_TESTS]);
     }
-    check_all(
-        [other_packages, slow_tests]
-            .iter_mut()
-            .map(|tests| run_step(tests, FAILURE_ADVICE)),
-    )
+    check_all([other_packages, slow_tests].iter_mut().map(|tests| run_step(tests, FAILURE_ADVICE)))
 }
 
 fn has_nextest() -> bool {
@@ -98,10 +86,7 @@ mod tests {
     fn packages_with_features(selection: &[&str]) -> BTreeSet<String> {
         let mut tree = command("cargo", ["tree", "--prefix=none", "--format={p} [{f}]"]);
         let lines = stdout_of(tree.args(selection)).expect("cargo tree runs");
-        lines
-            .lines()
-            .map(|line| line.trim_end_matches(" (*)").to_owned())
-            .collect()
+        lines.lines().map(|line| line.trim_end_matches(" (*)").to_owned()).collect()
     }
 
     #[test]
@@ -118,10 +103,7 @@ mod tests {
     fn every_package_is_tested_in_some_stage() {
         let members = &packages_with_features(&["--workspace", "--depth=0"])
             - &packages_with_features(&["--depth=0"]);
-        let mut names: Vec<_> = members
-            .iter()
-            .filter_map(|line| line.split(' ').next())
-            .collect();
+        let mut names: Vec<_> = members.iter().filter_map(|line| line.split(' ').next()).collect();
         names.retain(|name| !["netsplit-growth", "netsplit-python"].contains(name));
         assert_eq!(names, NON_DEFAULT_PACKAGES);
     }

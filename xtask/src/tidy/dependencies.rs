@@ -4,17 +4,7 @@ use super::Finding;
 
 /// Manifests under each folder must not list these crates.
 pub(super) const BANNED_CRATES: [(&str, &[&str]); 2] = [
-    (
-        "core/",
-        &[
-            "getrandom",
-            "wasm-bindgen",
-            "web-sys",
-            "js-sys",
-            "yew",
-            "rand",
-        ],
-    ),
+    ("core/", &["getrandom", "wasm-bindgen", "web-sys", "js-sys", "yew", "rand"]),
     ("picture/", &["wasm-bindgen", "web-sys", "js-sys", "yew"]),
 ];
 

@@ -16,9 +16,7 @@ const SEPARATOR: &[&str] = &[":", ":"];
 /// The module path of a file, crate name first. `None` for tests, crate roots and deprecated aliases.
 pub(super) fn module(path: &str) -> Option<Vec<String>> {
     let (folder, file) = path.split_once("/src/")?;
-    let name = folder
-        .strip_prefix("core/")
-        .or((folder == "core").then_some(folder))?;
+    let name = folder.strip_prefix("core/").or((folder == "core").then_some(folder))?;
     let file = file.strip_suffix(".rs")?;
     let segments = file.strip_suffix("/mod").unwrap_or(file).split('/');
     let mut module_path = vec![format!("netsplit_{name}").replace(SCENARIO_CRATE, MODEL_CRATE)];
@@ -46,9 +44,7 @@ fn collect_imports(mut tokens: &[Token], importer: &[String], paths: &mut Vec<Ve
             && PATH_ROOTS.contains(&first.text.as_str())
         {
             paths.extend(
-                expand_use_tree(tokens)
-                    .iter()
-                    .filter_map(|path| absolute_path(importer, path)),
+                expand_use_tree(tokens).iter().filter_map(|path| absolute_path(importer, path)),
             );
             tokens = rest;
             while let Some([_segment, rest @ ..]) = strip_prefix(tokens, SEPARATOR) {
@@ -79,10 +75,7 @@ pub(super) fn expand_use_tree(tokens: &[Token]) -> Vec<Vec<&str>> {
 
 /// The absolute form of a path that begins with one of `PATH_ROOTS`.
 fn absolute_path(importer: &[String], path: &[&str]) -> Option<Vec<String>> {
-    let path: Vec<_> = path
-        .iter()
-        .map(|word| word.replace(SCENARIO_CRATE, MODEL_CRATE))
-        .collect();
+    let path: Vec<_> = path.iter().map(|word| word.replace(SCENARIO_CRATE, MODEL_CRATE)).collect();
     let super_count = path.iter().take_while(|word| *word == "super").count();
     let rest = path.get(super_count.max(1)..)?;
     let base = match path.first()?.as_str() {

@@ -17,10 +17,9 @@ const LAYERS: [&[&str]; 7] = [
 /// Returns the layer index of an absolute module path. A pattern's `params` module is part of the scenario format, so it is in the bottom layer.
 fn layer_index(path: &[String]) -> Option<usize> {
     let is_declaration = path.get(3).is_some_and(|word| word == "params");
-    let module_layer = LAYERS.iter().position(|layer| {
-        path.get(1)
-            .is_some_and(|word| layer.contains(&word.as_str()))
-    })?;
+    let module_layer = LAYERS
+        .iter()
+        .position(|layer| path.get(1).is_some_and(|word| layer.contains(&word.as_str())))?;
     Some(if is_declaration { 0 } else { module_layer })
 }
 
@@ -29,10 +28,9 @@ pub(super) fn check_import_layers(source: &SourceFile) -> Vec<Finding> {
         return Vec::new();
     };
     let Some(importer_layer) = layer_index(&importer[..2]) else {
-        return vec![source.finding(
-            1,
-            "add this module to the layers in xtask/src/tidy/layers.rs",
-        )];
+        return vec![
+            source.finding(1, "add this module to the layers in xtask/src/tidy/layers.rs"),
+        ];
     };
     let paths = imports(&source.tokens, &importer).into_iter();
     let upward_imports = paths.filter(|path| layer_index(path) > Some(importer_layer));
@@ -43,9 +41,7 @@ pub(super) fn check_import_layers(source: &SourceFile) -> Vec<Finding> {
             path[1..].join("::")
         )
     };
-    upward_imports
-        .map(|path| source.finding(1, message(path)))
-        .collect()
+    upward_imports.map(|path| source.finding(1, message(path))).collect()
 }
 
 #[cfg(test)]
@@ -56,16 +52,8 @@ mod tests {
     fn only_an_import_from_a_higher_layer_is_reported() {
         for (file, text, count) in [
             ("scenario/node.rs", "use crate::{planner, runner};", 2),
-            (
-                "scenario/node.rs",
-                "use crate::node_kinds::cache::params::Cache;",
-                0,
-            ),
-            (
-                "scenario/node.rs",
-                "fn f() { crate::node_kinds::of(node) }",
-                1,
-            ),
+            ("scenario/node.rs", "use crate::node_kinds::cache::params::Cache;", 0),
+            ("scenario/node.rs", "fn f() { crate::node_kinds::of(node) }", 1),
             ("stores/mod.rs", "use crate::node_kinds::contract::Site;", 0),
             ("planner/mod.rs", "use super::runner;", 1),
             ("runner/mod.rs", "use crate::planner;", 0),

@@ -67,9 +67,6 @@ mod tests {
     #[test]
     fn files_are_limited_to_six_hundred_lines() {
         assert_eq!(check_file(&SourceFile::new("a.rs", &"\n".repeat(600))), []);
-        assert_eq!(
-            check_file(&SourceFile::new("a.rs", &"\n".repeat(601))).len(),
-            1
-        );
+        assert_eq!(check_file(&SourceFile::new("a.rs", &"\n".repeat(601))).len(), 1);
     }
 }

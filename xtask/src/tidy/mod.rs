@@ -18,16 +18,8 @@ use std::path::{Path, PathBuf};
 use tokens::Token;
 
 /// Folders with Rust sources.
-const SOURCE_FOLDERS: [&str; 8] = [
-    "core",
-    "picture",
-    "web",
-    "site",
-    "cli",
-    "bindings/python/src",
-    "tests",
-    "xtask",
-];
+const SOURCE_FOLDERS: [&str; 8] =
+    ["core", "picture", "web", "site", "cli", "bindings/python/src", "tests", "xtask"];
 
 /// Folders with generated or downloaded files.
 const IGNORED_FOLDERS: [&str; 4] = ["target", "node_modules", "dist", "results"];
@@ -75,11 +67,7 @@ impl SourceFile {
     }
 
     fn finding(&self, line: usize, what: impl Into<String>) -> Finding {
-        Finding {
-            file: self.path.clone(),
-            line,
-            message: what.into(),
-        }
+        Finding { file: self.path.clone(), line, message: what.into() }
     }
 
     /// A finding for each token at which `check` returns a message. See [`tokens::walk`] for its argument.
@@ -99,23 +87,12 @@ type Rule = fn(&SourceFile) -> Vec<Finding>;
 
 /// The rules for the Rust files under each folder. Every folder must contain at least one such file.
 const RULES: [(&str, &[Rule]); 4] = [
-    (
-        "",
-        &[
-            length::check_file,
-            length::check_functions,
-            names::check_modules,
-        ],
-    ),
+    ("", &[length::check_file, length::check_functions, names::check_modules]),
     ("core/scenario/src/", &[layers::check_import_layers]),
     ("core/machines/src/", &[matches::check_wildcard_arms]),
     (
         "web/src/",
-        &[
-            page::check_pattern_names,
-            page::check_scenario_parsing,
-            page::imports_point_down,
-        ],
+        &[page::check_pattern_names, page::check_scenario_parsing, page::imports_point_down],
     ),
 ];
 
@@ -168,10 +145,8 @@ fn files_under<'a, T>(
     files: &'a [T],
     path: fn(&T) -> &String,
 ) -> TaskResult<Vec<&'a T>> {
-    let matching_files: Vec<_> = files
-        .iter()
-        .filter(|file| path(file).starts_with(folder))
-        .collect();
+    let matching_files: Vec<_> =
+        files.iter().filter(|file| path(file).starts_with(folder)).collect();
     if matching_files.is_empty() {
         return Err(no_input_error(folder));
     }
@@ -208,10 +183,7 @@ fn collect_files(folder: &Path, file_paths: &mut Vec<PathBuf>) -> TaskResult {
 }
 
 fn relative_path(root: &Path, file: &Path) -> String {
-    file.strip_prefix(root)
-        .unwrap_or(file)
-        .to_string_lossy()
-        .replace('\\', "/")
+    file.strip_prefix(root).unwrap_or(file).to_string_lossy().replace('\\', "/")
 }
 
 fn read(file: &Path) -> TaskResult<String> {
@@ -249,10 +221,8 @@ mod tests {
     #[test]
     fn rules_cover_every_crate_and_skip_downloaded_files() {
         let files = list_crate_files(&paths::root()).expect("the checkout can be read");
-        let paths: Vec<String> = files
-            .iter()
-            .map(|file| relative_path(&paths::root(), file))
-            .collect();
+        let paths: Vec<String> =
+            files.iter().map(|file| relative_path(&paths::root(), file)).collect();
         assert!(paths.iter().any(|path| path == "xtask/src/tidy/mod.rs"));
         assert!(!paths.iter().any(|path| path.contains("node_modules")));
     }

@@ -3,17 +3,14 @@
 use super::tokens::strip_prefix;
 use super::{Finding, SourceFile};
 
-const VAGUE_NAMES: [&str; 7] = [
-    "util", "utils", "helper", "helpers", "common", "manager", "managers",
-];
+const VAGUE_NAMES: [&str; 7] =
+    ["util", "utils", "helper", "helpers", "common", "manager", "managers"];
 
 const VAGUE_NAME_MESSAGE: &str = "is too vague: name the module after its concept";
 
 /// Checks the file and folder names in a path.
 pub(super) fn check_path(path: &str) -> Vec<Finding> {
-    let mut parts = path
-        .split('/')
-        .map(|part| part.split('.').next().unwrap_or(part));
+    let mut parts = path.split('/').map(|part| part.split('.').next().unwrap_or(part));
     let vague_part = parts.find(|part| is_vague(part));
     let finding = |part| Finding {
         file: path.into(),
@@ -32,8 +29,7 @@ pub(super) fn check_modules(source: &SourceFile) -> Vec<Finding> {
 }
 
 fn is_vague(name: &str) -> bool {
-    name.split(['_', '-'])
-        .any(|word| VAGUE_NAMES.contains(&word))
+    name.split(['_', '-']).any(|word| VAGUE_NAMES.contains(&word))
 }
 
 #[cfg(test)]

@@ -5,17 +5,13 @@ use super::tokens::strip_prefix;
 use super::{Finding, SourceFile};
 
 /// Pattern names that must not appear in the web page's code, which renders only what the core declares.
-const PATTERNS: [&str; 7] = [
-    "raft", "paxos", "saga", "breaker", "bulkhead", "quorum", "outbox",
-];
+const PATTERNS: [&str; 7] = ["raft", "paxos", "saga", "breaker", "bulkhead", "quorum", "outbox"];
 
 /// Reports pattern names in the web page's code. Adding a pattern must not require changes in `web/`.
 pub(super) fn check_pattern_names(source: &SourceFile) -> Vec<Finding> {
     source.scan(&source.tokens, |tokens| {
         let pattern = find_pattern_name(&tokens[0].text)?;
-        Some(format!(
-            "the page must not refer to `{pattern}`: use the core's declarations instead"
-        ))
+        Some(format!("the page must not refer to `{pattern}`: use the core's declarations instead"))
     })
 }
 
@@ -27,9 +23,8 @@ pub(super) fn check_scenario_parsing(source: &SourceFile) -> Vec<Finding> {
         return Vec::new();
     }
     let message = "the page must not read a scenario: ask the reader instead";
-    source.scan(&source.tokens, |tokens| {
-        tokens[0].text.contains("Document").then(|| message.into())
-    })
+    source
+        .scan(&source.tokens, |tokens| tokens[0].text.contains("Document").then(|| message.into()))
 }
 
 /// The folders of `web/src`, from the top layer down.
@@ -53,17 +48,12 @@ const LAYERS: [&str; 14] = [
 /// Reports imports from a higher layer.
 pub(super) fn imports_point_down(source: &SourceFile) -> Vec<Finding> {
     let importer = layer_folder(source);
-    let higher_layers = &LAYERS[..LAYERS
-        .iter()
-        .position(|layer| *layer == importer)
-        .unwrap_or(0)];
+    let higher_layers = &LAYERS[..LAYERS.iter().position(|layer| *layer == importer).unwrap_or(0)];
     source.scan(&source.tokens, |tokens| {
         let paths = expand_use_tree(strip_prefix(tokens, &["crate", ":", ":"])?);
         let mut layers = paths.iter().filter_map(|path| path.first());
         let higher_layer = layers.find(|layer| higher_layers.contains(layer))?;
-        Some(format!(
-            "`{importer}` must not import from `{higher_layer}`: see web/src/lib.rs"
-        ))
+        Some(format!("`{importer}` must not import from `{higher_layer}`: see web/src/lib.rs"))
     })
 }
 
@@ -89,10 +79,7 @@ fn split_words(line: &str) -> Vec<String> {
             words.push(String::new());
         }
         if letter.is_alphabetic() {
-            words
-                .last_mut()
-                .into_iter()
-                .for_each(|word| word.extend(letter.to_lowercase()));
+            words.last_mut().into_iter().for_each(|word| word.extend(letter.to_lowercase()));
         }
         after_lowercase = letter.is_lowercase();
     }
@@ -106,10 +93,7 @@ mod tests {
     #[test]
     fn an_import_from_a_higher_layer_is_reported() {
         let check_store = |text| imports_point_down(&SourceFile::new("web/src/store/a.rs", text));
-        assert_eq!(
-            check_store("use crate::ui::icon;\nuse crate::store::State;\n"),
-            []
-        );
+        assert_eq!(check_store("use crate::ui::icon;\nuse crate::store::State;\n"), []);
         assert_eq!(check_store("use crate::lesson::story;\n").len(), 1);
         assert_eq!(check_store("use crate::{ui, lesson::story};").len(), 1);
     }

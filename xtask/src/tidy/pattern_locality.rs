@@ -15,24 +15,15 @@ const MAX_OUTSIDE_REFERENCES: usize = 2;
 
 /// Reports the patterns that too many files import.
 pub(super) fn check_outside_imports(sources: &[SourceFile]) -> TaskResult<Vec<Finding>> {
-    let patterns: Vec<_> = sources
-        .iter()
-        .filter_map(|source| declared_pattern(&source.path))
-        .collect();
+    let patterns: Vec<_> =
+        sources.iter().filter_map(|source| declared_pattern(&source.path)).collect();
     for family in FAMILIES {
-        if !patterns
-            .iter()
-            .any(|(pattern_family, _)| *pattern_family == family)
-        {
-            return Err(super::no_input_error(&format!(
-                "{SCENARIO_FOLDER}{family}/*/params.rs"
-            )));
+        if !patterns.iter().any(|(pattern_family, _)| *pattern_family == family) {
+            return Err(super::no_input_error(&format!("{SCENARIO_FOLDER}{family}/*/params.rs")));
         }
     }
-    let imports_by_file: Vec<_> = sources
-        .iter()
-        .map(|source| (source, foreign_imports(source)))
-        .collect();
+    let imports_by_file: Vec<_> =
+        sources.iter().map(|source| (source, foreign_imports(source))).collect();
     let findings = patterns.into_iter().filter_map(|(family, pattern)| {
         let is_pattern = |path: &Vec<String>| path[1..3] == [family, pattern];
         let files: Vec<_> = imports_by_file
@@ -52,9 +43,7 @@ pub(super) fn check_outside_imports(sources: &[SourceFile]) -> TaskResult<Vec<Fi
 
 /// Family and name of the pattern whose parameters a file declares.
 fn declared_pattern(path: &str) -> Option<(&str, &str)> {
-    let folder = path
-        .strip_prefix(SCENARIO_FOLDER)?
-        .strip_suffix("/params.rs")?;
+    let folder = path.strip_prefix(SCENARIO_FOLDER)?.strip_suffix("/params.rs")?;
     let (family, pattern) = folder.split_once('/')?;
     FAMILIES.contains(&family).then_some((family, pattern))
 }
@@ -74,21 +63,14 @@ mod tests {
     use super::*;
 
     fn count_findings(files: &[(&str, &str)]) -> usize {
-        let sources: Vec<_> = files
-            .iter()
-            .map(|(path, text)| SourceFile::new(path, text))
-            .collect();
-        check_outside_imports(&sources)
-            .expect("every family has a pattern")
-            .len()
+        let sources: Vec<_> =
+            files.iter().map(|(path, text)| SourceFile::new(path, text)).collect();
+        check_outside_imports(&sources).expect("every family has a pattern").len()
     }
 
     #[test]
     fn a_family_without_patterns_is_an_error() {
-        let sources = [SourceFile::new(
-            "core/scenario/src/stores/raft/params.rs",
-            "",
-        )];
+        let sources = [SourceFile::new("core/scenario/src/stores/raft/params.rs", "")];
         let error = check_outside_imports(&sources).unwrap_err();
         assert!(error.contains("node_kinds/*/params.rs"), "{error}");
     }
@@ -97,10 +79,7 @@ mod tests {
     fn a_pattern_imported_by_too_many_files_is_reported() {
         let importing_file = |path| (path, "use crate::{params, stores::quorum::params::Quorum};");
         let files_at_limit = [
-            (
-                "core/src/plan.rs",
-                "pub use netsplit_model::stores::quorum::Quorum;",
-            ),
+            ("core/src/plan.rs", "pub use netsplit_model::stores::quorum::Quorum;"),
             ("core/scenario/src/node_kinds/cache/params.rs", ""),
             ("core/scenario/src/policies/breaker/params.rs", ""),
             importing_file("core/scenario/src/stores/quorum/params.rs"),
@@ -108,21 +87,12 @@ mod tests {
             importing_file("core/scenario/src/scenario/store.rs"),
             importing_file("core/scenario/src/planner/mod.rs"),
             importing_file("core/scenario/src/planner/tests/stores.rs"),
-            (
-                "core/scenario/src/a.rs",
-                "// crate::stores::quorum\nuse crate::consensus::quorum;",
-            ),
+            ("core/scenario/src/a.rs", "// crate::stores::quorum\nuse crate::consensus::quorum;"),
         ];
         assert_eq!(count_findings(&files_at_limit), 0);
-        let facade = (
-            "core/session/src/editor/mod.rs",
-            "use netsplit_model::stores::quorum;",
-        );
+        let facade = ("core/session/src/editor/mod.rs", "use netsplit_model::stores::quorum;");
         for extra_importer in [importing_file("core/scenario/src/runner/mod.rs"), facade] {
-            assert_eq!(
-                count_findings(&[&files_at_limit[..], &[extra_importer]].concat()),
-                1
-            );
+            assert_eq!(count_findings(&[&files_at_limit[..], &[extra_importer]].concat()), 1);
         }
     }
 }

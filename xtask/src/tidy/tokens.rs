@@ -41,11 +41,7 @@ pub(super) fn parse_stream(stream: TokenStream) -> Vec<Token> {
             }
             leaf => (leaf.to_string(), Vec::new()),
         };
-        tokens.push(Token {
-            text,
-            span,
-            children: inner,
-        });
+        tokens.push(Token { text, span, children: inner });
     }
     tokens
 }

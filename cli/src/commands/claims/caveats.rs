@@ -34,16 +34,8 @@ impl ClaimCaveats {
     pub(super) fn format_lines(&self) -> String {
         let mut text = String::new();
         for caveat in &self.caveats {
-            let label = if caveat.slo.is_some() {
-                "warning"
-            } else {
-                "notice"
-            };
-            let _ = writeln!(
-                text,
-                "      {label}: {}",
-                sanitize_line(&caveat.to_string())
-            );
+            let label = if caveat.slo.is_some() { "warning" } else { "notice" };
+            let _ = writeln!(text, "      {label}: {}", sanitize_line(&caveat.to_string()));
         }
         text
     }

@@ -43,44 +43,26 @@ struct ExpectationReport<'a> {
 /// # Errors
 /// The errors of all blocks, before any of them runs.
 pub(super) fn check_documents(claims: &Claims) -> Result<bool, Issues> {
-    let markdown::LoadedDocuments {
-        blocks,
-        unchecked_locations: unchecked,
-    } = &markdown::load_blocks(&claims.sources)?;
+    let markdown::LoadedDocuments { blocks, unchecked_locations: unchecked } =
+        &markdown::load_blocks(&claims.sources)?;
     let seeds = claims.seeds.unwrap_or(DEFAULT_SEEDS);
     let cases = blocks.iter().flat_map(|block| {
-        block
-            .resolved
-            .cases
-            .iter()
-            .map(move |case| (block.file.as_str(), &block.resolved, case))
+        block.resolved.cases.iter().map(move |case| (block.file.as_str(), &block.resolved, case))
     });
     let cases: Vec<_> = cases.collect();
-    let (progress, limits) = (
-        Progress::bar("claims", cases.len(), "designs"),
-        run_limits(),
-    );
+    let (progress, limits) = (Progress::bar("claims", cases.len(), "designs"), run_limits());
     let run_checks =
         |&(file, block, case)| progress.run_step(|| check_case(file, block, case, seeds, limits));
     let mut results: Vec<_> = cases.par_iter().flat_map_iter(run_checks).collect();
     drop(progress);
-    results.extend(
-        unchecked
-            .iter()
-            .map(|(file, line)| unchecked_report(file, *line)),
-    );
+    results.extend(unchecked.iter().map(|(file, line)| unchecked_report(file, *line)));
     let passed_count = results.iter().filter(|report| report.holds).count();
     if claims.json {
         output::print_json(&results)?;
     } else {
         let lines: String = results.iter().map(format_expectation).collect();
-        let (checks, blocks) = (
-            counted(results.len(), "check"),
-            counted(blocks.len(), "block"),
-        );
-        output::print(&format!(
-            "{lines}{passed_count} of {checks} passed in {blocks}.\n"
-        ))?;
+        let (checks, blocks) = (counted(results.len(), "check"), counted(blocks.len(), "block"));
+        output::print(&format!("{lines}{passed_count} of {checks} passed in {blocks}.\n"))?;
     }
     Ok(passed_count == results.len())
 }
@@ -116,10 +98,7 @@ fn check_case<'a>(
     let first_summary = first_run.summary;
     notices.extend(page_truncation(case, block.link.seed, &first_summary));
     let check_all = |summary: &Summary| -> Vec<_> {
-        case.expectations
-            .iter()
-            .map(|expectation| expectation.check(summary))
-            .collect()
+        case.expectations.iter().map(|expectation| expectation.check(summary)).collect()
     };
     let mut runs = vec![(check_all(&first_summary), caveats)];
     if !case.expectations.is_empty() {
@@ -140,10 +119,7 @@ fn check_case<'a>(
             holds: results[worst_index].holds == Holds::Yes,
             outcome: results[worst_index].holds,
             seeds: results.len(),
-            passed: results
-                .iter()
-                .filter(|result| result.holds == Holds::Yes)
-                .count(),
+            passed: results.iter().filter(|result| result.holds == Holds::Yes).count(),
             seed: block.link.seed.wrapping_add(worst_index as u32),
             found: results[worst_index].says.clone(),
             caveats: match results[worst_index].holds {
@@ -152,10 +128,8 @@ fn check_case<'a>(
             },
         }
     };
-    let completion_check = check_completion(
-        &first_summary,
-        block.link.shown("chart").filter(|_| case.step.is_none()),
-    );
+    let completion_check =
+        check_completion(&first_summary, block.link.shown("chart").filter(|_| case.step.is_none()));
     let lists_completion = case.expectations.is_empty() || completion_check.holds != Holds::Yes;
     let completed =
         lists_completion.then(|| combine_seeds(case.line, vec![&completion_check], Vec::new()));
@@ -175,9 +149,7 @@ fn check_case<'a>(
 /// The index of the first failed result, or else of the first inconclusive result, or else 0.
 fn worst_result_index(results: &[&ObjectiveResult]) -> usize {
     let index_of = |holds| results.iter().position(|result| result.holds == holds);
-    index_of(Holds::No)
-        .or(index_of(Holds::Undecided))
-        .unwrap_or(0)
+    index_of(Holds::No).or(index_of(Holds::Undecided)).unwrap_or(0)
 }
 
 /// Checks that the run was not truncated and produced the chart that the block names.
@@ -190,29 +162,13 @@ fn check_completion(summary: &Summary, chart: Option<&str>) -> ObjectiveResult {
         (None, None) => (Holds::Yes, String::new()),
     };
     let expectation = "runs without errors".to_owned();
-    ObjectiveResult {
-        want: expectation,
-        holds,
-        says,
-    }
+    ObjectiveResult { want: expectation, holds, says }
 }
 
 fn format_expectation(report: &ExpectationReport<'_>) -> String {
-    let ExpectationReport {
-        file,
-        line,
-        says,
-        passed,
-        seed,
-        found,
-        ..
-    } = report;
-    let step = report
-        .step
-        .map_or_else(String::new, |step| format!("step {step}: "));
-    let design_prefix = report
-        .design
-        .map_or_else(String::new, |name| format!("{name}: "));
+    let ExpectationReport { file, line, says, passed, seed, found, .. } = report;
+    let step = report.step.map_or_else(String::new, |step| format!("step {step}: "));
+    let design_prefix = report.design.map_or_else(String::new, |name| format!("{name}: "));
     let (outcome, seeds) = (outcome_word(report.outcome), counted(report.seeds, "seed"));
     let detail = if report.holds {
         format!(" ({seeds})")
@@ -221,8 +177,7 @@ fn format_expectation(report: &ExpectationReport<'_>) -> String {
     } else {
         format!(" (true on {passed} of {seeds}). Seed {seed}: {found}")
     };
-    output::sanitize_line(&format!(
-        "{file}:{line}: {outcome}: {step}{design_prefix}{says}{detail}"
-    )) + "\n"
+    output::sanitize_line(&format!("{file}:{line}: {outcome}: {step}{design_prefix}{says}{detail}"))
+        + "\n"
         + &report.caveats.format_lines()
 }

@@ -55,9 +55,8 @@ impl Scale {
 /// Draws the plot with its axes and legend. Returns an empty string if all designs cost the same.
 pub(super) fn plot(designs: &[&DesignResult], cost_unit: Unit, latency_unit: Unit) -> String {
     let points = designs.iter();
-    let points: Vec<_> = points
-        .filter_map(|design| Some((design.point()?, design.status)))
-        .collect();
+    let points: Vec<_> =
+        points.filter_map(|design| Some((design.point()?, design.status))).collect();
     let cost_scale = Scale::linear(points.iter().map(|(point, _)| point.0), COLUMNS);
     if cost_scale.min >= cost_scale.max {
         return String::new();
@@ -77,16 +76,9 @@ pub(super) fn plot(designs: &[&DesignResult], cost_unit: Unit, latency_unit: Uni
         let marks: String = cells.iter().map(|cell| MARKERS[*cell]).collect();
         table.add_row(&[&label.unwrap_or_default(), &format!("| {marks}")]);
     }
-    let (min, max) = (
-        cost_unit.print(cost_scale.min),
-        cost_unit.print(cost_scale.max),
-    );
+    let (min, max) = (cost_unit.print(cost_scale.min), cost_unit.print(cost_scale.max));
     let width = COLUMNS.saturating_sub(min.chars().count());
-    let scale_note = if latency_scale.is_log {
-        "   (log scale)"
-    } else {
-        ""
-    };
+    let scale_note = if latency_scale.is_log { "   (log scale)" } else { "" };
     table.add_row(&["", &format!("+-{}", "-".repeat(COLUMNS))]);
     table.add_row(&["", &format!("  {min}{max:>width$}")]);
     table.add_row(&["", &format!("  {LEGEND}{scale_note}")]);

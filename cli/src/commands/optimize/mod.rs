@@ -32,10 +32,7 @@ const SVG_SIZE: (f64, f64) = (720.0, 360.0);
 /// # Errors
 /// If the scenario, the search space or an option is invalid.
 pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
-    files::check_outputs(
-        &arguments.selection.source,
-        &[("--svg", arguments.svg.as_deref())],
-    )?;
+    files::check_outputs(&arguments.selection.source, &[("--svg", arguments.svg.as_deref())])?;
     let link = arguments.selection.load()?;
     let space = Space::for_optimizer(arguments.over.clone())?;
     let optimizer = Optimizer::new(&link.document, space, arguments.options(link.seed))?;
@@ -50,11 +47,7 @@ pub(super) fn optimize(arguments: &Optimize) -> Result<Holds, Issues> {
     let command = best.and_then(|design| arguments.shell_command(&design.settings));
     if arguments.json {
         let best_link = best.map(|design| design_link(link, design)).transpose()?;
-        output::print_json(&outcome_json(
-            &outcome,
-            command.as_deref(),
-            best_link.as_deref(),
-        ))?;
+        output::print_json(&outcome_json(&outcome, command.as_deref(), best_link.as_deref()))?;
     } else {
         output::print(&text::format_report(&outcome, command.as_deref()))?;
     }

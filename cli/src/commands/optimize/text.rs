@@ -49,10 +49,7 @@ fn conclusion_lines(outcome: &Outcome) -> Vec<String> {
                 format!("  {}", rejection_text(design)),
             ]
         });
-        return [headline.to_owned()]
-            .into_iter()
-            .chain(closest_design_lines)
-            .collect();
+        return [headline.to_owned()].into_iter().chain(closest_design_lines).collect();
     };
     let mut lines = vec![
         format!("Cheapest confirmed design: {}", winner.label()),
@@ -105,10 +102,7 @@ fn inconclusive_lines(outcome: &Outcome) -> Vec<String> {
         return Vec::new();
     }
     let count_text = counted(outcome.inconclusive.len(), "inconclusive design");
-    let mut lines = vec![
-        String::new(),
-        format!("{count_text} might be the cheapest:"),
-    ];
+    let mut lines = vec![String::new(), format!("{count_text} might be the cheapest:")];
     let designs = outcome.inconclusive.iter().take(MAX_LISTED_DESIGNS);
     lines.extend(designs.map(|design| format!("  {}: {}", design.label(), rejection_text(design))));
     lines.push(format!(
@@ -119,17 +113,13 @@ fn inconclusive_lines(outcome: &Outcome) -> Vec<String> {
 
 fn invalid_lines(outcome: &Outcome) -> Vec<String> {
     let designs = outcome.designs.iter();
-    let invalid: Vec<_> = designs
-        .filter(|design| design.status == Status::Invalid)
-        .collect();
+    let invalid: Vec<_> = designs.filter(|design| design.status == Status::Invalid).collect();
     let Some(example) = invalid.first() else {
         return Vec::new();
     };
     let count_text = counted(invalid.len(), "invalid combination");
-    let mut lines = vec![
-        String::new(),
-        format!("Skipped {count_text}, such as {}:", example.label()),
-    ];
+    let mut lines =
+        vec![String::new(), format!("Skipped {count_text}, such as {}:", example.label())];
     let problems = example.reason.iter().flat_map(|reason| reason.lines());
     lines.extend(problems.map(|problem| format!("  {problem}")));
     lines

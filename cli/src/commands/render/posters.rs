@@ -25,20 +25,11 @@ pub(super) fn is_document(name: &str) -> bool {
 /// # Errors
 /// The errors of the arguments and of all blocks, or if a file cannot be written.
 pub(super) fn write_posters(args: &Render) -> Result<Holds, Issues> {
-    let documents = [
-        std::slice::from_ref(&args.selection.source),
-        &args.documents,
-    ]
-    .concat();
-    let folder = runtime_folder(args, &documents)
-        .map_err(Issue::whole)?
-        .join("posters");
+    let documents = [std::slice::from_ref(&args.selection.source), &args.documents].concat();
+    let folder = runtime_folder(args, &documents).map_err(Issue::whole)?.join("posters");
     let blocks = markdown::load_blocks(&documents)?.blocks;
     fs::create_dir_all(&folder).map_err(|cause| {
-        Issue::whole(format!(
-            "--output: cannot create {}: {cause}",
-            folder.display()
-        ))
+        Issue::whole(format!("--output: cannot create {}: {cause}", folder.display()))
     })?;
     let progress = Progress::bar("posters", blocks.len(), "blocks");
     let limits = run_limits();
@@ -50,19 +41,15 @@ pub(super) fn write_posters(args: &Render) -> Result<Holds, Issues> {
     let posters: Vec<Result<_, Issues>> = blocks.par_iter().map(draw_poster).collect();
     drop(progress);
     let index_path = folder.join("index.json");
-    let existing_names = fs::read(&index_path)
-        .ok()
-        .and_then(|bytes| serde_json::from_slice(&bytes).ok());
+    let existing_names =
+        fs::read(&index_path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
     let (mut names, mut written_count): (BTreeSet<String>, _) =
         (existing_names.unwrap_or_default(), 0);
     for (block, poster) in blocks.iter().zip(posters) {
         match poster {
             Ok(poster) => {
                 for (suffix, text) in poster {
-                    files::write(
-                        &folder.join(format!("{}{suffix}", block.poster_name)),
-                        &text,
-                    )?;
+                    files::write(&folder.join(format!("{}{suffix}", block.poster_name)), &text)?;
                 }
                 names.insert(block.poster_name.clone());
                 written_count += 1;
@@ -82,11 +69,7 @@ pub(super) fn write_posters(args: &Render) -> Result<Holds, Issues> {
         counted(written_count, "poster"),
         folder.display()
     ));
-    Ok(if written_count == blocks.len() {
-        Holds::Yes
-    } else {
-        Holds::Undecided
-    })
+    Ok(if written_count == blocks.len() { Holds::Yes } else { Holds::Undecided })
 }
 
 fn runtime_folder<'a>(args: &'a Render, documents: &[String]) -> Result<&'a Path, String> {
@@ -100,9 +83,6 @@ fn runtime_folder<'a>(args: &'a Render, documents: &[String]) -> Result<&'a Path
             "{flag}: expected a scenario, found a Markdown file. A poster takes its settings from its block"
         ));
     }
-    let folder = args
-        .output
-        .as_deref()
-        .filter(|path| path.as_os_str() != "-");
+    let folder = args.output.as_deref().filter(|path| path.as_os_str() != "-");
     folder.ok_or_else(|| "--output: expected the folder that has embed.js, found none".to_owned())
 }

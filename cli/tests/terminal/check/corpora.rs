@@ -31,32 +31,14 @@ fn shared_data_field_history_verdicts_match() {
     let path = |name: &str| folder.join(name).display().to_string();
     for (name, code) in BUG_REPORT_HISTORIES {
         let output = netsplit(&["check", &path(name)]);
-        assert_eq!(
-            output.exit_code, code,
-            "{name}\n{}{}",
-            output.stdout, output.stderr
-        );
+        assert_eq!(output.exit_code, code, "{name}\n{}{}", output.stdout, output.stderr);
     }
     let file_count = fs::read_dir(&folder).expect("it can be listed").count();
-    assert_eq!(
-        file_count,
-        BUG_REPORT_HISTORIES.len(),
-        "each file has its answer"
-    );
-    let output = netsplit(&[
-        "check",
-        &path("read-without-value.jsonl"),
-        "--read-value",
-        "result",
-    ]);
+    assert_eq!(file_count, BUG_REPORT_HISTORIES.len(), "each file has its answer");
+    let output = netsplit(&["check", &path("read-without-value.jsonl"), "--read-value", "result"]);
     assert_eq!(output.exit_code, 0, "{}{}", output.stdout, output.stderr);
-    let set_output = netsplit(&[
-        "check",
-        &path("set-order.edn"),
-        "--initial",
-        "#{3 2 1}",
-        "--json",
-    ]);
+    let set_output =
+        netsplit(&["check", &path("set-order.edn"), "--initial", "#{3 2 1}", "--json"]);
     assert_eq!(set_output.json()["initial"], "#{1 2 3}");
 }
 
@@ -80,11 +62,7 @@ fn assert_verdicts(folder: &Path, column: usize, options: &[&str]) {
         };
         let path = path.to_str().expect("the path is UTF-8");
         let output = netsplit(&[&["check", path], options].concat());
-        assert_eq!(
-            output.exit_code, expected_code,
-            "{row}\n{}{}",
-            output.stdout, output.stderr
-        );
+        assert_eq!(output.exit_code, expected_code, "{row}\n{}{}", output.stdout, output.stderr);
     }
 }
 
@@ -104,18 +82,10 @@ fn shared_data_key_value_verdicts_match() {
         let path = path.to_str().unwrap();
         let is_bad = path.ends_with("bad.txt");
         let output = netsplit(&["check", path, "--model", "kv"]);
-        assert_eq!(
-            output.exit_code,
-            i32::from(is_bad),
-            "{path}\n{}",
-            output.stderr
-        );
+        assert_eq!(output.exit_code, i32::from(is_bad), "{path}\n{}", output.stderr);
         verdict_counts[usize::from(is_bad)] += 1;
     }
-    assert!(
-        !verdict_counts.contains(&0),
-        "good and bad histories: {verdict_counts:?}"
-    );
+    assert!(!verdict_counts.contains(&0), "good and bad histories: {verdict_counts:?}");
 }
 
 #[test]

@@ -13,14 +13,8 @@ use serde_json::{Value, json};
 use crate::harness::{CliOutput, netsplit, run_with_stdin, write_temp_file};
 
 /// Options that read histories as Knossos does.
-const KNOSSOS_FLAGS: [&str; 6] = [
-    "--initial",
-    "0",
-    "--nil",
-    "unknown",
-    "--failed-cas",
-    "no-effect",
-];
+const KNOSSOS_FLAGS: [&str; 6] =
+    ["--initial", "0", "--nil", "unknown", "--failed-cas", "no-effect"];
 
 fn run_check(history: &str, flags: &[&str]) -> CliOutput {
     run_with_stdin(&[&["check", "-"], flags].concat(), history.as_bytes())
@@ -53,25 +47,13 @@ INFO  jepsen.util - 0 :ok :read {read}"
 fn the_verdict_decides_the_exit_code() {
     for history in history_in_each_format("1") {
         let output = run_check(&history, &[]);
-        assert_eq!(
-            (output.exit_code, output.stderr.as_str()),
-            (0, ""),
-            "{history}"
-        );
-        assert!(
-            output
-                .stdout
-                .starts_with("2 operations, 1 process, 1 key\n")
-        );
+        assert_eq!((output.exit_code, output.stderr.as_str()), (0, ""), "{history}");
+        assert!(output.stdout.starts_with("2 operations, 1 process, 1 key\n"));
         assert_prints(&output, "\nLinearizable: ");
     }
     for history in history_in_each_format("2") {
         let output = run_check(&history, &[]);
-        assert_eq!(
-            (output.exit_code, output.stderr.as_str()),
-            (1, ""),
-            "{history}"
-        );
+        assert_eq!((output.exit_code, output.stderr.as_str()), (1, ""), "{history}");
         assert_prints(&output, "\nNot linearizable: ");
         assert_prints(&output, "but no operation wrote value 2");
     }
@@ -99,11 +81,7 @@ fn a_violation_lists_clients_operations_results_and_times() {
         .collect();
     let write_row = ["client 1", "write of 2", "ok", "line 4", "line 6"];
     let read_row = ["client 4", "read", "1", "line 7", "line 8"];
-    assert!(
-        rows.iter().any(|cells| *cells == write_row),
-        "{}",
-        output.stdout
-    );
+    assert!(rows.iter().any(|cells| *cells == write_row), "{}", output.stdout);
     let last_row = rows.last().unwrap();
     assert_eq!(last_row[..5], read_row, "{}", output.stdout);
     assert_eq!(last_row[5], "<- violation");
@@ -117,11 +95,7 @@ fn json_contains_the_verdict_and_its_operations() {
     assert_eq!(verdict["holds"], "no");
     assert_eq!(verdict["model"], "register");
     assert_eq!(
-        (
-            &verdict["operations"],
-            &verdict["processes"],
-            &verdict["keys"]
-        ),
+        (&verdict["operations"], &verdict["processes"], &verdict["keys"]),
         (&json!(4), &json!(4), &json!(1))
     );
     let violation = &verdict["violation"];
@@ -152,19 +126,11 @@ fn flags_change_how_a_history_is_interpreted() {
         (nil_read, &[][..], 1),
         (nil_read, &["--nil", "absent"], 1),
         (nil_read, &["--nil", "unknown"], 3),
-        (
-            &format!("{nil_read}{READ_EVENTS}"),
-            &["--nil", "unknown"],
-            0,
-        ),
+        (&format!("{nil_read}{READ_EVENTS}"), &["--nil", "unknown"], 0),
         (failed_cas, &[], 1),
         (failed_cas, &["--failed-cas", "observed"], 1),
         (failed_cas, &["--failed-cas", "no-effect"], 3),
-        (
-            &format!("{failed_cas}{READ_EVENTS}"),
-            &["--failed-cas", "no-effect"],
-            0,
-        ),
+        (&format!("{failed_cas}{READ_EVENTS}"), &["--failed-cas", "no-effect"], 0),
         (failed_cas, &["--model", "cas-register"], 1),
         (failed_cas, &["--model", "register"], 2),
         (negative_read, &[], 1),
@@ -175,11 +141,7 @@ fn flags_change_how_a_history_is_interpreted() {
         (append_history, &["--model", "cas-register"], 2),
     ] {
         let output = run_check(history, options);
-        assert_eq!(
-            output.exit_code, code,
-            "{options:?}\n{history}\n{}",
-            output.stderr
-        );
+        assert_eq!(output.exit_code, code, "{options:?}\n{history}\n{}", output.stderr);
     }
 }
 
@@ -200,29 +162,16 @@ fn assert_prints(output: &CliOutput, expected: &str) {
 }
 
 fn assert_refused(output: &CliOutput, message: &str) {
-    assert_eq!(
-        (output.exit_code, output.stdout.as_str()),
-        (2, ""),
-        "{}",
-        output.stderr
-    );
+    assert_eq!((output.exit_code, output.stdout.as_str()), (2, ""), "{}", output.stderr);
     assert_eq!(output.stderr.lines().count(), 1, "{}", output.stderr);
-    assert!(
-        output.stderr.contains(message),
-        "{message}: {}",
-        output.stderr
-    );
+    assert!(output.stderr.contains(message), "{message}: {}", output.stderr);
     assert!(!output.stderr.contains("panicked"), "{}", output.stderr);
 }
 
 #[test]
 fn malformed_histories_are_refused() {
     for (name, bytes, message) in [
-        (
-            "empty.log",
-            &b""[..],
-            "lines of a jepsen.log, found an empty history",
-        ),
+        ("empty.log", &b""[..], "lines of a jepsen.log, found an empty history"),
         ("blank.edn", b" \n; nothing\n", "found an empty history"),
         (
             "prose.txt",
@@ -234,47 +183,19 @@ fn malformed_histories_are_refused() {
             b"{:process 0}\n\x81",
             "expected UTF-8 or UTF-16 text at line 2, column 1, found the byte 0x81",
         ),
-        (
-            "list.json",
-            b"[{\"process\": 0}]",
-            "line 1: this operation has no field type",
-        ),
-        (
-            "half.json",
-            b"{\"process\": 0,",
-            "line 1: expected a complete JSON object, found",
-        ),
+        ("list.json", b"[{\"process\": 0}]", "line 1: this operation has no field type"),
+        ("half.json", b"{\"process\": 0,", "line 1: expected a complete JSON object, found"),
         ("half.edn", b"{:process 0", "line 1"),
-        (
-            "nobody.edn",
-            b"{:type :invoke, :f :read}",
-            "line 1: this operation has no field process",
-        ),
-        (
-            "type.edn",
-            b"{:process 0, :type :maybe, :f :read}",
-            "invoke, ok, fail or info",
-        ),
-        (
-            "f.edn",
-            b"{:process 0, :type :invoke, :f :mix}",
-            "read, write, cas",
-        ),
-        (
-            "cas.log",
-            b"0 :invoke :cas 3",
-            "expected a pair [expected new], found cas value 3",
-        ),
+        ("nobody.edn", b"{:type :invoke, :f :read}", "line 1: this operation has no field process"),
+        ("type.edn", b"{:process 0, :type :maybe, :f :read}", "invoke, ok, fail or info"),
+        ("f.edn", b"{:process 0, :type :invoke, :f :mix}", "read, write, cas"),
+        ("cas.log", b"0 :invoke :cas 3", "expected a pair [expected new], found cas value 3"),
         (
             "end.log",
             b"0 :ok :read 3",
             "line 1: no invocation matches this completion for process 0",
         ),
-        (
-            "nemesis.log",
-            b":nemesis :info :start nil",
-            "the history has no operations",
-        ),
+        ("nemesis.log", b":nemesis :info :start nil", "the history has no operations"),
     ] {
         assert_history_refused(name, bytes, message);
     }
@@ -288,11 +209,7 @@ fn assert_history_refused(name: &str, bytes: &[u8], message: &str) {
     assert!(output.stderr.contains(name), "{}", output.stderr);
     let output = run_with_stdin(&["check", "-"], bytes);
     assert_refused(&output, message);
-    assert!(
-        output.stderr.contains("standard input"),
-        "{}",
-        output.stderr
-    );
+    assert!(output.stderr.contains("standard input"), "{}", output.stderr);
 }
 
 #[test]
@@ -304,30 +221,12 @@ fn invalid_arguments_are_refused() {
             "nowhere.edn: file not found; give the path of an existing file, or - for standard input",
         ),
         (&["check", ""], "file not found"),
-        (
-            &["check", env!("CARGO_MANIFEST_DIR")],
-            "expected a file, found a directory",
-        ),
-        (
-            &["check", "-", "--model", "stack"],
-            "expected register or cas-register or kv",
-        ),
-        (
-            &["check", "-", "--nil", "zero"],
-            "expected absent or unknown",
-        ),
-        (
-            &["check", "-", "--failed-cas", "lost"],
-            "expected observed or no-effect",
-        ),
-        (
-            &["check", "-", "--keys", "pairs"],
-            "expected detect or tuples or field or none",
-        ),
-        (
-            &["check", "-", "--initial", "{:a"],
-            "expected a value, found the end of the text",
-        ),
+        (&["check", env!("CARGO_MANIFEST_DIR")], "expected a file, found a directory"),
+        (&["check", "-", "--model", "stack"], "expected register or cas-register or kv"),
+        (&["check", "-", "--nil", "zero"], "expected absent or unknown"),
+        (&["check", "-", "--failed-cas", "lost"], "expected observed or no-effect"),
+        (&["check", "-", "--keys", "pairs"], "expected detect or tuples or field or none"),
+        (&["check", "-", "--initial", "{:a"], "expected a value, found the end of the text"),
         (&["check", "-", "--seed", "1"], "unexpected argument"),
     ] {
         assert_refused(&netsplit(arguments), message);
@@ -390,42 +289,25 @@ const TUPLE_HISTORY: &str = "\
 #[test]
 fn the_key_layout_is_reported_and_can_be_overridden() {
     let autodetected_output = run_check(TUPLE_HISTORY, &[]);
-    assert_eq!(
-        autodetected_output.exit_code, 0,
-        "{}",
-        autodetected_output.stderr
-    );
+    assert_eq!(autodetected_output.exit_code, 0, "{}", autodetected_output.stderr);
     let remark = "\nvalues are read as [key value] tuples, because every read is invoked with [key nil]; use --keys none to read them literally\n";
-    assert!(
-        autodetected_output.stdout.contains(remark),
-        "{}",
-        autodetected_output.stdout
-    );
+    assert!(autodetected_output.stdout.contains(remark), "{}", autodetected_output.stdout);
     assert!(
         autodetected_output.stdout.contains(" --keys tuples\n"),
         "{}",
         autodetected_output.stdout
     );
-    assert_eq!(
-        run_check(TUPLE_HISTORY, &["--json"]).json()["keys_in"],
-        "tuples"
-    );
+    assert_eq!(run_check(TUPLE_HISTORY, &["--json"]).json()["keys_in"], "tuples");
     let explicit_output = run_check(TUPLE_HISTORY, &["--keys", "tuples"]);
     assert_eq!(explicit_output.exit_code, 0, "{}", explicit_output.stderr);
-    assert!(
-        !explicit_output.stdout.contains("values are"),
-        "{}",
-        explicit_output.stdout
-    );
+    assert!(!explicit_output.stdout.contains("values are"), "{}", explicit_output.stdout);
     let cas = TUPLE_HISTORY
         .replace("[7 nil]", "[7 [3 4]]")
         .replace(":read", ":cas")
         .replace(":ok :cas [7 3]", ":ok :cas [7 [3 4]]");
     let unkeyed_output = run_check(&cas, &["--keys", "none"]);
     assert!(
-        unkeyed_output
-            .stdout
-            .contains("compare-and-set from 7 to [3 4]"),
+        unkeyed_output.stdout.contains("compare-and-set from 7 to [3 4]"),
         "{}",
         unkeyed_output.stdout
     );
@@ -467,10 +349,7 @@ fn timestamps_keep_full_precision() {
         + &event_line(1, "invoke", "read", "nil", 3)
         + &event_line(1, "ok", "read", "nil", 4);
     let output = run_check(&history, &[]);
-    for part in [
-        "at 1764409315.000000004 s returned nil",
-        "  1764409315.000000003 s (line 3)",
-    ] {
+    for part in ["at 1764409315.000000004 s returned nil", "  1764409315.000000003 s (line 3)"] {
         assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
     }
 }
@@ -478,11 +357,7 @@ fn timestamps_keep_full_precision() {
 #[test]
 fn a_count_of_one_uses_the_singular() {
     let output = run_check("0 :invoke :read nil\n0 :ok :read nil", &[]);
-    assert!(
-        output.stdout.starts_with("1 operation, 1 process, 1 key\n"),
-        "{}",
-        output.stdout
-    );
+    assert!(output.stdout.starts_with("1 operation, 1 process, 1 key\n"), "{}", output.stdout);
     let expected = "\nLinearizable: 1 operation on one key fits a valid sequential order.\n";
     assert!(output.stdout.contains(expected), "{}", output.stdout);
 }
@@ -507,25 +382,14 @@ fn gzip_is_unpacked() {
     let valid_gzip = gzip(&json);
     let mut corrupt_gzip = valid_gzip.clone();
     corrupt_gzip[40] ^= 1;
-    for bytes in [
-        &valid_gzip[..30],
-        &valid_gzip[..5],
-        &corrupt_gzip,
-        b"\x1f\x8b",
-    ] {
+    for bytes in [&valid_gzip[..30], &valid_gzip[..5], &corrupt_gzip, b"\x1f\x8b"] {
         let output = run_with_stdin(&["check", "-"], bytes);
         assert_refused(&output, "standard input: cannot decompress this gzip file");
     }
     let blanks = " ".repeat(100_000_001);
     let output = run_with_stdin(&["check", "-"], &gzip(&blanks));
-    assert_refused(
-        &output,
-        "the decompressed file exceeds the limit of 100000000 bytes",
-    );
-    assert_refused(
-        &run_with_stdin(&["check", "-"], &gzip("")),
-        "found an empty history",
-    );
+    assert_refused(&output, "the decompressed file exceeds the limit of 100000000 bytes");
+    assert_refused(&run_with_stdin(&["check", "-"], &gzip("")), "found an empty history");
 }
 
 /// The history has forty concurrent compare-and-sets, with far too many orders to try. No order is legal, because 8 is written four times and never
@@ -537,15 +401,8 @@ fn an_intractable_history_is_inconclusive() {
         .map(|client| format!("{client} {{}} :cas [{} {}]\n", client % 8, client * 5 % 9))
         .collect();
     let events_of_type = |kind: &str| calls.concat().replace("{}", kind);
-    let output = run_check(
-        &(events_of_type(":invoke") + &events_of_type(":ok")),
-        &["--initial", "0"],
-    );
-    assert_eq!(
-        (output.exit_code, output.stderr.as_str()),
-        (3, ""),
-        "{}",
-        output.stdout
-    );
+    let output =
+        run_check(&(events_of_type(":invoke") + &events_of_type(":ok")), &["--initial", "0"]);
+    assert_eq!((output.exit_code, output.stderr.as_str()), (3, ""), "{}", output.stdout);
     assert_prints(&output, "\nInconclusive: ");
 }

@@ -11,10 +11,7 @@ fn a_disruptive_election_points_to_pre_vote() {
         faults: [{ fault: network-partition, from: [leader:app], to: [app], at: 5s, duration: 6s }]";
     let note = "deposes a working leader of app at";
     let output = report(nodes, partition, &[]);
-    assert!(
-        (11.0..11.5).contains(&number_after(&output, note)),
-        "{output}"
-    );
+    assert!((11.0..11.5).contains(&number_after(&output, note)), "{output}");
     assert!(!report(nodes, partition, &["nodes.app.replication.pre_vote=true"]).contains(note));
 }
 
@@ -27,10 +24,7 @@ fn a_replica_is_not_blamed_during_a_downstream_outage() {
         &[],
     );
     let causes = section(&output, "Main causes");
-    assert!(
-        causes.contains("refused by db") && !causes.contains("refused by app"),
-        "{causes}"
-    );
+    assert!(causes.contains("refused by db") && !causes.contains("refused by app"), "{causes}");
 }
 
 #[test]
@@ -40,10 +34,7 @@ fn a_replicated_orchestrator_reports_its_election_and_no_default_size() {
         "faults: [{ fault: crash, target: leader:app, at: 5s, duration: 6s }]",
         &[],
     );
-    assert!(
-        (5.0..6.0).contains(&number_after(&output, "working leader again at")),
-        "{output}"
-    );
+    assert!((5.0..6.0).contains(&number_after(&output, "working leader again at")), "{output}");
     let [again, gap] =
         ["working leader again at", " s, after"].map(|prefix| number_after(&output, prefix));
     assert!(
@@ -60,10 +51,7 @@ fn a_stall_names_the_missing_timeout() {
         "faults: [{ fault: pause, target: db, at: 5s, duration: 6s }]\nslos: [p99 <= 1s]",
         &["nodes.app.concurrency=1000"],
     );
-    assert!(
-        output.contains("`calls.app->db.timeout` (not set)"),
-        "{output}"
-    );
+    assert!(output.contains("`calls.app->db.timeout` (not set)"), "{output}");
 }
 
 #[test]
@@ -78,15 +66,8 @@ fn neither_of_two_equal_parts_is_the_only_cause() {
 
 #[test]
 fn slow_votes_name_the_disk() {
-    let output = report(
-        "app: { kind: store, fsync: 350ms, replication: { mode: raft } }",
-        "",
-        &[],
-    );
-    assert!(
-        section(&output, "Behaviour").contains("`fsync: 350ms`"),
-        "{output}"
-    );
+    let output = report("app: { kind: store, fsync: 350ms, replication: { mode: raft } }", "", &[]);
+    assert!(section(&output, "Behaviour").contains("`fsync: 350ms`"), "{output}");
 }
 
 #[test]
@@ -96,10 +77,7 @@ fn a_blocked_commit_names_its_locks_and_no_peer_timeout() {
         "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: network-partition, from: [b], at: 5s, duration: 6s }]",
         &[],
     );
-    assert!(
-        output.contains("holds its locks") && !output.contains("calls.a->b"),
-        "{output}"
-    );
+    assert!(output.contains("holds its locks") && !output.contains("calls.a->b"), "{output}");
 }
 
 #[test]
@@ -110,27 +88,18 @@ fn a_lost_quorum_outranks_the_refusal_of_the_last_retry() {
         &[],
     );
     let causes = section(&output, "Main causes");
-    assert!(
-        causes.contains("quorum") && !causes.contains("refused"),
-        "{causes}"
-    );
+    assert!(causes.contains("quorum") && !causes.contains("refused"), "{causes}");
 }
 
 #[test]
 fn symmetric_crashes_blame_neither_replica_for_the_tail() {
     let output = report(
-        &format!(
-            "app: {}",
-            SERVICE.replace("handlers", "replicas: 2, handlers")
-        ),
+        &format!("app: {}", SERVICE.replace("handlers", "replicas: 2, handlers")),
         "calls: { users->app: { retry: { attempts: 2 } } }\n\
          faults: [{ fault: crash, target: app/1, at: 5s, duration: 3s }, { fault: crash, target: app/2, at: 9s, duration: 3s }]",
         &["workload.users.rate=40/s"],
     );
-    assert!(
-        !section(&output, "Tail latency").contains("app/"),
-        "{output}"
-    );
+    assert!(!section(&output, "Tail latency").contains("app/"), "{output}");
 }
 
 #[test]
@@ -168,11 +137,7 @@ fn only_a_stream_names_the_retransmission_timeout() {
         );
         let output = report("app: { kind: store }", &yaml, &[]);
         let causes = section(&output, "Main causes");
-        assert_eq!(
-            causes.contains("network.retransmit"),
-            transport == "stream",
-            "{causes}"
-        );
+        assert_eq!(causes.contains("network.retransmit"), transport == "stream", "{causes}");
     }
 }
 
@@ -209,20 +174,11 @@ fn packet_loss_is_blamed_under_a_short_timeout() {
 fn a_verdict_lists_every_cause_of_its_violations() {
     let nodes = "app: { kind: store, replication: { mode: raft, reads: any } }";
     let yaml = "faults: [{ fault: network-partition, from: [app/2], to: [app], at: 5s, duration: 6s }]\nslos: [linearizable]";
-    let output = report(
-        nodes,
-        yaml,
-        &["workload.users.mix.reads=50%", "workload.users.mix.keys=3"],
-    );
+    let output =
+        report(nodes, yaml, &["workload.users.mix.reads=50%", "workload.users.mix.keys=3"]);
     let causes = section(&output, "Main causes");
-    assert!(
-        line_with(causes, "linearizable:").ends_with("among other causes."),
-        "{causes}"
-    );
-    assert!(
-        causes.contains("has not applied") && causes.contains("reads: any"),
-        "{causes}"
-    );
+    assert!(line_with(causes, "linearizable:").ends_with("among other causes."), "{causes}");
+    assert!(causes.contains("has not applied") && causes.contains("reads: any"), "{causes}");
 }
 
 #[test]
@@ -237,10 +193,7 @@ fn a_single_retry_can_make_a_storm() {
 fn failures_before_the_first_election_are_accounted_for() {
     let output = report("app: { kind: store, replication: { mode: raft } }", "", &[]);
     // The first election takes 150 to 300 ms, at 20 requests per second.
-    assert!(
-        (1.0..12.0).contains(&number_after(&output, "Availability excludes")),
-        "{output}"
-    );
+    assert!((1.0..12.0).contains(&number_after(&output, "Availability excludes")), "{output}");
 }
 
 #[test]

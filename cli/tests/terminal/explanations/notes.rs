@@ -10,10 +10,8 @@ fn stacked_retries_are_not_blamed_on_the_measurement_window() {
     let outage = "calls: { users->app: { retry: { attempts: 2, backoff: exponential, base: 1s, jitter: none } }, app->db: { retry: { attempts: 2 } } }\n\
         faults: [{ fault: crash, target: db, at: 0s, duration: 20s }]";
     // The load falls, so more retries enter the window than leave it.
-    let settings = [
-        "nodes.app.concurrency=1000",
-        r#"workload.users.ramp={"to":"1/s","duration":"10s"}"#,
-    ];
+    let settings =
+        ["nodes.app.concurrency=1000", r#"workload.users.ramp={"to":"1/s","duration":"10s"}"#];
     assert!(line_with(&report(TWO_TIERS, outage, &settings), note).contains("users->app"));
     // Four attempts for 4 s exceed two per request in a window of 8 s, but not in the run of 20 s.
     let late_outage = ["warm_up=11s", "faults.0.at=12s", "faults.0.duration=4s"];
@@ -32,27 +30,12 @@ fn a_backlog_states_its_peak_its_end_and_the_wasted_work() {
         "calls: { users->app: { timeout: 1s } }\nfaults: [{ fault: pause, target: app, at: 5s, duration: 5s }]",
         &["workload.users.arrivals=constant"],
     );
-    assert!(
-        (98.0..=101.0).contains(&number_after(&output, "peaks at")),
-        "{output}"
-    );
-    assert!(
-        (14.6..=15.0).contains(&number_after(&output, "ends between")),
-        "{output}"
-    );
-    assert!(
-        (number_after(&output, "can serve up to") - 40.0).abs() < 0.2,
-        "{output}"
-    );
-    assert!(
-        output.contains("While it drains, callers attempt 20.0 /s"),
-        "{output}"
-    );
+    assert!((98.0..=101.0).contains(&number_after(&output, "peaks at")), "{output}");
+    assert!((14.6..=15.0).contains(&number_after(&output, "ends between")), "{output}");
+    assert!((number_after(&output, "can serve up to") - 40.0).abs() < 0.2, "{output}");
+    assert!(output.contains("While it drains, callers attempt 20.0 /s"), "{output}");
     // The requests from 5 s to 13 s wait for over 1 s: 160 of 400.
-    assert!(
-        (39.0..=41.5).contains(&number_after(&output, "app spends")),
-        "{output}"
-    );
+    assert!((39.0..=41.5).contains(&number_after(&output, "app spends")), "{output}");
 }
 
 #[test]
@@ -62,15 +45,9 @@ fn a_healed_partition_states_the_wait_for_retransmission() {
         let output = report(
             "app: { kind: service, concurrency: 1, handlers: { any: [{ call: db }] } }, db: { kind: store }",
             "faults: [{ fault: network-partition, from: [app], to: [db], at: 5s, duration: 5s }]",
-            &[
-                "workload.users.arrivals=constant",
-                &format!("network.retransmit={timeout}"),
-            ],
+            &["workload.users.arrivals=constant", &format!("network.retransmit={timeout}")],
         );
-        assert!(
-            (number_after(&output, "arrive up to") - delay).abs() < 0.06,
-            "{output}"
-        );
+        assert!((number_after(&output, "arrive up to") - delay).abs() < 0.06, "{output}");
         assert!(
             section(&output, "Main causes").contains(&format!("`network.retransmit: {timeout}`")),
             "{output}"
@@ -91,26 +68,15 @@ fn related_settings_include_service_times_links_and_retries() {
             "nodes.app.concurrency=100",
             "`network.links.app->db.latency: 200ms`",
         ),
-        (
-            "network: { loss: 10% }",
-            "nodes.app.concurrency=100",
-            "`network.loss: 10%`",
-        ),
+        ("network: { loss: 10% }", "nodes.app.concurrency=100", "`network.loss: 10%`"),
         (
             "calls: { users->app: { timeout: 1s, retry: { attempts: 4 } } }",
             "nodes.app.concurrency=4",
             "`calls.users->app.retry.attempts: 4`",
         ),
     ] {
-        let output = report(
-            TWO_TIERS,
-            &format!("{extra_yaml}\nslos: [p99 <= 100ms]"),
-            &[change],
-        );
-        assert!(
-            section(&output, "Main causes").contains(setting),
-            "{setting}: {output}"
-        );
+        let output = report(TWO_TIERS, &format!("{extra_yaml}\nslos: [p99 <= 100ms]"), &[change]);
+        assert!(section(&output, "Main causes").contains(setting), "{setting}: {output}");
     }
 }
 
@@ -132,12 +98,8 @@ fn replica_notes_cover_a_node_that_is_not_the_first() {
         "calls: { app->db: { timeout: 1s } }\nfaults: [{ fault: slow, target: db/2, factor: 20, at: 2s, duration: 18s }]",
         &["nodes.db.replicas=2", "nodes.app.concurrency=100"],
     );
-    let rows = section(&output, "Uneven replicas (whole run)")
-        .lines()
-        .skip(1);
-    let names: Vec<_> = rows
-        .filter_map(|row| row.split_whitespace().next())
-        .collect();
+    let rows = section(&output, "Uneven replicas (whole run)").lines().skip(1);
+    let names: Vec<_> = rows.filter_map(|row| row.split_whitespace().next()).collect();
     assert_eq!(names, ["db/2", "db/1"]);
     assert_eq!(output.matches("The queue of").count(), 1, "{output}");
     assert!(
@@ -165,11 +127,8 @@ fn fresh_reads_from_disjoint_quorums_state_their_margin() {
 
 #[test]
 fn similar_causes_have_the_shares_of_their_routes() {
-    let output = report(
-        TRANSFER_NODES,
-        "",
-        &["nodes.a.refuse=40%", "nodes.b.refuse=60%", "warm_up=0s"],
-    );
+    let output =
+        report(TRANSFER_NODES, "", &["nodes.a.refuse=40%", "nodes.b.refuse=60%", "warm_up=0s"]);
     let errors = |route| numbers(line_with(section(&output, "Routes"), route))[2];
     let expected = 100.0 * errors("app->a") / (errors("app->a") + errors("app->b"));
     let share = numbers(line_with(&output, "%  get rejected by a"))[0];
@@ -192,10 +151,8 @@ fn a_misshapen_backoff_or_parallel_step_gets_an_example() {
 fn failures_during_the_failover_of_an_orchestrator_name_the_election() {
     for protocol in ["saga", "two-phase"] {
         let output = report(
-            &TRANSFER_NODES.replace(
-                "steps:",
-                &format!("protocol: {protocol}, replicas: 3, steps:"),
-            ),
+            &TRANSFER_NODES
+                .replace("steps:", &format!("protocol: {protocol}, replicas: 3, steps:")),
             "calls: { users->app: { retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: leader:app, at: 5s }]\nslos: [availability >= 99.9%]",
             &["workload.users.rate=100/s"],
         );
@@ -220,11 +177,7 @@ fn a_compensated_saga_is_reported_as_not_retried() {
 
 #[test]
 fn failures_within_the_slo_have_a_cause() {
-    let output = report(
-        TWO_TIERS,
-        &(fault("crash", "db") + "slos: [availability >= 50%]"),
-        &[],
-    );
+    let output = report(TWO_TIERS, &(fault("crash", "db") + "slos: [availability >= 50%]"), &[]);
     assert!(
         section(&output, "Main causes").contains("availability: requests get refused by db"),
         "{output}"
@@ -241,10 +194,7 @@ fn a_late_saga_step_states_the_range_of_its_timeout() {
     // Every step is late, and ends in the middle of the jitter's range.
     let note = line_with(&output, "waits between 200ms and 300ms");
     assert!((390.0..=400.0).contains(&numbers(note)[0]), "{note}");
-    assert!(
-        (42.0..58.0).contains(&number_after(&output, "\n  sagas_compensated ")),
-        "{output}"
-    );
+    assert!((42.0..58.0).contains(&number_after(&output, "\n  sagas_compensated ")), "{output}");
 }
 
 #[test]
@@ -258,10 +208,7 @@ fn backoff_is_suggested_only_if_no_replica_is_up() {
             ),
             &["nodes.app.replicas=3"],
         );
-        assert!(
-            output.contains("availability: requests get refused"),
-            "{output}"
-        );
+        assert!(output.contains("availability: requests get refused"), "{output}");
         assert_eq!(output.contains("To wait, add"), is_suggested, "{output}");
     }
 }
@@ -274,10 +221,7 @@ fn threads_that_wait_for_a_callee_in_several_ways_name_it() {
         "network: { links: { app->db: { latency: 100ms } } }\nslos: [p99 <= 1s]",
         &["nodes.app.concurrency=10"],
     );
-    assert!(
-        output.contains("its threads spend their time waiting for db"),
-        "{output}"
-    );
+    assert!(output.contains("its threads spend their time waiting for db"), "{output}");
     assert!(
         (number_after(&output, "thread of app for a mean of") - 700.0).abs() < 30.0,
         "{output}"
@@ -331,21 +275,14 @@ fn a_sloppy_quorum_is_stale_between_the_restart_and_the_handoff() {
         (10.0..=12.1).contains(&numbers(line_with(&output, "missed a hinted write"))[1]),
         "{output}"
     );
-    assert!(
-        output.contains("`nodes.app.replication.hinted_handoff: 2s`"),
-        "{output}"
-    );
+    assert!(output.contains("`nodes.app.replication.hinted_handoff: 2s`"), "{output}");
 }
 
 #[test]
 fn finished_sagas_are_not_called_a_lower_bound() {
     for (outage, is_bound) in [("faults.0.duration=2s", false), ("faults.0.at=14s", true)] {
         let output = report(TRANSFER_NODES, &fault("crash", "b"), &[outage]);
-        assert_eq!(
-            output.contains("lower bounds: saga_p99"),
-            is_bound,
-            "{output}"
-        );
+        assert_eq!(output.contains("lower bounds: saga_p99"), is_bound, "{output}");
     }
 }
 
@@ -360,10 +297,7 @@ fn a_raft_read_waits_for_a_heartbeat_and_not_for_a_follower() {
             &["workload.users.mix.reads=100%", "workload.users.rate=200/s"],
         );
         let wait = numbers(line_with(&output, "ms  waiting for the next heartbeat"))[0];
-        assert!(
-            (wait - millis).abs() < 2.0 && !output.contains("lagging"),
-            "{output}"
-        );
+        assert!((wait - millis).abs() < 2.0 && !output.contains("lagging"), "{output}");
     }
 }
 
@@ -386,16 +320,9 @@ fn a_retry_that_meets_the_next_fault_is_reported() {
 
 #[test]
 fn failures_without_a_fault_are_split_by_time() {
-    let output = report(
-        "app: { kind: store, replication: { mode: raft } }",
-        "",
-        &["warm_up=0s"],
-    );
+    let output = report("app: { kind: store, replication: { mode: raft } }", "", &["warm_up=0s"]);
     let rows = section(&output, "Requests by start time").lines().skip(1);
-    assert_eq!(
-        rows.map(|row| numbers(row)[3] > 0.0).collect::<Vec<_>>(),
-        [true, false, false]
-    );
+    assert_eq!(rows.map(|row| numbers(row)[3] > 0.0).collect::<Vec<_>>(), [true, false, false]);
 }
 
 #[test]
@@ -415,23 +342,13 @@ fn a_breaker_that_stays_closed_states_its_longest_streak() {
 
 #[test]
 fn only_an_open_period_in_doubt_is_a_lower_bound() {
-    for (outage, is_open) in [
-        ("faults.0.duration=3s", false),
-        ("faults.0.duration=20s", true),
-    ] {
+    for (outage, is_open) in [("faults.0.duration=3s", false), ("faults.0.duration=20s", true)] {
         let output = report(
             TRANSFER_NODES,
             &fault("crash", "app"),
-            &[
-                "nodes.app.protocol=two-phase",
-                "network.latency=50ms",
-                outage,
-            ],
+            &["nodes.app.protocol=two-phase", "network.latency=50ms", outage],
         );
-        assert!(
-            number_after(&output, "\n  left_in_doubt ") > 0.0,
-            "{output}"
-        );
+        assert!(number_after(&output, "\n  left_in_doubt ") > 0.0, "{output}");
         assert_eq!(output.contains("in doubt (at least)"), is_open, "{output}");
     }
 }

@@ -14,15 +14,10 @@ const RELEASED_FOLDER: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/termin
 fn run_and_parse_json(line: &str) -> Vec<Value> {
     let words = shlex::split(line).expect("the quotes match");
     let arguments: Vec<_> = words[1..].iter().map(String::as_str).collect();
-    let output = netsplit_command(&arguments)
-        .current_dir(RELEASED_FOLDER)
-        .output();
+    let output = netsplit_command(&arguments).current_dir(RELEASED_FOLDER).output();
     let output = output.expect("the binary starts");
     let stderr = String::from_utf8_lossy(&output.stderr);
-    assert!(
-        matches!(output.status.code(), Some(0 | 1)),
-        "{line}: {stderr}"
-    );
+    assert!(matches!(output.status.code(), Some(0 | 1)), "{line}: {stderr}");
     let values = Deserializer::from_slice(&output.stdout).into_iter();
     let values: Result<_, _> = values.collect();
     values.unwrap_or_else(|error| panic!("{line}: {error}"))
@@ -51,9 +46,7 @@ fn has_type(value: &Value, kind: &str) -> bool {
         Value::String(_) => kind == "string",
         Value::Object(_) => kind == "object",
         Value::Array(items) => {
-            let item_type = kind
-                .strip_prefix('[')
-                .and_then(|rest| rest.strip_suffix(']'));
+            let item_type = kind.strip_prefix('[').and_then(|rest| rest.strip_suffix(']'));
             item_type.is_some_and(|item_type| items.iter().all(|item| has_type(item, item_type)))
         }
     }
@@ -66,20 +59,13 @@ fn broken_fields(output: &[Value], line: &str) -> Vec<String> {
     let is_unchanged = |field: &str| {
         let (name, kind) = field.split_once(':').unwrap_or((field, ""));
         let key = name.trim_end_matches('?');
-        let values: Vec<_> = objects
-            .iter()
-            .filter_map(|object| object.get(key))
-            .collect();
+        let values: Vec<_> = objects.iter().filter_map(|object| object.get(key)).collect();
         (name.ends_with('?') || values.len() == objects.len())
             && values.iter().any(|value| has_type(value, kind))
-            && values
-                .iter()
-                .all(|value| value.is_null() || has_type(value, kind))
+            && values.iter().all(|value| value.is_null() || has_type(value, kind))
     };
     let changed_fields = fields.split(", ").filter(|field| !is_unchanged(field));
-    changed_fields
-        .map(|field| format!("{path}.{field}"))
-        .collect()
+    changed_fields.map(|field| format!("{path}.{field}")).collect()
 }
 
 fn assert_fields_are_kept(field_list: &str) {
@@ -136,11 +122,7 @@ fn leader_metrics_are_null_only_without_a_leader() {
     let without_leader = run_and_parse_json("netsplit run service.json --json");
     let with_leader = run_and_parse_json("netsplit run raft-partition --json");
     for id in ["first_leader", "leaderless", "terms"] {
-        assert_eq!(
-            without_leader[0]["summary"].get(id),
-            Some(&Value::Null),
-            "{id}"
-        );
+        assert_eq!(without_leader[0]["summary"].get(id), Some(&Value::Null), "{id}");
         assert!(with_leader[0]["summary"][id].is_number(), "{id}");
     }
 }

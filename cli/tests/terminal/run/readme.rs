@@ -34,10 +34,9 @@ fn create_page_folder(page: &Page) -> PathBuf {
     fs::create_dir_all(&folder).expect("the folder of the tests is writable");
     let history = "{:process 0, :type :invoke, :f :write, :value 1}\n{:process 0, :type :ok, :f :write, :value 1}\n\
         {:process 0, :type :invoke, :f :read}\n{:process 0, :type :ok, :f :read, :value 1}\n";
-    for (file, text) in [
-        ("history.edn", history),
-        ("measured.csv", "12\n15\n9\n31\n14\n11\n18\n52\n13\n10\n"),
-    ] {
+    for (file, text) in
+        [("history.edn", history), ("measured.csv", "12\n15\n9\n31\n14\n11\n18\n52\n13\n10\n")]
+    {
         fs::write(folder.join(file), text).expect("the folder is writable");
     }
     folder
@@ -86,12 +85,7 @@ fn run_line(folder: &Path, line: &str) -> String {
         None => 0,
     };
     let (code, output) = run(folder, arguments);
-    assert_eq!(
-        code,
-        expected_code,
-        "{}: {line}\n{output}",
-        folder.display()
-    );
+    assert_eq!(code, expected_code, "{}: {line}\n{output}", folder.display());
     output
 }
 
@@ -125,10 +119,7 @@ fn run_page(page: &Page) -> usize {
                 let output =
                     collapse_spaces(outputs.last().expect("a command precedes its output"));
                 for line in text.lines() {
-                    assert!(
-                        output.contains(&collapse_spaces(line)),
-                        "{path}: {line}\n{output}"
-                    );
+                    assert!(output.contains(&collapse_spaces(line)), "{path}: {line}\n{output}");
                 }
             }
             _ => {}
@@ -184,11 +175,7 @@ fn the_claims_of_every_live_block_hold() {
         let needs_block =
             page.is_listed_under(&FORMAT_REFERENCE) || page.is_listed_under(&["Outages, replayed"]);
         let is_live = live_pages.iter().any(|other| other.path == page.path);
-        assert!(
-            is_live || !needs_block,
-            "{} has no `netsplit` block",
-            page.path
-        );
+        assert!(is_live || !needs_block, "{} has no `netsplit` block", page.path);
     }
 }
 
@@ -198,10 +185,7 @@ fn each_node_family_opens_with_a_scenario_and_its_commands() {
         |page: &Page| page.is_listed_under(&["Reference: nodes"]) && page.path != "docs/nodes.md";
     for Page { path, blocks, .. } in pages().into_iter().filter(is_family) {
         let ((language, text), (next_language, _)) = (&blocks[0], &blocks[1]);
-        assert!(
-            is_scenario(language, text) && next_language == "sh",
-            "{path}"
-        );
+        assert!(is_scenario(language, text) && next_language == "sh", "{path}");
     }
 }
 

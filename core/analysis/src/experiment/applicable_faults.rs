@@ -27,9 +27,7 @@ fn candidate_faults(document: &Document, part: &str) -> Vec<Value> {
     let setting = live_parameter_setting(document, part);
     let node = part.split('/').next().unwrap_or(part);
     let scenario = document.scenario().ok();
-    let node = scenario
-        .as_ref()
-        .and_then(|scenario| scenario.nodes.get(node));
+    let node = scenario.as_ref().and_then(|scenario| scenario.nodes.get(node));
     let fault_kinds = FaultKind::WORDS.iter();
     fault_kinds
         .filter(|kind| **kind != "slow" || node.is_none_or(has_service_time))
@@ -39,16 +37,10 @@ fn candidate_faults(document: &Document, part: &str) -> Vec<Value> {
 
 /// Returns a subset of the faults that validates as a whole. The subset usually includes most faults, so few need to be validated separately.
 fn compatible_subset(document: &Document, mut faults: Vec<Value>) -> Vec<Value> {
-    let existing_count = document
-        .get("faults")
-        .and_then(Value::as_array)
-        .map_or(0, Vec::len);
+    let existing_count = document.get("faults").and_then(Value::as_array).map_or(0, Vec::len);
     let fault_index = |issue: &Issue| {
         let fault_index = issue.path.strip_prefix("faults.")?.split('.').next()?;
-        fault_index
-            .parse::<usize>()
-            .ok()?
-            .checked_sub(existing_count)
+        fault_index.parse::<usize>().ok()?.checked_sub(existing_count)
     };
     while let Err(issues) = validate_with(document, &faults) {
         match issues.0.iter().find_map(fault_index) {
@@ -86,10 +78,7 @@ fn build_fault(part: &str, kind: &str, setting: Option<(String, Value)>) -> Opti
     // Parse only to learn which fields this kind of fault rejects.
     let _ = Fault::read(&fault, &Path::root(), &mut issues);
     let map = fault.as_object_mut()?;
-    let all_issues_fixed = issues
-        .0
-        .iter()
-        .all(|issue| map.remove(&issue.path).is_some());
+    let all_issues_fixed = issues.0.iter().all(|issue| map.remove(&issue.path).is_some());
     all_issues_fixed.then_some(fault)
 }
 
@@ -105,11 +94,7 @@ fn live_parameter_setting(document: &Document, part: &str) -> Option<(String, Va
 /// The first numeric parameter of a node or call that a `set` fault can change.
 fn first_live_parameter(document: &Document, part: &str) -> Option<ControlState> {
     let node = part.split('/').next().unwrap_or(part);
-    let section = if part.contains("->") {
-        "calls"
-    } else {
-        "nodes"
-    };
+    let section = if part.contains("->") { "calls" } else { "nodes" };
     let controls = parameters(document, document, &format!("{section}.{node}"));
     let is_live_number = |state: &ControlState| {
         state.live && state.text != "none" && matches!(state.editor, Editor::Slider { .. })
@@ -150,10 +135,7 @@ mod tests {
                 "{kind}: {service_kinds:?}"
             );
         }
-        assert!(
-            !service_kinds.contains(&"flush".to_owned()),
-            "an app is no cache"
-        );
+        assert!(!service_kinds.contains(&"flush".to_owned()), "an app is no cache");
         assert_eq!(fault_kinds("app->db"), ["cut", "latency", "loss", "set"]);
         assert!(fault_kinds("app/2").contains(&"crash".to_owned()));
         assert!(fault_kinds("nobody").is_empty());

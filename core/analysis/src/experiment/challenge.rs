@@ -45,16 +45,10 @@ pub fn grade(
     solution: &Document,
     on_run: &dyn Fn(u32),
 ) -> Result<Grade, Issues> {
-    let built_in = challenge
-        .scenario()?
-        .id
-        .as_deref()
-        .and_then(presets::challenge);
+    let built_in = challenge.scenario()?.id.as_deref().and_then(presets::challenge);
     let challenge_document = built_in.map_or_else(|| challenge.clone(), |preset| preset.document());
     let missing_section_error = || Issue::whole("expected a `challenge` section, found none");
-    let seeds = challenge_document
-        .challenge_seeds()
-        .ok_or_else(missing_section_error)?;
+    let seeds = challenge_document.challenge_seeds().ok_or_else(missing_section_error)?;
     challenge_document.check_solution(solution)?;
     let design = require_fault_targets(Design::new(solution)?)?;
     let run = |seed| {
@@ -65,24 +59,11 @@ pub fn grade(
     let slos = design.plan().goals.iter().enumerate();
     let requirements: Vec<_> = slos
         .map(|(index, (name, goal))| slo_requirement(index, name, goal, &runs, &caveats))
-        .chain(unmet_condition(
-            "The run completes",
-            Answers::is_truncated,
-            &runs,
-        ))
-        .chain(unmet_condition(
-            "Every fault hits an instance",
-            Answers::missed_a_fault,
-            &runs,
-        ))
+        .chain(unmet_condition("The run completes", Answers::is_truncated, &runs))
+        .chain(unmet_condition("Every fault hits an instance", Answers::missed_a_fault, &runs))
         .collect();
-    let mut outcomes = requirements
-        .iter()
-        .flat_map(|requirement| &requirement.runs);
-    Ok(Grade {
-        passed: outcomes.all(|(holds, _)| *holds == Holds::Yes),
-        requirements,
-    })
+    let mut outcomes = requirements.iter().flat_map(|requirement| &requirement.runs);
+    Ok(Grade { passed: outcomes.all(|(holds, _)| *holds == Holds::Yes), requirements })
 }
 
 fn slo_requirement(
@@ -102,14 +83,8 @@ fn slo_requirement(
     };
     Requirement {
         name: name.to_owned(),
-        runs: runs
-            .iter()
-            .map(|run| (run.holds[index].1, formatted_value(run)))
-            .collect(),
-        warnings: pooled_warnings(&caveats)
-            .into_iter()
-            .map(|warning| warning.text)
-            .collect(),
+        runs: runs.iter().map(|run| (run.holds[index].1, formatted_value(run))).collect(),
+        warnings: pooled_warnings(&caveats).into_iter().map(|warning| warning.text).collect(),
     }
 }
 
@@ -120,11 +95,7 @@ fn unmet_condition(
     runs: &[Answers],
 ) -> Option<Requirement> {
     let outcome = |run| {
-        if violates(run) {
-            Holds::Undecided
-        } else {
-            Holds::Yes
-        }
+        if violates(run) { Holds::Undecided } else { Holds::Yes }
     };
     runs.iter().any(violates).then(|| Requirement {
         name: name.to_owned(),

@@ -54,12 +54,7 @@ impl fmt::Display for Chance {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let format_count = |number: u32| netsplit_base::unit::Unit::Count.print(f64::from(number));
         let (lower, upper) = self.interval();
-        write!(
-            f,
-            "{} of {} runs: ",
-            format_count(self.times),
-            format_count(self.runs)
-        )?;
+        write!(f, "{} of {} runs: ", format_count(self.times), format_count(self.runs))?;
         match (lower > 0.0, upper < 1.0) {
             (false, _) => write!(f, "below {}", format_percent(upper))?,
             (true, false) => write!(f, "above {}", format_percent(lower))?,
@@ -122,17 +117,8 @@ mod tests {
     #[test]
     fn display_includes_the_confidence_interval() {
         let display = |times, runs| Chance { times, runs }.to_string();
-        assert_eq!(
-            display(0, 2000),
-            "0 of 2,000 runs: below 0.15 % with 95 % confidence"
-        );
-        assert_eq!(
-            display(20, 20),
-            "20 of 20 runs: above 86 % with 95 % confidence"
-        );
-        assert_eq!(
-            display(1, 20),
-            "1 of 20 runs: 0.13 % to 25 % with 95 % confidence"
-        );
+        assert_eq!(display(0, 2000), "0 of 2,000 runs: below 0.15 % with 95 % confidence");
+        assert_eq!(display(20, 20), "20 of 20 runs: above 86 % with 95 % confidence");
+        assert_eq!(display(1, 20), "1 of 20 runs: 0.13 % to 25 % with 95 % confidence");
     }
 }

@@ -112,12 +112,7 @@ impl ClaimGroup {
 
     /// The seeds on which at least one claim of this group is tested.
     pub fn seeds(&self) -> impl Iterator<Item = u32> + use<> {
-        1..=self
-            .members
-            .iter()
-            .map(|member| member.seed_count)
-            .max()
-            .unwrap_or(0)
+        1..=self.members.iter().map(|member| member.seed_count).max().unwrap_or(0)
     }
 
     /// Simulates the scenario with `seed`, and returns a result for each claim in this group that is tested on that seed.
@@ -137,25 +132,15 @@ impl ClaimGroup {
                 improvement.check_against_baseline(&results, seed)
             }
         };
-        let members = self
-            .members
-            .iter()
-            .filter(|member| seed <= member.seed_count);
+        let members = self.members.iter().filter(|member| seed <= member.seed_count);
         members
-            .map(|member| ClaimRun {
-                claim: member.claim_index,
-                seed,
-                holds: check_member(member),
-            })
+            .map(|member| ClaimRun { claim: member.claim_index, seed, holds: check_member(member) })
             .collect()
     }
 
     /// The reasons why an `improves` claim failed in `run`. Empty if the claim is of another kind or is not in this group.
     pub fn shortfalls(&self, run: &ClaimRun) -> Vec<String> {
-        let member = self
-            .members
-            .iter()
-            .find(|member| member.claim_index == run.claim);
+        let member = self.members.iter().find(|member| member.claim_index == run.claim);
         let Some(Assertion::Improvement(improvement)) = member.map(|member| &member.assertion)
         else {
             return Vec::new();
@@ -175,11 +160,7 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
     let (runs, run_caveats) = (group.check_claims(&facts, seed), RunCaveats::of(&facts));
     let slo_caveats = if seed == 1 {
         let (summary, caveats) = evaluate(&facts);
-        let run = Run {
-            plan: Arc::clone(&group.plan),
-            recording: Arc::clone(&recording),
-            summary,
-        };
+        let run = Run { plan: Arc::clone(&group.plan), recording: Arc::clone(&recording), summary };
         [caveats, Diagnosis::of(&run, seed).caveats].concat()
     } else {
         Vec::new()
@@ -220,9 +201,7 @@ fn with_claim_slos(document: &Document, claims: &[Claim]) -> Document {
         Some(Value::Array(objectives)) => objectives.clone(),
         _ => Vec::new(),
     };
-    let checks = claims
-        .iter()
-        .filter_map(|claim| claim.holds.as_ref().or(claim.violates.as_ref()));
+    let checks = claims.iter().filter_map(|claim| claim.holds.as_ref().or(claim.violates.as_ref()));
     let verdicts = catalogue().verdicts;
     let improved_ids = claims.iter().flat_map(|claim| &claim.improves);
     let checks = checks.chain(improved_ids.filter(|id| verdicts.contains(&id.as_str())));
@@ -263,11 +242,7 @@ impl ClaimResult {
     }
 
     fn from_runs(claim: &Claim, runs: &[&ClaimRun]) -> Self {
-        let expected_outcome = if claim.violates.is_some() {
-            Holds::No
-        } else {
-            Holds::Yes
-        };
+        let expected_outcome = if claim.violates.is_some() { Holds::No } else { Holds::Yes };
         let count = |holds: Holds| runs.iter().filter(|run| run.holds == holds).count() as u32;
         let pass_rate = f64::from(count(expected_outcome)) / (runs.len().max(1)) as f64;
         let undecided_count = count(Holds::Undecided);
@@ -308,11 +283,7 @@ pub fn validate_claims(document: &Document) -> Result<(), Issues> {
         let baseline = (!claim.than.is_empty()).then_some(("than", &claim.than));
         for (key, settings) in [("set", &claim.set)].into_iter().chain(baseline) {
             let plan_result = changed(document, settings).and_then(|changed| plan(&changed));
-            for issue in plan_result
-                .err()
-                .into_iter()
-                .flat_map(|problems| problems.0)
-            {
+            for issue in plan_result.err().into_iter().flat_map(|problems| problems.0) {
                 issues.add(&path.child(key), issue.to_string());
             }
         }
@@ -340,9 +311,7 @@ mod tests {
         assert_eq!(group_sizes.collect::<Vec<_>>(), [2, 2]);
         let last_seeds = groups.iter().map(|group| group.seeds().last());
         assert_eq!(last_seeds.collect::<Vec<_>>(), [Some(3), Some(2)]);
-        let tasks = groups
-            .iter()
-            .flat_map(|group| group.seeds().map(move |seed| (group, seed)));
+        let tasks = groups.iter().flat_map(|group| group.seeds().map(move |seed| (group, seed)));
         let mut runs: Vec<_> = tasks.flat_map(|(group, seed)| group.run(seed)).collect();
         let scenario = document.scenario().unwrap();
         let results = claim_results(&scenario.claims, &runs);

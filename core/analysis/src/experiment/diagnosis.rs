@@ -115,11 +115,7 @@ pub(crate) fn diagnosed_run(plan: &Arc<Plan>, seed: u32) -> (Run, Vec<Caveat>) {
     let facts = Facts::new(plan, &recording);
     skip_fault_free_run(&facts);
     let (summary, mut caveats) = evaluate(&facts);
-    let run = Run {
-        plan: Arc::clone(plan),
-        recording: Arc::clone(&recording),
-        summary,
-    };
+    let run = Run { plan: Arc::clone(plan), recording: Arc::clone(&recording), summary };
     caveats.extend(Diagnosis::of(&run, seed).caveats);
     (run, caveats)
 }
@@ -132,8 +128,5 @@ pub fn run_design_with_caveats(
 ) -> (Answers, Vec<Caveat>) {
     let (run, caveats) = diagnosed_run(&design.0, seed);
     let ids = metrics.map(|metrics| design.with_slo_metrics(metrics));
-    (
-        Design::evaluate_facts(&Facts::new(&run.plan, &run.recording), ids.as_deref()),
-        caveats,
-    )
+    (Design::evaluate_facts(&Facts::new(&run.plan, &run.recording), ids.as_deref()), caveats)
 }

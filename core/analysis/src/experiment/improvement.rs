@@ -97,18 +97,12 @@ impl Improvement {
 
     /// True if the statement depends on the cost of an incident.
     pub(super) fn needs_incident_cost(&self) -> bool {
-        self.improved_ids
-            .iter()
-            .chain(&self.guardrail_metrics)
-            .any(|id| is_incident_metric(id))
+        self.improved_ids.iter().chain(&self.guardrail_metrics).any(|id| is_incident_metric(id))
     }
 
     fn run_baseline(&self, seed: u32) -> RunResults {
         let recording = record(&self.baseline, seed, Level::Totals);
-        RunResults::evaluate(
-            &Facts::new(&self.baseline, &recording),
-            self.needs_incident_cost(),
-        )
+        RunResults::evaluate(&Facts::new(&self.baseline, &recording), self.needs_incident_cost())
     }
 
     fn comparison_failures(&self, before: &RunResults, after: &RunResults) -> Vec<String> {
@@ -125,10 +119,7 @@ impl Improvement {
             };
         let unimproved = unimproved.map(|id| describe(id, "does not improve"));
         let regressions = regressions.map(|id| {
-            describe(
-                id,
-                "gets worse, but the claim does not list it as a trade-off in `price`",
-            )
+            describe(id, "gets worse, but the claim does not list it as a trade-off in `price`")
         });
         unimproved.chain(regressions).collect()
     }
@@ -150,11 +141,8 @@ fn is_better(id: &str, before: &RunResults, after: &RunResults) -> bool {
 }
 
 fn is_clearly_worse(id: &str, before: &RunResults, after: &RunResults) -> bool {
-    let tolerance = if id == "availability" {
-        AVAILABILITY_TOLERANCE
-    } else {
-        REGRESSION_TOLERANCE
-    };
+    let tolerance =
+        if id == "availability" { AVAILABILITY_TOLERANCE } else { REGRESSION_TOLERANCE };
     baseline_and_gain(id, before, after).is_some_and(|(from, gain)| -gain > tolerance * from.abs())
 }
 

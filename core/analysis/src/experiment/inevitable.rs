@@ -104,13 +104,7 @@ impl Inquest {
         let evidence = summary.verdict(&want);
         let evidence = evidence.and_then(|verdict| verdict.evidence.as_ref());
         let end = evidence.map_or(plan.window.1, |evidence| Instant::from_secs(evidence.at));
-        Ok(Self::from_failure(
-            document,
-            plan,
-            seed,
-            (want, [Instant::ZERO, end]),
-            extent,
-        ))
+        Ok(Self::from_failure(document, plan, seed, (want, [Instant::ZERO, end]), extent))
     }
 
     /// Starts to analyse a known failure without running it first. `want` is the failed check, and `shown` an optional time range to
@@ -125,16 +119,9 @@ impl Inquest {
         extent: Extent,
     ) -> Result<Self, Issues> {
         let plan = Arc::new(plan(document)?);
-        let time_range = shown.map_or([Instant::ZERO, plan.window.1], |ends| {
-            ends.map(Instant::from_secs)
-        });
-        Ok(Self::from_failure(
-            document,
-            plan,
-            seed,
-            (want, time_range),
-            extent,
-        ))
+        let time_range =
+            shown.map_or([Instant::ZERO, plan.window.1], |ends| ends.map(Instant::from_secs));
+        Ok(Self::from_failure(document, plan, seed, (want, time_range), extent))
     }
 
     fn from_failure(
@@ -144,10 +131,7 @@ impl Inquest {
         (want, [start, end]): (String, [Instant; 2]),
         extent: Extent,
     ) -> Self {
-        let extent = Extent {
-            lucks: extent.lucks.max(1),
-            ..extent
-        };
+        let extent = Extent { lucks: extent.lucks.max(1), ..extent };
         let point_count = INITIAL_BRANCH_POINTS.min(extent.moments);
         let branch_time = |index: u32| {
             let fraction = f64::from(index) / f64::from(point_count.max(2) - 1);
@@ -193,11 +177,7 @@ impl Inquest {
     /// The inconclusive runs so far. They count neither as failures nor as passes.
     pub fn inconclusive(&self) -> InconclusiveRuns {
         let mut runs = InconclusiveRuns::default();
-        for result in self
-            .branch_points
-            .iter()
-            .flat_map(Turn::inconclusive_results)
-        {
+        for result in self.branch_points.iter().flat_map(Turn::inconclusive_results) {
             runs.record_run(result.inconclusive.iter().cloned());
         }
         runs
@@ -230,10 +210,7 @@ impl Inquest {
     /// The conclusion from the conclusive runs; `None` if the first branch point has none.
     fn conclusion(&self) -> Option<String> {
         let branch_points = self.conclusive_points();
-        let first = self
-            .branch_points
-            .first()
-            .filter(|turn| turn.chance().runs > 0)?;
+        let first = self.branch_points.first().filter(|turn| turn.chance().runs > 0)?;
         let last = *branch_points.last()?;
         let format_percent = |turn: &Turn| format!("{:.0} %", turn.chance().share() * 100.0);
         Some(if let Some((earlier, later)) = self.jump() {
@@ -254,9 +231,7 @@ impl Inquest {
                 format_percent(first)
             )
         } else if last.chance().share() - first.chance().share() < MIN_PROBABILITY_RISE {
-            let percentages = branch_points
-                .iter()
-                .map(|turn| turn.chance().share() * 100.0);
+            let percentages = branch_points.iter().map(|turn| turn.chance().share() * 100.0);
             let (min, max) = percentages.fold((100.0, 0.0), |(min, max), share| {
                 (f64::min(min, share), f64::max(max, share))
             });
@@ -265,9 +240,8 @@ impl Inquest {
             )
         } else {
             let failure_ratio = |turn: &Turn| turn.chance().share();
-            let rise_start = branch_points
-                .iter()
-                .rposition(|turn| failure_ratio(turn) <= failure_ratio(first));
+            let rise_start =
+                branch_points.iter().rposition(|turn| failure_ratio(turn) <= failure_ratio(first));
             let rise_start = rise_start.unwrap_or_default();
             let mut later_points = branch_points[rise_start..].iter().copied();
             let rise_end = later_points.find(|turn| failure_ratio(turn) >= failure_ratio(last));
@@ -312,13 +286,9 @@ impl Inquest {
 impl Experiment for Inquest {
     fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
         let trial_index = self.issued_trials;
-        let branch_point = self
-            .pending_points
-            .get((trial_index / self.options.lucks) as usize)?;
-        let other_luck = OtherLuck {
-            from: branch_point.at,
-            number: trial_index % self.options.lucks + 1,
-        };
+        let branch_point = self.pending_points.get((trial_index / self.options.lucks) as usize)?;
+        let other_luck =
+            OtherLuck { from: branch_point.at, number: trial_index % self.options.lucks + 1 };
         let trial = Trial {
             document: self.document.clone(),
             seed: self.seed,
@@ -326,13 +296,7 @@ impl Experiment for Inquest {
             wants: vec![self.check_name.clone()],
         };
         self.issued_trials += 1;
-        Some((
-            TrialNumber {
-                round: self.branch_points.len() as u32,
-                place: trial_index,
-            },
-            trial,
-        ))
+        Some((TrialNumber { round: self.branch_points.len() as u32, place: trial_index }, trial))
     }
 
     fn answer(&mut self, number: TrialNumber, violated: Vec<String>) {
@@ -352,9 +316,7 @@ impl Experiment for Inquest {
             self.branch_points.append(&mut self.pending_points);
             sort::by_key(&mut self.branch_points, |turn| turn.at);
             self.issued_trials = 0;
-            let next_point = self
-                .next_branch_point()
-                .map(|at| Turn::pending(at, seed_count));
+            let next_point = self.next_branch_point().map(|at| Turn::pending(at, seed_count));
             self.pending_points = next_point.into_iter().collect();
         }
     }
@@ -369,14 +331,9 @@ impl Experiment for Inquest {
 fn request_lifetime(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2], Issue> {
     let recording = record(plan, seed, Level::Totals);
     let (request, count) = (goal.request, recording.operations.len());
-    let unknown_request_error = || {
-        Issue::whole(format!(
-            "expected a request number below {count}, found {request}"
-        ))
-    };
-    let request = goal
-        .find_request(&recording)
-        .ok_or_else(unknown_request_error)?;
+    let unknown_request_error =
+        || Issue::whole(format!("expected a request number below {count}, found {request}"));
+    let request = goal.find_request(&recording).ok_or_else(unknown_request_error)?;
     let lifetime = [request.arrived, request.completed.min(recording.end)];
     let result = evaluate_checks(plan, &recording, &[goal.text()]);
     if result.violated.is_empty() {
@@ -399,13 +356,11 @@ impl Turn {
 
     /// Whether the failure recurs with each seed; `None` for an inconclusive or unfinished run.
     fn failure_flags(&self) -> impl Iterator<Item = Option<bool>> {
-        self.results
-            .iter()
-            .map(|result| match trial_outcome(result.as_ref()?) {
-                Holds::No => Some(true),
-                Holds::Yes => Some(false),
-                Holds::Undecided => None,
-            })
+        self.results.iter().map(|result| match trial_outcome(result.as_ref()?) {
+            Holds::No => Some(true),
+            Holds::Yes => Some(false),
+            Holds::Undecided => None,
+        })
     }
 
     fn inconclusive_results(&self) -> impl Iterator<Item = &TrialResult> {
@@ -421,11 +376,7 @@ impl Turn {
     /// The failure probability among the conclusive runs from this branch point.
     pub fn chance(&self) -> Chance {
         Chance {
-            times: self
-                .failure_flags()
-                .flatten()
-                .filter(|fails| *fails)
-                .count() as u32,
+            times: self.failure_flags().flatten().filter(|fails| *fails).count() as u32,
             runs: self.failure_flags().flatten().count() as u32,
         }
     }
@@ -494,11 +445,7 @@ mod tests {
         seed: u32,
         want: Option<&str>,
     ) -> Result<Inquest, Issues> {
-        let options = Extent {
-            moments: 14,
-            lucks: 20,
-            want: want.map(str::to_owned),
-        };
+        let options = Extent { moments: 14, lucks: 20, want: want.map(str::to_owned) };
         let mut analysis = Inquest::new(document, seed, options)?;
         while let Some((number, trial)) = analysis.next_trial() {
             analysis.record(number, trial.evaluate());
@@ -510,20 +457,12 @@ mod tests {
     #[test]
     fn the_jump_brackets_the_deciding_random_draw() {
         let mut analyses = (1..20).map(|seed| analyse(&single_request_scenario("50%"), seed));
-        let analysis = analyses
-            .find_map(Result::ok)
-            .expect("the coin falls on both sides");
+        let analysis = analyses.find_map(Result::ok).expect("the coin falls on both sides");
         let (before, after) = analysis.jump().expect("one moment decides");
         // The request arrives at 1 s, spends 1 ms on the network, and takes 1 ms of work.
         let drawn_at = Instant::from_secs(1.002);
-        assert!(
-            before.at <= drawn_at && drawn_at <= after.at,
-            "{before:?} {after:?}"
-        );
-        assert!(
-            (after.at - before.at).as_millis() <= 2.0,
-            "{before:?} {after:?}"
-        );
+        assert!(before.at <= drawn_at && drawn_at <= after.at, "{before:?} {after:?}");
+        assert!((after.at - before.at).as_millis() <= 2.0, "{before:?} {after:?}");
         assert_eq!(after.chance().times, 20);
         assert!(!analysis.events().is_empty());
     }
@@ -533,9 +472,7 @@ mod tests {
         let analysis = analyse(&single_request_scenario("100%"), 1).unwrap();
         assert_eq!(analysis.jump(), None);
         assert!(
-            analysis
-                .says()
-                .starts_with("The failure does not depend on the seed: 100 %"),
+            analysis.says().starts_with("The failure does not depend on the seed: 100 %"),
             "{}",
             analysis.says()
         );
@@ -564,9 +501,7 @@ mod tests {
 
     #[test]
     fn a_passing_run_is_refused() {
-        let issues = analyse(&single_request_scenario("0%"), 1)
-            .unwrap_err()
-            .to_string();
+        let issues = analyse(&single_request_scenario("0%"), 1).unwrap_err().to_string();
         assert!(
             issues.contains(
                 "this analysis needs a failing run (`netsplit search` can find one), but "

@@ -35,9 +35,7 @@ fn drop_invalid(document: &mut Document, list: &str, issues: &Issues) -> usize {
     };
     let original_count = items.len();
     let indexed_items = items.into_iter().enumerate();
-    let valid_items: Vec<_> = indexed_items
-        .filter(|(index, _)| !has_issue(*index))
-        .collect();
+    let valid_items: Vec<_> = indexed_items.filter(|(index, _)| !has_issue(*index)).collect();
     let drop_count = original_count - valid_items.len();
     let valid_items: Value = valid_items.into_iter().map(|(_, item)| item).collect();
     // Cannot fail: the list was just read from this path.

@@ -28,10 +28,7 @@ impl RequestGoal {
         let mut parts = text.splitn(2, "<=").map(str::trim);
         let request = parts.next()?.parse().ok()?;
         let max_latency = parts.next().map(str::parse).transpose().ok()?;
-        Some(Self {
-            request,
-            within: max_latency,
-        })
+        Some(Self { request, within: max_latency })
     }
 
     /// The goal in the syntax of [`Self::parse`].

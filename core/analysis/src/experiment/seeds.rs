@@ -100,10 +100,7 @@ impl Design {
     pub(super) fn run_for_grade(&self, seed: u32) -> (Answers, Vec<Caveats>) {
         let recording = record(&self.0, seed, Level::Totals);
         let mut results = self.evaluate(&recording, None);
-        let mut leaders = recording
-            .resolved_targets
-            .iter()
-            .flat_map(|target| &target.found);
+        let mut leaders = recording.resolved_targets.iter().flat_map(|target| &target.found);
         if leaders.any(Vec::is_empty) {
             let missed_fault = (FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided);
             results.holds.push(missed_fault);
@@ -132,11 +129,7 @@ impl Design {
         if outcomes.iter().all(|(_, holds)| *holds != Holds::No) {
             verdicts.extend(evaluation::check_only(facts, &|id| !is_required(id)));
         }
-        outcomes.extend(
-            verdicts
-                .into_iter()
-                .map(|verdict| (verdict.name, verdict.holds)),
-        );
+        outcomes.extend(verdicts.into_iter().map(|verdict| (verdict.name, verdict.holds)));
         if !evaluation::missed_faults(plan, recording).is_empty() {
             outcomes.push((FAULT_INJECTION_CHECK.to_owned(), Holds::Undecided));
         }
@@ -146,10 +139,7 @@ impl Design {
                 metric.value = None;
             }
         }
-        Answers {
-            metrics,
-            holds: outcomes,
-        }
+        Answers { metrics, holds: outcomes }
     }
 
     /// True if the run that produced `answers` ended early at a resource limit, or left one of this design's SLOs inconclusive.
@@ -271,11 +261,7 @@ impl Estimate {
             let variance = squared_deviations.sum::<f64>() / (count - 1.0);
             students_t(values.len() as u32 - 1) * (variance / count).sqrt()
         });
-        (!values.is_empty()).then_some(Self {
-            mean,
-            margin,
-            runs: values.len() as u32,
-        })
+        (!values.is_empty()).then_some(Self { mean, margin, runs: values.len() as u32 })
     }
 
     /// The mean of the metric `id` over the runs that measured it. `None` if any run was truncated, because the remaining runs are a biased sample.
@@ -418,26 +404,15 @@ mod tests {
     #[test]
     fn confidence_intervals_use_students_t() {
         // The expected values come from published tables of the t distribution (two-sided, 95 %).
-        for (degrees_of_freedom, expected) in [
-            (1, 12.706),
-            (3, 3.182),
-            (5, 2.571),
-            (10, 2.228),
-            (29, 2.045),
-            (99, 1.984),
-        ] {
+        for (degrees_of_freedom, expected) in
+            [(1, 12.706), (3, 3.182), (5, 2.571), (10, 2.228), (29, 2.045), (99, 1.984)]
+        {
             let actual = students_t(degrees_of_freedom);
-            assert!(
-                (actual / expected - 1.0).abs() < 2e-3,
-                "{degrees_of_freedom}: {actual}"
-            );
+            assert!((actual / expected - 1.0).abs() < 2e-3, "{degrees_of_freedom}: {actual}");
         }
         let estimate = Estimate::of(&[1.0, 2.0, 3.0]).unwrap();
         assert_eq!(estimate.mean, 2.0);
-        assert!(
-            (estimate.margin.unwrap() - 2.484).abs() < 1e-3,
-            "{estimate:?}"
-        );
+        assert!((estimate.margin.unwrap() - 2.484).abs() < 1e-3, "{estimate:?}");
         assert!(!estimate.is_clear());
         assert_eq!(Estimate::of(&[]), None);
         assert_eq!(Estimate::of(&[5.0]).unwrap().margin, None);
@@ -448,20 +423,11 @@ mod tests {
         let wide_estimate = Estimate::of(&[0.2, 0.9]).unwrap();
         let ratio_domain = Domain::of("availability", Unit::Share);
         assert_eq!(wide_estimate.clipped(ratio_domain), Some((0.0, 1.0)));
-        assert_eq!(
-            wide_estimate.clipped(ratio_domain.difference()),
-            Some((-1.0, 1.0))
-        );
-        assert_eq!(
-            wide_estimate.clipped(Domain::of("p99", Unit::Seconds)),
-            None
-        );
+        assert_eq!(wide_estimate.clipped(ratio_domain.difference()), Some((-1.0, 1.0)));
+        assert_eq!(wide_estimate.clipped(Domain::of("p99", Unit::Seconds)), None);
         let budget = wide_estimate.interval(Domain::of("error_budget", Unit::Share));
         assert!(budget.is_some_and(|(low, high)| low == 0.0 && high > 1.0));
-        assert_eq!(
-            Estimate::of(&[0.5, 0.51]).unwrap().clipped(ratio_domain),
-            None
-        );
+        assert_eq!(Estimate::of(&[0.5, 0.51]).unwrap().clipped(ratio_domain), None);
     }
 
     #[test]
@@ -481,25 +447,16 @@ mod tests {
         let before = run_seeds(&document);
         document.set("workload.users.rate", "300/s".into()).unwrap();
         let comparison = compare(&before, &run_seeds(&document));
-        let offered_load = comparison
-            .iter()
-            .find(|metric| metric.id == "offered")
-            .unwrap();
+        let offered_load = comparison.iter().find(|metric| metric.id == "offered").unwrap();
         assert!(offered_load.difference.is_clear() && offered_load.difference.mean > 0.0);
-        assert_eq!(
-            (offered_load.word(), self_comparison[0].word()),
-            ("differs", "")
-        );
+        assert_eq!((offered_load.word(), self_comparison[0].word()), ("differs", ""));
     }
 
     #[test]
     fn an_outcome_is_counted_once_for_each_run() {
         let results_with = |outcome| Answers {
             metrics: Vec::new(),
-            holds: vec![
-                ("atomic".to_owned(), outcome),
-                ("atomic".to_owned(), outcome),
-            ],
+            holds: vec![("atomic".to_owned(), outcome), ("atomic".to_owned(), outcome)],
         };
         let runs = [Holds::Yes, Holds::No, Holds::Yes, Holds::Undecided].map(results_with);
         assert_eq!(judged(&runs), ["atomic"]);

@@ -91,9 +91,7 @@ fn has_open_parenthesis(text: &str) -> bool {
 fn expand_range(from: &str, to: &str, sample_integers: bool) -> Result<Vec<String>, String> {
     let range_error =
         "expected an ascending range with the same unit at both ends, such as 100/s..500/s";
-    let (to, step) = to
-        .split_once(':')
-        .map_or((to, None), |(to, step)| (to, Some(step)));
+    let (to, step) = to.split_once(':').map_or((to, None), |(to, step)| (to, Some(step)));
     let ((from, unit), (to, to_unit)) = (parse_quantity(from), parse_quantity(to));
     let (Some(from), Some(to), true) = (from, to, unit == to_unit) else {
         return Err(range_error.to_owned());
@@ -119,10 +117,7 @@ fn expand_range(from: &str, to: &str, sample_integers: bool) -> Result<Vec<Strin
             return Err(step_error.to_owned());
         }
         None if has_integer_bounds && is_exhaustive => (1.0, 1.0),
-        None => (
-            length / (SAMPLE_COUNT - 1.0),
-            if has_integer_bounds { 1.0 } else { 1e4 },
-        ),
+        None => (length / (SAMPLE_COUNT - 1.0), if has_integer_bounds { 1.0 } else { 1e4 }),
     };
     // Rounding may leave the quotient just short of a whole number.
     let steps = (length / step + 1e-9).floor();
@@ -133,9 +128,8 @@ fn expand_range(from: &str, to: &str, sample_integers: bool) -> Result<Vec<Strin
         ));
     }
     let value = |index: u32| ((from + step * f64::from(index)) * scale).round() / scale;
-    let mut values: Vec<_> = (0..=steps as u32)
-        .map(|index| format!("{}{unit}", value(index)))
-        .collect();
+    let mut values: Vec<_> =
+        (0..=steps as u32).map(|index| format!("{}{unit}", value(index))).collect();
     values.dedup();
     Ok(values)
 }
@@ -225,13 +219,8 @@ impl Space {
         let scenario = document.scenario()?;
         let mut axis_by_path = SortedMap::new();
         for Axis { name, .. } in &self.axes {
-            let control = scenario
-                .controls
-                .iter()
-                .find(|control| control.name == *name);
-            let path = control
-                .and_then(|control| control.path.as_ref())
-                .unwrap_or(name);
+            let control = scenario.controls.iter().find(|control| control.name == *name);
+            let path = control.and_then(|control| control.path.as_ref()).unwrap_or(name);
             if let Some(other) = axis_by_path.insert(path, name) {
                 let problem =
                     format!("{other} and {name} both set {path}; put all its values in one list");
@@ -279,24 +268,17 @@ mod tests {
             "100/s 200/s 300/s 400/s 500/s 600/s 700/s 800/s 900/s 1000/s"
         );
         assert_eq!(values_of("a=0.5..1.4").unwrap().split(' ').count(), 10);
-        assert_eq!(
-            values_of("a=0.1s..0.7s:0.2s").unwrap(),
-            "0.1s 0.3s 0.5s 0.7s"
-        );
+        assert_eq!(values_of("a=0.1s..0.7s:0.2s").unwrap(), "0.1s 0.3s 0.5s 0.7s");
         assert_eq!(values_of("a=1..10:4").unwrap(), "1 5 9");
         assert_eq!(values_of("a=$10..$50:$20").unwrap(), "$10 $30 $50");
         assert!(
-            values_of("a=exp(5ms),uniform(1ms, 9ms)")
-                .unwrap_err()
-                .contains("quote every value")
+            values_of("a=exp(5ms),uniform(1ms, 9ms)").unwrap_err().contains("quote every value")
         );
         let invalid_steps = ["a=1..5:0", "a=1s..5s:1ms", "a=1..99999:1"];
         let invalid_ranges = ["a=5..1", "a=5ms..1s", "a=x..y", "a=1..", "a=1..inf", "a"];
         for invalid_axis in invalid_ranges.into_iter().chain(invalid_steps) {
             assert!(
-                values_of(invalid_axis)
-                    .unwrap_err()
-                    .starts_with("expected "),
+                values_of(invalid_axis).unwrap_err().starts_with("expected "),
                 "{invalid_axis}"
             );
         }
@@ -312,23 +294,12 @@ mod tests {
     #[test]
     fn a_space_is_the_product_of_its_axes() {
         let space = |texts: &[&str]| {
-            Space::new(
-                texts
-                    .iter()
-                    .map(|text| Axis::parse(text).unwrap())
-                    .collect(),
-            )
+            Space::new(texts.iter().map(|text| Axis::parse(text).unwrap()).collect())
         };
         let small_space = space(&["a=1,2", "b=x,y,z"]).unwrap();
-        let values = |design| {
-            small_space
-                .settings(design)
-                .into_iter()
-                .map(|(_, value)| value)
-        };
-        let combinations: Vec<String> = (0..small_space.size())
-            .map(|design| values(design).collect())
-            .collect();
+        let values = |design| small_space.settings(design).into_iter().map(|(_, value)| value);
+        let combinations: Vec<String> =
+            (0..small_space.size()).map(|design| values(design).collect()).collect();
         assert_eq!(combinations, ["1x", "1y", "1z", "2x", "2y", "2z"]);
         let error_message = |texts: &[&str]| space(texts).unwrap_err().to_string();
         assert!(error_message(&["a=1", "a=2"]).contains("twice"));

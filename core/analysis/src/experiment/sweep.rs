@@ -29,15 +29,9 @@ impl Limit {
     pub fn on(metric: &str, answers: &Answers) -> Vec<Self> {
         let catalogue = catalogue();
         let parse_limit = |want: &String| match Goal::parse(want, &catalogue) {
-            Ok(Goal::Metric {
-                id,
-                comparison,
-                bound,
-            }) if id == metric => Some(Self {
-                want: want.clone(),
-                bound,
-                comparison,
-            }),
+            Ok(Goal::Metric { id, comparison, bound }) if id == metric => {
+                Some(Self { want: want.clone(), bound, comparison })
+            }
             _ => None,
         };
         let checks = answers.holds.iter();
@@ -72,15 +66,9 @@ impl Limit {
     pub fn says(&self, values: &[String], means: &[Option<Estimate>]) -> String {
         let passes_at = |index: usize| means[index].is_some_and(|mean| self.holds(mean.mean));
         let crossings = self.tips(means).into_iter().map(|(left, right)| {
-            let (pass_index, fail_index) = if passes_at(left) {
-                (left, right)
-            } else {
-                (right, left)
-            };
-            format!(
-                "at {} but fails at {}",
-                values[pass_index], values[fail_index]
-            )
+            let (pass_index, fail_index) =
+                if passes_at(left) { (left, right) } else { (right, left) };
+            format!("at {} but fails at {}", values[pass_index], values[fail_index])
         });
         let crossings: Vec<_> = crossings.collect();
         let unmeasured_values = values.iter().zip(means).filter(|(_, mean)| mean.is_none());
@@ -88,17 +76,11 @@ impl Limit {
             unmeasured_values.map(|(value, _)| value.as_str()).collect();
         let (qualifier, suffix) = match unmeasured_values.join(", ") {
             list if list.is_empty() => ("these", list),
-            list => (
-                "the measured",
-                format!(" The SLO is inconclusive at {list}."),
-            ),
+            list => ("the measured", format!(" The SLO is inconclusive at {list}.")),
         };
         let passing_range = match means.iter().flatten().next() {
             None => {
-                return format!(
-                    "The SLO {} is inconclusive at every swept value.",
-                    self.want
-                );
+                return format!("The SLO {} is inconclusive at every swept value.", self.want);
             }
             Some(_) if !crossings.is_empty() => crossings.join(", "),
             Some(mean) if self.holds(mean.mean) => format!("at all of {qualifier} values"),
@@ -140,10 +122,7 @@ mod tests {
         };
         assert_eq!(conclusion(&[0.1, 0.25, 0.3]), "2 but fails at 3.");
         assert_eq!(conclusion(&[0.3, 0.2]), "2 but fails at 1.");
-        assert_eq!(
-            conclusion(&[0.1, 0.3, 0.1]),
-            "1 but fails at 2, at 3 but fails at 2."
-        );
+        assert_eq!(conclusion(&[0.1, 0.3, 0.1]), "1 but fails at 2, at 3 but fails at 2.");
         assert_eq!(conclusion(&[0.1, 0.2]), "all of these values.");
         assert_eq!(conclusion(&[0.3]), "none of these values.");
     }

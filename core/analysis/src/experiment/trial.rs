@@ -81,10 +81,7 @@ pub struct TrialResult {
 impl TrialResult {
     /// The result of a complete run in which every check outside `violated` passed.
     pub(super) fn conclusive(violated: Vec<String>) -> Self {
-        Self {
-            violated,
-            inconclusive: Vec::new(),
-        }
+        Self { violated, inconclusive: Vec::new() }
     }
 
     /// The outcome of the SLO or verdict (built-in check) named `want`.

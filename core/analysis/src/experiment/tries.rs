@@ -19,13 +19,7 @@ pub fn validate_tries(document: &Document) -> Result<(), Issues> {
     let list_path = Path::root().child("story").child("tries");
     for (index, step) in document.scenario()?.story.tries.0.iter().enumerate() {
         let path = list_path.child(&index.to_string());
-        check_lesson(
-            document,
-            &Lesson::of(document, index),
-            step,
-            &path,
-            &mut issues,
-        );
+        check_lesson(document, &Lesson::of(document, index), step, &path, &mut issues);
         match changed(document, &step.set).and_then(|changed| plan(&changed)) {
             Ok(plan) => check_time_and_views(step, &plan, &path, &mut issues),
             Err(problems) => {
@@ -50,10 +44,7 @@ fn check_lesson(
             let known_keys = listed(step.set.keys().map(String::as_str));
             issues.add(
                 &path.child("control"),
-                format!(
-                    "expected a key of `set` ({known_keys}), found \"{}\"",
-                    shorten(control)
-                ),
+                format!("expected a key of `set` ({known_keys}), found \"{}\"", shorten(control)),
             );
         }
         _ if lesson.from.is_none() => {}
@@ -68,11 +59,7 @@ fn check_lesson(
             }
         }
     }
-    if let Some(cause) = lesson
-        .cause
-        .as_ref()
-        .filter(|cause| !Mechanism::is_name(cause))
-    {
+    if let Some(cause) = lesson.cause.as_ref().filter(|cause| !Mechanism::is_name(cause)) {
         let problem = format!(
             "expected a mechanism such as queue, split-vote or disjoint-quorums, found \"{}\"",
             shorten(cause)
@@ -83,10 +70,8 @@ fn check_lesson(
 
 fn check_time_and_views(step: &Try, plan: &Plan, path: &Path, issues: &mut Issues) {
     if let Some(at) = step.at.filter(|at| *at > plan.duration) {
-        let problem = format!(
-            "expected a time within the run (at most {}), found {at}",
-            plan.duration
-        );
+        let problem =
+            format!("expected a time within the run (at most {}), found {at}", plan.duration);
         issues.add(&path.child("at"), problem);
     }
     for (index, shown) in step.shows.iter().enumerate() {
@@ -115,10 +100,7 @@ fn check_shows_entry(shown: &Shown, plan: &Plan) -> Result<(), String> {
         }
         Shown::Select(name) => {
             let nodes = topology.nodes.iter().map(|node| node.name.as_str());
-            let expected = format!(
-                "a node ({}), one of its instances, or a call",
-                listed(nodes)
-            );
+            let expected = format!("a node ({}), one of its instances, or a call", listed(nodes));
             (name, topology.has(name), expected)
         }
     };

@@ -52,19 +52,13 @@ pub(super) fn evaluate_checks(
     checks: &[String],
 ) -> TrialResult {
     let catalogue = catalogue();
-    let goals: Vec<_> = checks
-        .iter()
-        .map(|want| Goal::parse(want, &catalogue))
-        .collect();
+    let goals: Vec<_> = checks.iter().map(|want| Goal::parse(want, &catalogue)).collect();
     let facts = Facts::new(plan, recording);
     let is_complete = recording.truncated.is_none();
     let ids: Vec<_> = goals.iter().flatten().filter_map(bounded_metric).collect();
     // Metrics describe the whole measured window, so a truncated run has none.
-    let metrics = if is_complete {
-        evaluation::measure_only(&facts, Some(&ids))
-    } else {
-        Vec::new()
-    };
+    let metrics =
+        if is_complete { evaluation::measure_only(&facts, Some(&ids)) } else { Vec::new() };
     let is_requested = |id: &str| {
         let mut goals = goals.iter().flatten();
         goals.any(|goal| matches!(goal, Goal::Verdict(asked) if asked == id))
@@ -72,9 +66,7 @@ pub(super) fn evaluate_checks(
     let verdicts = evaluation::verdicts().filter(|verdict| is_requested(verdict.id));
     let verdicts: Vec<_> = verdicts.filter_map(|verdict| verdict.of(&facts)).collect();
     let mut result = TrialResult::default();
-    result
-        .inconclusive
-        .extend(Inconclusive::truncated(recording));
+    result.inconclusive.extend(Inconclusive::truncated(recording));
     for (want, goal) in checks.iter().zip(goals) {
         let (outcome, message) = match (RequestGoal::parse(want), goal) {
             (Some(Ok(goal)), _) => (
@@ -90,9 +82,7 @@ pub(super) fn evaluate_checks(
         match outcome {
             Holds::No => result.violated.push(want.clone()),
             Holds::Undecided if is_complete => {
-                result
-                    .inconclusive
-                    .push(Inconclusive::undecided(want, &message));
+                result.inconclusive.push(Inconclusive::undecided(want, &message));
             }
             Holds::Undecided | Holds::Yes => {}
         }

@@ -24,11 +24,7 @@ impl Inquiry {
     pub fn new(plan: &Arc<Plan>, recording: &Recording, seed: u32, wanted: WantedRequests) -> Self {
         let groups = Groups::of(plan, recording, wanted);
         let simulation = traced_rerun(plan, recording, seed, &groups.requests());
-        Self {
-            request_groups: groups,
-            simulation,
-            lineage: Lineage::default(),
-        }
+        Self { request_groups: groups, simulation, lineage: Lineage::default() }
     }
 
     /// Simulates at most `events` events.
@@ -44,12 +40,7 @@ impl Inquiry {
     /// Like [`Self::finish`], and also explains failed requests and event delays.
     pub fn explain(self, viewer: &Viewer) -> Explanation {
         let rerun = self.simulation.finish();
-        viewer.explain_with(
-            &self.request_groups,
-            &rerun.steps,
-            self.lineage,
-            rerun.annotations(),
-        )
+        viewer.explain_with(&self.request_groups, &rerun.steps, self.lineage, rerun.annotations())
     }
 }
 
@@ -76,27 +67,13 @@ pub fn why(run: &Run, seed: u32) -> Why {
 pub fn explain(run: &Run, seed: u32) -> Explanation {
     let mut analysis = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
     while analysis.advance(u32::MAX) == Progress::Running {}
-    analysis.explain(&Viewer::new(
-        Arc::clone(&run.plan),
-        Arc::clone(&run.recording),
-    ))
+    analysis.explain(&Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
 }
 
 /// Repeats a run to trace one request; `None` if the run has no request with that number.
 pub fn waterfall(run: &Run, seed: u32, request: u32) -> Option<Waterfall> {
     run.recording.operations.get(request as usize)?;
-    let mut analysis = Inquiry::new(
-        &run.plan,
-        &run.recording,
-        seed,
-        WantedRequests::One(request),
-    );
+    let mut analysis = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::One(request));
     while analysis.advance(u32::MAX) == Progress::Running {}
-    analysis
-        .finish(&Viewer::new(
-            Arc::clone(&run.plan),
-            Arc::clone(&run.recording),
-        ))
-        .shown
-        .pop()
+    analysis.finish(&Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording))).shown.pop()
 }

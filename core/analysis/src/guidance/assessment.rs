@@ -73,20 +73,14 @@ impl Assessment {
             (RegressionSeverity::Overhead | RegressionSeverity::Loss, _)
                 if effect.benefit_score > 0.0 =>
             {
-                (
-                    Rating::TradeOff,
-                    Some(format!("it is a trade-off: {regressions}")),
-                )
+                (Rating::TradeOff, Some(format!("it is a trade-off: {regressions}")))
             }
             (
                 RegressionSeverity::Overhead
                 | RegressionSeverity::Loss
                 | RegressionSeverity::Objective,
                 _,
-            ) => (
-                Rating::Harmful,
-                Some(format!("it causes a regression: {regressions}")),
-            ),
+            ) => (Rating::Harmful, Some(format!("it causes a regression: {regressions}"))),
         };
         Self {
             advice: advice.clone(),
@@ -119,9 +113,7 @@ impl Assessment {
 /// Every validation error in the scenario.
 pub fn ranked(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Assessment>, Issues> {
     let advice = advisor::advise(document)?;
-    let assessments = advice
-        .iter()
-        .map(|advice| assess(document, advice, simulator));
+    let assessments = advice.iter().map(|advice| assess(document, advice, simulator));
     let mut assessments: Vec<_> = assessments.collect();
     assessments.sort_by(Assessment::order);
     Ok(assessments)
@@ -136,11 +128,7 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     }
     let assess_fix = |advice: &Advice| {
         measure_fix(document, advice, simulator).unwrap_or_else(|issues| {
-            let reason = issues
-                .0
-                .first()
-                .map(ToString::to_string)
-                .unwrap_or_default();
+            let reason = issues.0.first().map(ToString::to_string).unwrap_or_default();
             Assessment::new(
                 advice,
                 &MeasuredEffect::unknown(format!("the changed scenario is invalid ({reason})")),
@@ -151,12 +139,8 @@ pub fn assess(document: &Document, advice: &Advice, simulator: &Simulator<'_>) -
     if default_fix.rating.is_safe() {
         return default_fix;
     }
-    let mut alternatives = advice
-        .milder_alternatives()
-        .map(|advice| assess_fix(&advice));
-    alternatives
-        .find(|assessment| assessment.rating.is_safe())
-        .unwrap_or(default_fix)
+    let mut alternatives = advice.milder_alternatives().map(|advice| assess_fix(&advice));
+    alternatives.find(|assessment| assessment.rating.is_safe()).unwrap_or(default_fix)
 }
 
 fn measure_fix(
@@ -174,9 +158,8 @@ fn measure_fix(
     // The injected fault is hypothetical, and many fixes are meant to shed load during a fault, so only a net regression counts against the fix.
     if under_fault.rating == Rating::Harmful {
         assessment.rating = Rating::Harmful;
-        assessment.warning = under_fault
-            .warning
-            .map(|reason| format!("under an injected fault, {reason}"));
+        assessment.warning =
+            under_fault.warning.map(|reason| format!("under an injected fault, {reason}"));
     } else if under_fault.benefit > 0.0 {
         assessment.rating = Rating::Protects;
     }
@@ -192,10 +175,7 @@ fn run_trial(
 ) -> Result<Assessment, Issues> {
     let before = simulator.run_all_seeds(&trial.scenarios[0])?;
     if before.is_truncated() {
-        return Ok(Assessment::new(
-            advice,
-            &MeasuredEffect::from_samples(&before, &before, &[]),
-        ));
+        return Ok(Assessment::new(advice, &MeasuredEffect::from_samples(&before, &before, &[])));
     }
     let after = simulator.run_all_seeds(&trial.scenarios[1])?;
     let effect = MeasuredEffect::from_samples(&before, &after, advice.key_metrics);

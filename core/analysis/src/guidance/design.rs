@@ -31,9 +31,7 @@ const ZONE_LATENCY_PATH: &str = "network.zones";
 pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, Issues> {
     let answers = guide.complete(given)?;
     let choices = guide.decide(&answers).into_iter();
-    let choices = choices
-        .map(|(topic, choice)| (topic.id.as_str(), choice))
-        .collect();
+    let choices = choices.map(|(topic, choice)| (topic.id.as_str(), choice)).collect();
     let mut builder = DesignBuilder {
         decisions: choices,
         nodes: Map::new(),
@@ -43,11 +41,8 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
     };
     builder.add_cells(&answers["place"]);
     let requests = builder.requests_json();
-    let objectives: Vec<_> = builder
-        .slos(&answers)
-        .into_iter()
-        .map(|slo| json!({ "want": slo }))
-        .collect();
+    let objectives: Vec<_> =
+        builder.slos(&answers).into_iter().map(|slo| json!({ "want": slo })).collect();
     let controls = builder.controls();
     let mut document = Document::from_value(json!({
         "v": 1,
@@ -65,10 +60,7 @@ pub fn design(guide: &Guide, title: &str, given: &Answers) -> Result<Document, I
     }))?;
     // With one zone per region, the latency between zones is unused, so remove the setting.
     let notices = crate::experiment::plan(&document)?.notices;
-    if notices
-        .iter()
-        .any(|notice| notice.path == ZONE_LATENCY_PATH)
-    {
+    if notices.iter().any(|notice| notice.path == ZONE_LATENCY_PATH) {
         document.set(ZONE_LATENCY_PATH, Value::Null)?;
     }
     Ok(document)
@@ -97,9 +89,7 @@ impl Cell {
     fn regional(region: &str, suffix: &str) -> Self {
         Self {
             suffix: suffix.to_owned(),
-            zones: ["a", "b", "c"]
-                .map(|zone| format!("{region}/{zone}"))
-                .into(),
+            zones: ["a", "b", "c"].map(|zone| format!("{region}/{zone}")).into(),
             clients: vec![(format!("{region}/a"), suffix.to_owned())],
         }
     }
@@ -133,9 +123,7 @@ impl Cell {
 
 impl DesignBuilder<'_> {
     fn has_choice(&self, topic: &str, choice: &str) -> bool {
-        self.decisions
-            .iter()
-            .any(|(id, decision)| *id == topic && decision.id == choice)
+        self.decisions.iter().any(|(id, decision)| *id == topic && decision.id == choice)
     }
 
     /// The scenario fragment that implements the decision made on a topic.
@@ -197,11 +185,7 @@ impl DesignBuilder<'_> {
     /// Adds the clients, the application, and any load balancer between them.
     fn add_front_end(&mut self, cell: &Cell) {
         let (app, balancer) = (cell.node_name("app"), cell.node_name("lb"));
-        let balance = if cell.is_multi_region() {
-            "nearest"
-        } else {
-            "least-outstanding"
-        };
+        let balance = if cell.is_multi_region() { "nearest" } else { "least-outstanding" };
         let is_direct = !self.has_choice("discovery", "balancer");
         let entry_node = if is_direct { &app } else { &balancer };
         // Outlier detection ejects an instance that refuses connections after a few failures.
@@ -217,11 +201,8 @@ impl DesignBuilder<'_> {
                 json!({ "kind": "client", "zone": zone }),
                 &node_label("Users", suffix),
             );
-            let type_names: Vec<_> = self
-                .request_weights()
-                .into_iter()
-                .map(|(name, _)| name)
-                .collect();
+            let type_names: Vec<_> =
+                self.request_weights().into_iter().map(|(name, _)| name).collect();
             let load = json!({ "loop": "open", "to": entry_node, "rate": format!("{rate}/s"), "mix": { "requests": type_names } });
             self.workload.insert(users.clone(), load);
             let mut policies = if is_direct {
@@ -239,11 +220,7 @@ impl DesignBuilder<'_> {
         if !is_direct {
             let replicas = cell.zones.len();
             let node = json!({ "kind": "balancer", "replicas": replicas, "zones": cell.zones });
-            self.add_node(
-                balancer.clone(),
-                node,
-                &node_label("Load balancers", &cell.suffix),
-            );
+            self.add_node(balancer.clone(), node, &node_label("Load balancers", &cell.suffix));
             let mut lb_policies = app_policies;
             lb_policies["health_check"] = json!({ "check": "http", "interval": "1s", "fall": 2 });
             self.add_call(&balancer, &app, lb_policies);
@@ -267,11 +244,8 @@ impl DesignBuilder<'_> {
             Some(_) => json!({ "cached": cell.node_name("cache"), "load": [db_step] }),
             None => db_step,
         };
-        let order_node = if self.has_choice("transactions", "saga") {
-            "checkout"
-        } else {
-            "orders"
-        };
+        let order_node =
+            if self.has_choice("transactions", "saga") { "checkout" } else { "orders" };
         let order_step = json!({ "call": cell.node_name(order_node) });
         let mut handlers = Map::new();
         for (name, _) in self.request_weights() {
@@ -314,18 +288,10 @@ impl DesignBuilder<'_> {
 
     fn slos(&self, answers: &Answers) -> Vec<&'static str> {
         let is_global = answers["place"] == "several";
-        let mut slos = vec![
-            "availability >= 99%",
-            if is_global {
-                "p99 <= 1s"
-            } else {
-                "p99 <= 500ms"
-            },
-        ];
+        let mut slos =
+            vec!["availability >= 99%", if is_global { "p99 <= 1s" } else { "p99 <= 500ms" }];
         let stale_modes = ["followers", "bounded", "quorum"];
-        let may_be_stale = stale_modes
-            .iter()
-            .any(|mode| self.has_choice("replication", mode));
+        let may_be_stale = stale_modes.iter().any(|mode| self.has_choice("replication", mode));
         slos.push(match () {
             () if self.has_choice("consistency", "strong") => "linearizable",
             () if self.has_choice("replication", "leaders") => "converges",
@@ -346,10 +312,7 @@ impl DesignBuilder<'_> {
 
     /// The controls of the generated scenario.
     fn controls(&self) -> Value {
-        let mut rate_paths = self
-            .workload
-            .keys()
-            .map(|name| format!("workload.{name}.rate"));
+        let mut rate_paths = self.workload.keys().map(|name| format!("workload.{name}.rate"));
         let (path, other_paths) = (rate_paths.next(), rate_paths.collect::<Vec<_>>());
         let downtime_control = |name: &str, label: &str| {
             let path = format!("faults.{name}.lasts");
@@ -378,9 +341,7 @@ impl DesignBuilder<'_> {
 
     fn story(&self) -> Value {
         let choices = self.decisions.iter();
-        let choices: Vec<_> = choices
-            .map(|(_, choice)| format!("{}.", choice.says))
-            .collect();
+        let choices: Vec<_> = choices.map(|(_, choice)| format!("{}.", choice.says)).collect();
         let claim = format!(
             "This starter design survives a server crash and a crash of the database leader. {} Adapt the design to your requirements.",
             self.describe_zone_outage()

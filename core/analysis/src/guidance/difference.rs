@@ -62,14 +62,8 @@ pub fn worth(
         (trial, difference)
     };
     let as_written = measure(Trial::for_advice(document, advice)?);
-    let with_fault = as_written
-        .0
-        .with_fault(advice)
-        .filter(|_| as_written.1.better.is_empty());
-    Ok([as_written]
-        .into_iter()
-        .chain(with_fault.map(measure))
-        .collect())
+    let with_fault = as_written.0.with_fault(advice).filter(|_| as_written.1.better.is_empty());
+    Ok([as_written].into_iter().chain(with_fault.map(measure)).collect())
 }
 
 /// The number of seeds, at most 10, on which a fix can be measured within a budget of `events`. Each seed needs up to four runs.
@@ -98,10 +92,7 @@ impl Trial {
         let (from, to) = self.designs[0].plan().window;
         let duration = to.since(from).scaled(0.25);
         let mut fault = advice.exposing_fault.as_object()?.clone();
-        fault.insert(
-            "at".to_owned(),
-            json!(Span((from + duration).0).to_string()),
-        );
+        fault.insert("at".to_owned(), json!(Span((from + duration).0).to_string()));
         fault.insert("lasts".to_owned(), json!(duration.to_string()));
         let mut scenarios = self.scenarios.clone();
         for scenario in &mut scenarios {

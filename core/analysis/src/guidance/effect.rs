@@ -33,11 +33,7 @@ const COMPARED_METRICS: [(&str, &str, MetricClass); 26] = [
     ("availability", "availability", MetricClass::Service),
     ("stale_reads", "stale reads", MetricClass::Anomaly),
     ("stale_answers", "stale responses", MetricClass::Anomaly),
-    (
-        "stale_cost",
-        "cost of stale responses",
-        MetricClass::Anomaly,
-    ),
+    ("stale_cost", "cost of stale responses", MetricClass::Anomaly),
     ("writes_lost", "lost writes", MetricClass::Anomaly),
     ("updates_lost", "lost updates", MetricClass::Anomaly),
     ("events_lost", "lost events", MetricClass::Anomaly),
@@ -51,11 +47,7 @@ const COMPARED_METRICS: [(&str, &str, MetricClass); 26] = [
     ("p99", "p99 latency", MetricClass::Latency),
     ("event_p99", "p99 event latency", MetricClass::Latency),
     ("cost", "monthly cost", MetricClass::Resource),
-    (
-        "amplification",
-        "retry amplification",
-        MetricClass::Resource,
-    ),
+    ("amplification", "retry amplification", MetricClass::Resource),
     ("messages", "messages per request", MetricClass::Resource),
     ("wasted", "wasted work", MetricClass::Detail),
     ("peak", "peak attempt rate", MetricClass::Detail),
@@ -114,11 +106,7 @@ pub(super) fn is_anomaly(id: &str) -> bool {
 
 /// True for a metric of request latency, of all requests or of one type.
 pub(super) fn is_latency(id: &str) -> bool {
-    let name = id
-        .split([' ', '.'])
-        .next()
-        .unwrap_or(id)
-        .trim_end_matches("_success");
+    let name = id.split([' ', '.']).next().unwrap_or(id).trim_end_matches("_success");
     let percentile = name.strip_prefix('p');
     ["mean", "max"].contains(&name) || percentile.is_some_and(|rank| rank.parse::<u32>().is_ok())
 }
@@ -140,10 +128,7 @@ impl MeasuredEffect {
 
     /// An effect that could not be measured.
     pub(super) fn unknown(reason: String) -> Self {
-        Self {
-            inconclusive_reasons: vec![reason],
-            ..Self::default()
-        }
+        Self { inconclusive_reasons: vec![reason], ..Self::default() }
     }
 
     pub(super) fn from_results(
@@ -199,11 +184,7 @@ impl MeasuredEffect {
             if let Some(shift) = metric_change.filter(is_shown) {
                 let name = entry.map_or(id, |(_, name, _)| name);
                 let is_assumed_cost = is_cost(id) && assumptions.prices.is_some();
-                let suffix = if is_assumed_cost {
-                    " (placeholder prices)"
-                } else {
-                    ""
-                };
+                let suffix = if is_assumed_cost { " (placeholder prices)" } else { "" };
                 effect.add_metric(&format!("{name}{suffix}"), &shift, harm);
             }
         }
@@ -271,8 +252,7 @@ impl MeasuredEffect {
             *new == Holds::Undecided && (is_objective || *old != Holds::Undecided)
         };
         if pairs.iter().any(is_inconclusive) {
-            self.inconclusive_reasons
-                .push(format!("{label} is inconclusive with the change"));
+            self.inconclusive_reasons.push(format!("{label} is inconclusive with the change"));
         } else if count(|(old, new)| *old != Holds::No && *new == Holds::No) > 0 {
             self.inconclusive_reasons.push(format!(
                 "{label} fails after the change, on a seed where it did not fail before"
@@ -293,8 +273,7 @@ impl MeasuredEffect {
                 self.benefit_score += shift.weighted_gain();
                 self.add_regression(text, harm);
             } else if harm != RegressionSeverity::None {
-                self.inconclusive_reasons
-                    .push(format!("{text}, which may be random variation"));
+                self.inconclusive_reasons.push(format!("{text}, which may be random variation"));
             }
         }
     }
@@ -310,12 +289,8 @@ impl MeasuredEffect {
 
 /// False if a latency metric rose only because fewer requests fail fast.
 fn slows_successes(id: &str, before: &[Answers], after: &[Answers]) -> bool {
-    let metric_change = MetricChange::of(
-        &format!("{id}_success"),
-        MetricClass::Latency,
-        before,
-        after,
-    );
+    let metric_change =
+        MetricChange::of(&format!("{id}_success"), MetricClass::Latency, before, after);
     metric_change.is_none_or(|shift| shift.gain < 0.0 && shift.exceeds_tolerance())
 }
 
@@ -367,10 +342,8 @@ impl MetricChange {
     fn of(id: &str, class: MetricClass, before: &[Answers], after: &[Answers]) -> Option<Self> {
         let mut metrics = before.iter().chain(after).flat_map(|run| &run.metrics);
         let Metric { unit, better, .. } = *metrics.find(|metric| metric.id == id)?;
-        let value = |run: &Answers| {
-            run.value(id)
-                .or((class == MetricClass::Anomaly).then_some(0.0))
-        };
+        let value =
+            |run: &Answers| run.value(id).or((class == MetricClass::Anomaly).then_some(0.0));
         let pairs = || before.iter().zip(after);
         let is_lost = pairs().any(|(old, new)| {
             let is_reported = new.metrics.iter().any(|metric| metric.id == id);
@@ -427,11 +400,7 @@ impl MetricChange {
     fn describe(&self, name: &str) -> String {
         let [before, after] = [self.before, self.after].map(|value| self.unit.print(value));
         if before == after {
-            let direction = if self.after > self.before {
-                "above"
-            } else {
-                "below"
-            };
+            let direction = if self.after > self.before { "above" } else { "below" };
             format!("{name} slightly {direction} {before}")
         } else {
             format!("{name} {after} instead of {before}")

@@ -64,17 +64,13 @@ pub fn fix(original: &Document, simulator: &Simulator<'_>) -> Result<Fixed, Issu
     if fix_result.applied.len() > count_before_advice {
         // Drop the failures that the advice has fixed. Safe advice cannot have caused new failures.
         let sample = simulator.run_all_seeds(&fix_result.document)?;
-        fix_result
-            .failures
-            .retain(|failure| !failure.is_passed_by(&sample));
+        fix_result.failures.retain(|failure| !failure.is_passed_by(&sample));
     }
     let still_fails = |cure: &Assessment| {
         let mut failures = fix_result.failures.iter();
         failures.any(|failure| failure.path == cure.advice.path)
     };
-    fix_result
-        .skipped
-        .splice(0..0, skipped_cures.into_iter().filter(still_fails));
+    fix_result.skipped.splice(0..0, skipped_cures.into_iter().filter(still_fails));
     Ok(fix_result)
 }
 
@@ -86,10 +82,7 @@ impl Fixed {
         simulator: &Simulator<'_>,
     ) -> Result<(), Issues> {
         self.failures = diagnose(&self.document, simulator)?;
-        let fixes = self
-            .failures
-            .iter()
-            .filter_map(|failure| failure.cure.clone());
+        let fixes = self.failures.iter().filter_map(|failure| failure.cure.clone());
         for cure in fixes.collect::<Vec<_>>() {
             let is_same_fix = |other: &Assessment| other.advice.fix == cure.advice.fix;
             if !self.skipped.iter().any(is_same_fix)

@@ -119,10 +119,7 @@ impl Guide {
     pub fn complete(&self, given: &Answers) -> Result<Answers, Issues> {
         let mut issues = Issues::default();
         let mut add_issue = |id: &str, problem: String| {
-            issues.0.push(Issue {
-                path: shorten(id),
-                problem,
-            });
+            issues.0.push(Issue { path: shorten(id), problem });
         };
         for (id, answer) in given {
             let Some(question) = self.questions.iter().find(|question| question.id == *id) else {
@@ -153,15 +150,10 @@ impl Guide {
     /// with [`Self::complete`] first.
     pub fn decide(&self, answers: &Answers) -> Vec<(&Topic, &Decision)> {
         let decision_index = |topic: &'_ Topic| {
-            topic
-                .choices
-                .iter()
-                .position(|decision| decision.matches_answers(answers))
+            topic.choices.iter().position(|decision| decision.matches_answers(answers))
         };
         let topics = self.topics.iter();
-        topics
-            .filter_map(|topic| Some((topic, &topic.choices[decision_index(topic)?])))
-            .collect()
+        topics.filter_map(|topic| Some((topic, &topic.choices[decision_index(topic)?]))).collect()
     }
 
     /// Looks up a starter template by its id.
@@ -182,9 +174,7 @@ impl Guide {
 impl Decision {
     fn matches_answers(&self, answers: &Answers) -> bool {
         let is_met = |(question, allowed): (&String, &Vec<String>)| {
-            answers
-                .get(question)
-                .is_some_and(|answer| allowed.contains(answer))
+            answers.get(question).is_some_and(|answer| allowed.contains(answer))
         };
         self.when.iter().all(is_met)
     }
@@ -223,11 +213,8 @@ pub(super) mod tests {
             assert_eq!(guide.complete(&answers).unwrap(), answers);
             let decisions = guide.decide(&answers);
             assert_eq!(decisions.len(), guide.topics.len(), "{answers:?}");
-            reached_decisions.extend(
-                decisions
-                    .iter()
-                    .map(|(topic, decision)| (&topic.id, &decision.id)),
-            );
+            reached_decisions
+                .extend(decisions.iter().map(|(topic, decision)| (&topic.id, &decision.id)));
         }
         for topic in &guide.topics {
             for choice in &topic.choices {
@@ -236,11 +223,7 @@ pub(super) mod tests {
                     "{} is never reached",
                     choice.id
                 );
-                assert!(
-                    presets::find(&choice.lab).is_some(),
-                    "there is no lab {}",
-                    choice.lab
-                );
+                assert!(presets::find(&choice.lab).is_some(), "there is no lab {}", choice.lab);
             }
         }
     }
@@ -249,39 +232,21 @@ pub(super) mod tests {
     fn each_use_case_gets_its_standard_pattern() {
         let guide = guide();
         let cases = [
-            (
-                "data=live",
-                "consistency",
-                "bounded",
-                "consistency-spectrum",
-            ),
+            ("data=live", "consistency", "bounded", "consistency-spectrum"),
             ("data=carts", "replication", "quorum", "quorum"),
             ("load=views", "model", "cqrs", "cqrs"),
             ("data=audit", "model", "events", "event-sourcing"),
             ("load=rereads", "cache", "through", "caching"),
             ("data=counters load=writes", "cache", "behind", "caching"),
-            (
-                "callers=users",
-                "discovery",
-                "balancer",
-                "service-discovery",
-            ),
-            (
-                "callers=services",
-                "discovery",
-                "client",
-                "service-discovery",
-            ),
+            ("callers=users", "discovery", "balancer", "service-discovery"),
+            ("callers=services", "discovery", "client", "service-discovery"),
             ("callers=many", "discovery", "mesh", "service-discovery"),
         ];
         for (given, topic, id, lab) in cases {
             let pairs = given.split(' ').filter_map(|pair| pair.split_once('='));
             let answers = pairs.map(|(question, answer)| (question.into(), answer.into()));
             let decisions = guide.decide(&guide.complete(&answers.collect()).unwrap());
-            let (_, decision) = decisions
-                .iter()
-                .find(|(other, _)| other.id == topic)
-                .unwrap();
+            let (_, decision) = decisions.iter().find(|(other, _)| other.id == topic).unwrap();
             assert_eq!((&*decision.id, &*decision.lab), (id, lab), "{given}");
         }
     }
@@ -301,9 +266,7 @@ pub(super) mod tests {
             }
         }
         for path in &guide.paths {
-            path.answers
-                .iter()
-                .for_each(|(question, answer)| assert_valid(question, answer));
+            path.answers.iter().for_each(|(question, answer)| assert_valid(question, answer));
             assert_eq!(guide.path(&path.id).unwrap(), path);
         }
         let invalid_answers = [("colour", "red"), ("data", "gold")];
@@ -311,12 +274,6 @@ pub(super) mod tests {
             invalid_answers.map(|(question, answer)| (question.to_owned(), answer.to_owned()));
         let issues = guide.complete(&invalid_answers.into()).unwrap_err();
         assert_eq!(issues.0.len(), 2, "{issues}");
-        assert!(
-            guide
-                .path("gold")
-                .unwrap_err()
-                .to_string()
-                .contains("payments")
-        );
+        assert!(guide.path("gold").unwrap_err().to_string().contains("payments"));
     }
 }

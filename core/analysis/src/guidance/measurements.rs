@@ -75,13 +75,10 @@ pub(super) fn window_thirds(plan: &Plan) -> [Range<Instant>; 3] {
 impl Measurements {
     pub(super) fn of(plan: &Plan, recording: &Recording, summary: &Summary) -> Self {
         let [first, middle, last] = window_thirds(plan);
-        let backlog_charts = summary
-            .charts
-            .iter()
-            .filter(|chart| backlog::CHARTS.contains(&&*chart.id));
-        let middle_charts: Vec<_> = backlog_charts
-            .map(|chart| clip_chart(chart, &middle))
-            .collect();
+        let backlog_charts =
+            summary.charts.iter().filter(|chart| backlog::CHARTS.contains(&&*chart.id));
+        let middle_charts: Vec<_> =
+            backlog_charts.map(|chart| clip_chart(chart, &middle)).collect();
         let overflow = backlog::overflowing(plan, recording);
         let nodes = 0..summary.nodes.len() as u16;
         Self {
@@ -150,9 +147,7 @@ fn endpoint_stats(
         !request.is_success() && (request.outcome.is_some() || request.arrived < last_third_start)
     };
     let endpoint = |(group, requests): (usize, &Vec<&ClientRequest>)| {
-        let latencies = requests
-            .iter()
-            .map(|request| request.latency_until(recording.end));
+        let latencies = requests.iter().map(|request| request.latency_until(recording.end));
         let mut latencies: Vec<_> = latencies.collect();
         latencies.sort_unstable();
         let quantile = |rank: f64| latencies[(rank * latencies.len() as f64).ceil() as usize - 1];
@@ -164,10 +159,7 @@ fn endpoint_stats(
             latency_quantiles: QUANTILES.map(|(_, rank, _)| quantile(rank).as_secs()),
         }
     };
-    let non_empty_groups = groups
-        .iter()
-        .enumerate()
-        .filter(|(_, requests)| !requests.is_empty());
+    let non_empty_groups = groups.iter().enumerate().filter(|(_, requests)| !requests.is_empty());
     non_empty_groups.map(endpoint).collect()
 }
 
@@ -178,9 +170,7 @@ fn node_load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
     let mut routes = plan.shape.routes.iter().zip(&recording.routes);
     let is_reached = routes.any(|(route, series)| {
         (route.from == node) != (route.to == node)
-            && slice_bins(&series.attempts, &thirds[1])
-                .iter()
-                .any(|n| *n > 0)
+            && slice_bins(&series.attempts, &thirds[1]).iter().any(|n| *n > 0)
     });
     let busy_threads = |bins: &Range<usize>| {
         let areas = plan.shape.topology.nodes[index].processes().map(|process| {
@@ -198,11 +188,7 @@ fn node_load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
             thirds.each_ref().map(|bins| {
                 let bins = slice_bins(&cpu.bins, bins).iter();
                 let used_time: f64 = bins.clone().map(|bin| bin.used.as_secs()).sum();
-                used_time
-                    / bins
-                        .map(|bin| bin.available.as_secs())
-                        .sum::<f64>()
-                        .max(1e-9)
+                used_time / bins.map(|bin| bin.available.as_secs()).sum::<f64>().max(1e-9)
             })
         }),
     }

@@ -61,9 +61,7 @@ impl Run {
 
     /// The value of a metric, or 0 if it has none.
     pub(super) fn metric_or_zero(&self, id: &str) -> f64 {
-        self.metric(id)
-            .and_then(|metric| metric.value)
-            .unwrap_or(0.0)
+        self.metric(id).and_then(|metric| metric.value).unwrap_or(0.0)
     }
 }
 
@@ -152,15 +150,9 @@ impl<'a> Simulator<'a> {
 
     /// Runs designs on one seed; `None` for each invalid design.
     pub(super) fn run_on_seed(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
-        let planned_samples = documents
-            .iter()
-            .map(|document| Sample::without_runs(document).ok());
+        let planned_samples = documents.iter().map(|document| Sample::without_runs(document).ok());
         let mut samples: Vec<_> = planned_samples.collect();
-        let jobs: Vec<_> = samples
-            .iter()
-            .flatten()
-            .map(|sample| (sample, seed))
-            .collect();
+        let jobs: Vec<_> = samples.iter().flatten().map(|sample| (sample, seed)).collect();
         let summaries = self.run_cached(&jobs);
         for (sample, summary) in samples.iter_mut().flatten().zip(summaries) {
             sample.runs.push(summary);
@@ -180,23 +172,12 @@ impl<'a> Simulator<'a> {
         let (missing_keys, jobs): (Vec<_>, Vec<_>) = cache_misses
             .map(|(key, (sample, seed))| {
                 let (plan, seed) = (Arc::clone(&sample.plan), *seed);
-                (
-                    key.clone(),
-                    Job {
-                        plan,
-                        seed,
-                        measurements: Arc::default(),
-                    },
-                )
+                (key.clone(), Job { plan, seed, measurements: Arc::default() })
             })
             .unzip();
-        for ((key, job), summary) in missing_keys
-            .into_iter()
-            .zip(&jobs)
-            .zip((self.run_jobs)(&jobs))
+        for ((key, job), summary) in missing_keys.into_iter().zip(&jobs).zip((self.run_jobs)(&jobs))
         {
-            self.simulated_events
-                .set(self.simulated_events.get() + summary.events);
+            self.simulated_events.set(self.simulated_events.get() + summary.events);
             let slo_indices = 0..summary.objectives.len();
             let run = Run {
                 unconfirmed_slos: slo_indices
@@ -228,23 +209,14 @@ pub(super) fn check_results(run: &Summary) -> impl Iterator<Item = (&str, Holds,
     let objectives = run.objectives.iter();
     let objectives = objectives.map(|slo| (slo.want.as_str(), slo.holds, slo.says.as_str()));
     let is_objective = |id: &str| {
-        run.objectives
-            .iter()
-            .any(|slo| netsplit_base::internal::names_verdict(&slo.want, id))
+        run.objectives.iter().any(|slo| netsplit_base::internal::names_verdict(&slo.want, id))
     };
-    let verdicts = run
-        .verdicts
-        .iter()
-        .filter(move |verdict| !is_objective(&verdict.id));
+    let verdicts = run.verdicts.iter().filter(move |verdict| !is_objective(&verdict.id));
     let verdicts =
         verdicts.map(|verdict| (verdict.id.as_str(), verdict.holds, verdict.says.as_str()));
     objectives.chain(verdicts).map(|(name, holds, message)| {
         let is_unproven = holds == Holds::Yes && run.truncated.is_some();
-        (
-            name,
-            if is_unproven { Holds::Undecided } else { holds },
-            message,
-        )
+        (name, if is_unproven { Holds::Undecided } else { holds }, message)
     })
 }
 
@@ -273,9 +245,7 @@ impl Sample {
     pub(super) fn run_results(&self) -> Vec<Answers> {
         let to_results = |run: &Rc<Run>| Answers {
             metrics: run.metrics.clone(),
-            holds: check_results(run)
-                .map(|(name, holds, _)| (name.to_owned(), holds))
-                .collect(),
+            holds: check_results(run).map(|(name, holds, _)| (name.to_owned(), holds)).collect(),
         };
         self.runs.iter().map(to_results).collect()
     }

@@ -30,12 +30,7 @@ impl Magnitude {
         let number = text.parse::<f64>().ok().filter(|number| number.is_finite());
         let unitless = number.map(in_unit(Unit::Count));
         unitless
-            .or_else(|| {
-                text.parse()
-                    .ok()
-                    .map(Span::as_secs)
-                    .map(in_unit(Unit::Seconds))
-            })
+            .or_else(|| text.parse().ok().map(Span::as_secs).map(in_unit(Unit::Seconds)))
             .or_else(|| {
                 let share = text.parse().ok();
                 share.map(|Share(share)| share).map(in_unit(Unit::Share))

@@ -82,11 +82,8 @@ impl Measure {
     /// # Errors
     /// A message with the expected form and the text found.
     pub fn parse(text: &str) -> Result<Self, String> {
-        let operators = [
-            (" / ", Operator::Ratio),
-            (" - ", Operator::Difference),
-            (" > ", Operator::More),
-        ];
+        let operators =
+            [(" / ", Operator::Ratio), (" - ", Operator::Difference), (" > ", Operator::More)];
         let operands = operators.iter().find_map(|(symbol, operator)| {
             let (first, second) = text.split_once(symbol)?;
             Some((first, Some((*operator, second))))
@@ -131,14 +128,8 @@ impl Operand {
         let (group, rest) = text.split_once('.').unwrap_or((text, ""));
         let (name, statistic) = rest.rsplit_once('.').unwrap_or((rest, ""));
         match group {
-            "nodes" => Ok(Self::Node(
-                name.to_owned(),
-                NodeStatistic::parse(statistic)?,
-            )),
-            "routes" => Ok(Self::Route(
-                name.to_owned(),
-                RouteStatistic::parse(statistic)?,
-            )),
+            "nodes" => Ok(Self::Node(name.to_owned(), NodeStatistic::parse(statistic)?)),
+            "routes" => Ok(Self::Route(name.to_owned(), RouteStatistic::parse(statistic)?)),
             "verdicts" => {
                 let ids = evaluation::verdicts().map(|verdict| (verdict.id, verdict.id));
                 let ids: Vec<_> = ids.collect();

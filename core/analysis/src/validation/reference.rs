@@ -197,9 +197,6 @@ impl Reference {
     }
 
     fn issue(&self, part: &str, problem: &str) -> Issue {
-        Issue {
-            path: format!("{}: {part}", self.name),
-            problem: problem.to_owned(),
-        }
+        Issue { path: format!("{}: {part}", self.name), problem: problem.to_owned() }
     }
 }

@@ -70,10 +70,7 @@ impl Row {
 
     /// Formats the row's numbers in one common unit, with a precision that suits the size of the error.
     pub fn shown(&self) -> Shown {
-        let scale = DisplayScale::of(Magnitude {
-            value: self.expected,
-            unit: self.unit,
-        });
+        let scale = DisplayScale::of(Magnitude { value: self.expected, unit: self.unit });
         let error = self.standard_error.filter(|error| *error > 0.0);
         let decimals = scale.decimals(error.unwrap_or(self.tolerance));
         let print = |value: f64| scale.format_value(value, decimals);
@@ -110,21 +107,13 @@ mod tests {
     fn precision_follows_the_standard_error() {
         let cells = formatted_row(Unit::Seconds, [0.287, 0.275_123, 0.001_2, 0.0574]);
         assert_eq!(
-            [
-                cells.expected,
-                cells.measured,
-                cells.standard_error,
-                cells.tolerance
-            ],
+            [cells.expected, cells.measured, cells.standard_error, cells.tolerance],
             ["287.0 ms", "275.1 ms", "1.2 ms", "57.4 ms"]
         );
         let cells = formatted_row(Unit::Share, [0.050_814, 0.0507, 0.000_12, 0.000_48]);
         assert_eq!([cells.expected, cells.measured], ["5.081 %", "5.070 %"]);
         let cells = formatted_row(Unit::Count, [64.0, 64.0, 0.0, 0.0]);
         assert_eq!([cells.measured, cells.tolerance], ["64", "0"]);
-        assert_eq!(
-            formatted_row(Unit::Count, [64.0, 64.0, -1.0, 2.0]).standard_error,
-            "-"
-        );
+        assert_eq!(formatted_row(Unit::Count, [64.0, 64.0, -1.0, 2.0]).standard_error, "-");
     }
 }

@@ -41,9 +41,7 @@ impl Statistic {
 fn mean_and_error(samples: &[f64]) -> (f64, Option<f64>) {
     let count = samples.len() as f64;
     let mean = samples.iter().sum::<f64>() / count;
-    let squared_deviations = samples
-        .iter()
-        .map(|sample| (sample - mean) * (sample - mean));
+    let squared_deviations = samples.iter().map(|sample| (sample - mean) * (sample - mean));
     let variance = squared_deviations.sum::<f64>() / (count - 1.0);
     let standard_error = (samples.len() > 1).then(|| (variance / count).sqrt());
     (mean, standard_error)

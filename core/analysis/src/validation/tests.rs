@@ -31,11 +31,7 @@ fn every_reference_can_be_run_and_opened_from_a_link() {
             }
             let link = topic.link(reference).unwrap();
             let linked_document = netsplit_model::link::Link::follow(&link).unwrap().document;
-            assert_eq!(
-                linked_document,
-                topic.document(reference, 1).unwrap(),
-                "{name}"
-            );
+            assert_eq!(linked_document, topic.document(reference, 1).unwrap(), "{name}");
         }
     }
 }
@@ -79,32 +75,18 @@ fn parse_topic(topic: &Value) -> Topic {
 fn figures_are_measured_and_compared_with_expected_values() {
     let topic = parse_topic(&topic());
     let reference = &topic.references[0];
-    let samples: Vec<_> = (1..=4)
-        .map(|run| topic.sample(reference, run).unwrap())
-        .collect();
+    let samples: Vec<_> = (1..=4).map(|run| topic.sample(reference, run).unwrap()).collect();
     assert_eq!(samples[0], [0.01, 1.0, 1.0, 0.0, 0.0, 0.0]);
     let rows = reference.rows(&samples);
     let results: Vec<_> = rows.iter().map(|row| (row.measured, row.holds)).collect();
     assert_eq!(
         results,
-        [
-            (0.01, true),
-            (1.0, true),
-            (1.0, true),
-            (0.0, true),
-            (0.0, true),
-            (0.0, false)
-        ]
+        [(0.01, true), (1.0, true), (1.0, true), (0.0, true), (0.0, true), (0.0, false)]
     );
     assert_eq!(rows[0].name, "Constant: mean");
     assert_eq!((rows[0].samples, rows[0].standard_error), (4, Some(0.0)));
-    let names: Vec<_> = serde_json::to_value(&rows[0])
-        .unwrap()
-        .as_object()
-        .unwrap()
-        .keys()
-        .cloned()
-        .collect();
+    let names: Vec<_> =
+        serde_json::to_value(&rows[0]).unwrap().as_object().unwrap().keys().cloned().collect();
     assert_eq!(
         names,
         [
@@ -126,15 +108,8 @@ fn a_sweep_covers_its_range() {
     value["references"][0]["sweep"] =
         json!({ "path": "nodes.app.handlers.any.0.work", "from": "1ms", "to": "2ms" });
     let invalid_topic = parse_topic(&value);
-    let problem = invalid_topic
-        .sample(&invalid_topic.references[0], 1)
-        .unwrap_err();
-    assert!(
-        problem
-            .to_string()
-            .contains("must name a numeric parameter"),
-        "{problem}"
-    );
+    let problem = invalid_topic.sample(&invalid_topic.references[0], 1).unwrap_err();
+    assert!(problem.to_string().contains("must name a numeric parameter"), "{problem}");
     value["references"][0]["sweep"] =
         json!({ "path": "workload.users.rate", "from": "10/s", "to": "18/s" });
     let topic = parse_topic(&value);
@@ -148,16 +123,8 @@ fn a_sweep_covers_its_range() {
 #[test]
 fn an_invalid_topic_is_refused_with_path_and_message() {
     for (path, value, expected_text) in [
-        (
-            "/title",
-            json!(5),
-            "title: expected a string of at most 4000 bytes, found 5",
-        ),
-        (
-            "/references/0/runs",
-            json!(0),
-            "references.0.runs: expected 1 to 10000, found 0",
-        ),
+        ("/title", json!(5), "title: expected a string of at most 4000 bytes, found 5"),
+        ("/references/0/runs", json!(0), "references.0.runs: expected 1 to 10000, found 0"),
         (
             "/references/0/figures/0/measure",
             json!("maen"),
@@ -173,11 +140,7 @@ fn an_invalid_topic_is_refused_with_path_and_message() {
             json!("routes.a->b.lost / 5"),
             "expected one of attempts",
         ),
-        (
-            "/references/0/figures/0/measure",
-            json!("latency.p101"),
-            "expected a percentile",
-        ),
+        ("/references/0/figures/0/measure", json!("latency.p101"), "expected a percentile"),
         (
             "/references/0/figures/0/measure",
             json!("verdicts.right"),
@@ -198,11 +161,7 @@ fn an_invalid_topic_is_refused_with_path_and_message() {
             json!("mode"),
             "found the unknown option \"mode\"; expected one of mean, median, least, most",
         ),
-        (
-            "/references/0/seeds",
-            json!(4),
-            "found the unknown key \"seeds\"",
-        ),
+        ("/references/0/seeds", json!(4), "found the unknown key \"seeds\""),
     ] {
         let mut topic = topic();
         let (parent, name) = path.rsplit_once('/').unwrap();
@@ -214,12 +173,7 @@ fn an_invalid_topic_is_refused_with_path_and_message() {
 
 #[test]
 fn invalid_json_is_refused() {
-    assert!(
-        Topic::parse("{")
-            .unwrap_err()
-            .to_string()
-            .contains("invalid JSON")
-    );
+    assert!(Topic::parse("{").unwrap_err().to_string().contains("invalid JSON"));
 }
 
 #[test]
@@ -252,11 +206,7 @@ fn a_missing_measurement_is_reported() {
             json!("curves.freshness.10ms"),
             "this run has no curve \"freshness\"",
         ),
-        (
-            "/references/0/figures/0/measure",
-            json!("mean / 0"),
-            "mean / 0 divides by zero",
-        ),
+        ("/references/0/figures/0/measure", json!("mean / 0"), "mean / 0 divides by zero"),
         (
             "/scenarios/one/duration",
             json!("2 parsecs"),
@@ -266,10 +216,7 @@ fn a_missing_measurement_is_reported() {
         let mut topic_json = topic();
         *topic_json.pointer_mut(path).unwrap() = value;
         let topic = parse_topic(&topic_json);
-        let issues = topic
-            .sample(&topic.references[0], 1)
-            .unwrap_err()
-            .to_string();
+        let issues = topic.sample(&topic.references[0], 1).unwrap_err().to_string();
         assert!(issues.contains(expected_text), "{expected_text}: {issues}");
     }
 }
@@ -286,13 +233,7 @@ fn tolerances_match_their_definitions() {
     assert_eq!(errors.distance(5.0, Some(0.5)), 2.0);
     assert_eq!(errors.says(), "4 standard errors");
     let relative = parse_tolerance(json!({ "relative": "5%" }));
-    assert_eq!(
-        (relative.distance(200.0, None), relative.says().as_str()),
-        (10.0, "5%")
-    );
+    assert_eq!((relative.distance(200.0, None), relative.says().as_str()), (10.0, "5%"));
     let absolute = parse_tolerance(json!({ "absolute": "2ms" }));
-    assert_eq!(
-        (absolute.distance(200.0, None), absolute.says().as_str()),
-        (0.002, "2ms")
-    );
+    assert_eq!((absolute.distance(200.0, None), absolute.says().as_str()), (0.002, "2ms"));
 }

@@ -116,26 +116,16 @@ impl TraceBuilder<'_> {
     fn add_all_events(&mut self) {
         let mut next_observation = 0;
         let observations = &self.recording.observations;
-        for entries in self
-            .recording
-            .entries
-            .chunk_by(|entry, next| entry.at == next.at)
-        {
+        for entries in self.recording.entries.chunk_by(|entry, next| entry.at == next.at) {
             let at = entries[0].at;
-            while observations
-                .get(next_observation)
-                .is_some_and(|next| next.at < at)
-            {
+            while observations.get(next_observation).is_some_and(|next| next.at < at) {
                 self.add_observation(next_observation);
                 next_observation += 1;
             }
             let remaining_observations = &observations[next_observation..];
             let simultaneous_count =
                 remaining_observations.partition_point(|observation| observation.at == at);
-            self.add_instant(
-                entries,
-                next_observation..next_observation + simultaneous_count,
-            );
+            self.add_instant(entries, next_observation..next_observation + simultaneous_count);
             next_observation += simultaneous_count;
         }
         (next_observation..observations.len()).for_each(|index| self.add_observation(index));
@@ -145,17 +135,10 @@ impl TraceBuilder<'_> {
     fn add_instant(&mut self, entries: &[Entry], observation_range: std::ops::Range<usize>) {
         let observations = &self.recording.observations;
         let positions: Vec<_> = observation_range
-            .map(|index| {
-                (
-                    self.observation_position(entries, &observations[index]),
-                    index,
-                )
-            })
+            .map(|index| (self.observation_position(entries, &observations[index]), index))
             .collect();
         let observations_before = |entry_index: usize| {
-            let matches = positions
-                .iter()
-                .filter(move |(position, _)| *position == entry_index);
+            let matches = positions.iter().filter(move |(position, _)| *position == entry_index);
             matches.map(|(_, index)| *index)
         };
         for (entry_index, entry) in entries.iter().enumerate() {
@@ -171,10 +154,7 @@ impl TraceBuilder<'_> {
             What::Received { link, .. } => links[link as usize].to == observation.process,
             _ => false,
         };
-        entries
-            .iter()
-            .rposition(is_own_receive)
-            .map_or(0, |last| last + 1)
+        entries.iter().rposition(is_own_receive).map_or(0, |last| last + 1)
     }
 
     fn add_observation(&mut self, index: usize) {
@@ -187,47 +167,30 @@ impl TraceBuilder<'_> {
     fn add_entry(&mut self, entry: &Entry) {
         let at = entry.at;
         match entry.what {
-            What::Sent {
-                link,
-                request,
-                arrives,
-                kind,
-                attempt,
-            } => {
+            What::Sent { link, request, arrives, kind, attempt } => {
                 let message = (link, request, kind, attempt);
                 let message_index =
                     self.add_sent_message(at, message, DeliveryOutcome::Flying(arrives));
                 let key = ((link, request, kind as u8, attempt), arrives);
-                self.in_flight
-                    .entry(key)
-                    .or_default()
-                    .push_back(message_index);
+                self.in_flight.entry(key).or_default().push_back(message_index);
             }
-            What::Received {
-                link,
-                request,
-                kind,
-                attempt,
-            } => {
+            What::Received { link, request, kind, attempt } => {
                 self.add_receipt(((link, request, kind as u8, attempt), at));
             }
-            What::Lost {
-                link,
-                request,
-                kind,
-                attempt,
-            } => match self.take_in_flight(((link, request, kind as u8, attempt), at)) {
-                Some(message_index) => {
-                    self.causal_trace.messages[message_index as usize].delivery =
-                        DeliveryOutcome::Lost(at);
+            What::Lost { link, request, kind, attempt } => {
+                match self.take_in_flight(((link, request, kind as u8, attempt), at)) {
+                    Some(message_index) => {
+                        self.causal_trace.messages[message_index as usize].delivery =
+                            DeliveryOutcome::Lost(at);
+                    }
+                    // The message was dropped before it left its host.
+                    None => drop(self.add_sent_message(
+                        at,
+                        (link, request, kind, attempt),
+                        DeliveryOutcome::Lost(at),
+                    )),
                 }
-                // The message was dropped before it left its host.
-                None => drop(self.add_sent_message(
-                    at,
-                    (link, request, kind, attempt),
-                    DeliveryOutcome::Lost(at),
-                )),
-            },
+            }
             What::Status { process, status } => {
                 self.push_event(at, process, process, EventKind::Status(status));
             }
@@ -286,9 +249,7 @@ impl TraceBuilder<'_> {
     /// Removes and returns the in-flight message that is received at `now`. The message may have arrived earlier and waited for a retransmission or a
     /// paused process.
     fn take_received(&mut self, (header, now): MessageKey) -> Option<u32> {
-        let mut arrivals = self
-            .in_flight
-            .range((header, Instant::ZERO)..=(header, now));
+        let mut arrivals = self.in_flight.range((header, Instant::ZERO)..=(header, now));
         let key = *arrivals.next_back()?.0;
         self.take_in_flight(key)
     }
@@ -333,12 +294,7 @@ impl TraceBuilder<'_> {
 
     fn push_event(&mut self, at: Instant, process: u32, chain: u32, what: EventKind) -> u32 {
         let event_index = self.causal_trace.events.len() as u32;
-        self.causal_trace.events.push(Event {
-            at,
-            process,
-            chain,
-            kind: what,
-        });
+        self.causal_trace.events.push(Event { at, process, chain, kind: what });
         event_index
     }
 }

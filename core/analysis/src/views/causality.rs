@@ -70,10 +70,8 @@ impl CausalTrace {
         let mut fallback_cause = None;
         for index in (0..event).rev() {
             let earlier_event = &self.events[index as usize];
-            let is_cause = matches!(
-                earlier_event.kind,
-                EventKind::Received(_) | EventKind::Invoked(_)
-            );
+            let is_cause =
+                matches!(earlier_event.kind, EventKind::Received(_) | EventKind::Invoked(_));
             if earlier_event.chain != effect.chain || !is_cause {
                 continue;
             }

@@ -99,38 +99,27 @@ fn key_value_excerpt(judged: &JudgedKeys) -> Excerpt {
     };
     Excerpt {
         last: violation.map(|violation| violation.last as u32),
-        ..lay_out(
-            shown_operations.collect(),
-            evidence,
-            related_indices.len(),
-            key_qualifier,
-            false,
-        )
+        ..lay_out(shown_operations.collect(), evidence, related_indices.len(), key_qualifier, false)
     }
 }
 
 fn workload_excerpt(judged: &JudgedWorkload) -> Excerpt {
     let anomaly = judged.judgement.evidence.first();
     let cycle = anomaly.map_or(&[][..], |anomaly| &anomaly.circle);
-    let step_index = |event_index: &u32| {
-        judged
-            .steps
-            .partition_point(|step| step.turns.0 < *event_index)
-    };
+    let step_index =
+        |event_index: &u32| judged.steps.partition_point(|step| step.turns.0 < *event_index);
     let event_indices = anomaly.into_iter().flat_map(|anomaly| &anomaly.turns);
     let evidence: Vec<usize> = event_indices.take(MAX_EVIDENCE).map(step_index).collect();
     let indices: Vec<usize> = (0..judged.steps.len()).collect();
-    let shown_operations = select_with_context(&indices, &evidence)
-        .into_iter()
-        .map(|index| {
-            let step = &judged.steps[index];
-            ShownOperation {
-                process: &step.process,
-                from: Moment::nanos(u64::from(step.turns.0)),
-                to: (step.end != End::Unknown).then(|| Moment::nanos(u64::from(step.turns.1))),
-                bar: bar_of_step(index, step, cycle),
-            }
-        });
+    let shown_operations = select_with_context(&indices, &evidence).into_iter().map(|index| {
+        let step = &judged.steps[index];
+        ShownOperation {
+            process: &step.process,
+            from: Moment::nanos(u64::from(step.turns.0)),
+            to: (step.end != End::Unknown).then(|| Moment::nanos(u64::from(step.turns.1))),
+            bar: bar_of_step(index, step, cycle),
+        }
+    });
     let to_edge = |link: &Link| Because {
         from: step_index(&link.from) as u32,
         to: step_index(&link.to) as u32,
@@ -138,21 +127,13 @@ fn workload_excerpt(judged: &JudgedWorkload) -> Excerpt {
     };
     Excerpt {
         circle: cycle.iter().map(to_edge).collect(),
-        ..lay_out(
-            shown_operations.collect(),
-            &evidence,
-            indices.len(),
-            "",
-            !cycle.is_empty(),
-        )
+        ..lay_out(shown_operations.collect(), &evidence, indices.len(), "", !cycle.is_empty())
     }
 }
 
 /// Selects the evidence and its nearest neighbours in `related`. Without evidence, selects the first operations.
 fn select_with_context(related: &[usize], proof: &[usize]) -> Vec<usize> {
-    let evidence_positions = proof
-        .iter()
-        .filter_map(|index| related.binary_search(index).ok());
+    let evidence_positions = proof.iter().filter_map(|index| related.binary_search(index).ok());
     let evidence_positions: Vec<usize> = evidence_positions.collect();
     let limit = if evidence_positions.is_empty() {
         MAX_WITHOUT_VIOLATION
@@ -177,10 +158,7 @@ fn select_with_context(related: &[usize], proof: &[usize]) -> Vec<usize> {
     if evidence_positions.is_empty() {
         selection.extend(0..limit);
     }
-    selection
-        .into_iter()
-        .map(|position| related[position])
-        .collect()
+    selection.into_iter().map(|position| related[position]).collect()
 }
 
 /// Puts operations into lanes, and replaces their times with ranks.
@@ -201,10 +179,7 @@ fn lay_out(
     });
     // At the same moment an invocation comes before a completion.
     let endpoints = |operation: &ShownOperation<'_>| {
-        [
-            Some((operation.from, false)),
-            operation.to.map(|to| (to, true)),
-        ]
+        [Some((operation.from, false)), operation.to.map(|to| (to, true))]
     };
     let mut moments: Vec<(Moment, bool)> =
         operations.iter().flat_map(endpoints).flatten().collect();
@@ -222,17 +197,11 @@ fn lay_out(
         let node = client(operation.process);
         match lanes.iter_mut().find(|lane| lane.node == node) {
             Some(lane) => lane.bars.push(bar),
-            None => lanes.push(Lane {
-                node,
-                user: None,
-                bars: vec![bar],
-            }),
+            None => lanes.push(Lane { node, user: None, bars: vec![bar] }),
         }
     }
     for lane in &mut lanes {
-        sort::by(&mut lane.bars, |left, right| {
-            left.from.total_cmp(&right.from)
-        });
+        sort::by(&mut lane.bars, |left, right| left.from.total_cmp(&right.from));
     }
     Excerpt {
         lanes,
@@ -276,11 +245,7 @@ fn operation_bar(
     show_key: bool,
 ) -> Bar {
     let key = &judged.history.keys[operation.key as usize];
-    let key = if show_key {
-        format!(" {}", format_value(key))
-    } else {
-        String::new()
-    };
+    let key = if show_key { format!(" {}", format_value(key)) } else { String::new() };
     let label = match (&operation.call, &operation.outcome) {
         (Call::Read, Completion::Returned(value)) => {
             format!("read{key} \u{2192} {}", format_value(value))
@@ -290,11 +255,7 @@ fn operation_bar(
         (Call::Append(value), _) => format!("append{key} {}", format_value(value)),
         (call @ (Call::Acquire | Call::Release), _) => format!("{call}{key}"),
         (Call::CompareAndSet { expected, new }, _) => {
-            format!(
-                "cas{key} {} \u{2192} {}",
-                format_value(expected),
-                format_value(new)
-            )
+            format!("cas{key} {} \u{2192} {}", format_value(expected), format_value(new))
         }
     };
     let (call, response) = (&operation.call, told(&judged.options, operation));
@@ -344,18 +305,10 @@ fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
 
 /// The label of an operation. A transaction gets a line per micro-operation, limited to the cycle's keys if it touches any.
 fn step_label(step: &Step, cycle: &[Link]) -> String {
-    let value = if step.end == End::Done {
-        &step.told
-    } else {
-        &step.asked
-    };
+    let value = if step.end == End::Done { &step.told } else { &step.asked };
     if step.function != "txn" {
         let returns_value = matches!(step.function.as_str(), "read" | "dequeue" | "drain");
-        let arrow = if returns_value && step.end == End::Done {
-            "\u{2192} "
-        } else {
-            ""
-        };
+        let arrow = if returns_value && step.end == End::Done { "\u{2192} " } else { "" };
         return format!("{} {arrow}{value}", step.function);
     }
     let micro_ops = value.list().unwrap_or_default();
@@ -364,11 +317,8 @@ fn step_label(step: &Step, cycle: &[Link]) -> String {
         let key = key.and_then(Tree::leaf).map(Value::to_string);
         cycle.iter().any(|link| Some(&link.key) == key.as_ref())
     };
-    let mut lines: Vec<String> = micro_ops
-        .iter()
-        .filter(touches_cycle_key)
-        .map(format_micro_op)
-        .collect();
+    let mut lines: Vec<String> =
+        micro_ops.iter().filter(touches_cycle_key).map(format_micro_op).collect();
     if lines.is_empty() {
         lines = micro_ops.iter().map(format_micro_op).collect();
     }
@@ -451,11 +401,7 @@ mod tests {
     fn a_valid_history_shows_its_first_operations() {
         let excerpt = excerpt_of(&[(0, "invoke", "write", "1"), (1, "invoke", "read", "nil")]);
         assert!(excerpt.proof.is_empty());
-        assert!(
-            excerpt.note.starts_with("All operations are shown."),
-            "{}",
-            excerpt.note
-        );
+        assert!(excerpt.note.starts_with("All operations are shown."), "{}", excerpt.note);
         assert_eq!(excerpt.places, 2);
         assert!(excerpt.lanes[0].bars[0].open);
     }
@@ -463,12 +409,7 @@ mod tests {
     #[test]
     fn a_dependency_cycle_has_labelled_edges() {
         let excerpt = excerpt_of(&[
-            (
-                0,
-                "invoke",
-                "txn",
-                "[[:r x nil] [:append y 1] [:append z 1]]",
-            ),
+            (0, "invoke", "txn", "[[:r x nil] [:append y 1] [:append z 1]]"),
             (1, "invoke", "txn", "[[:r y nil] [:append x 2]]"),
             (0, "ok", "txn", "[[:r x []] [:append y 1] [:append z 1]]"),
             (1, "ok", "txn", "[[:r y []] [:append x 2]]"),
@@ -479,9 +420,6 @@ mod tests {
         let codes = excerpt.circle.iter().map(|edge| edge.code.as_str());
         assert_eq!(codes.collect::<Vec<_>>(), ["rw", "rw"]);
         let first_label = excerpt.lanes[0].bars[0].label.as_str();
-        assert_eq!(
-            first_label,
-            "read x \u{2192} []\nappend y 1\n\u{2026} 1 more"
-        );
+        assert_eq!(first_label, "read x \u{2192} []\nappend y 1\n\u{2026} 1 more");
     }
 }

@@ -49,11 +49,6 @@ pub struct Viewer {
 impl Viewer {
     /// Creates a viewer for a recording and the plan that produced it.
     pub fn new(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
-        Self {
-            plan,
-            recording,
-            causal_trace: None,
-            lanes: SortedMap::new(),
-        }
+        Self { plan, recording, causal_trace: None, lanes: SortedMap::new() }
     }
 }

@@ -185,9 +185,7 @@ impl TimelineOperation {
     }
 
     fn describe(&self, caller: &str) -> String {
-        let Self {
-            key, value, from, ..
-        } = self;
+        let Self { key, value, from, .. } = self;
         let action = match self.kind {
             Verb::Write | Verb::Event => format!("writes value {value} to key {key}"),
             Verb::CompareAndSet => {
@@ -219,10 +217,7 @@ impl TimelineOperation {
             } else {
                 ""
             };
-        format!(
-            "{caller} {action} at {:.6} s: {outcome_text}{indeterminate_note}.",
-            from.as_secs()
-        )
+        format!("{caller} {action} at {:.6} s: {outcome_text}{indeterminate_note}.", from.as_secs())
     }
 }
 
@@ -335,10 +330,8 @@ impl Viewer {
                 time_range::clamp_to_run(Instant::from_secs(*from), Instant::from_secs(*to), end)
             }
             Stretch::Around { at, about } => {
-                let starts: Vec<_> = operations
-                    .iter()
-                    .map(|(number, _)| lookup(*number).from)
-                    .collect();
+                let starts: Vec<_> =
+                    operations.iter().map(|(number, _)| lookup(*number).from).collect();
                 time_range::around(&starts, *at, *about, end)
             }
             Stretch::Of { requests } => {
@@ -368,9 +361,7 @@ impl Viewer {
             .collect();
         for (number, row) in operations {
             if let Ok(row_index) = rows.binary_search(row) {
-                lanes[row_index]
-                    .bars
-                    .push(self.operation_bar(store, *number));
+                lanes[row_index].bars.push(self.operation_bar(store, *number));
             }
         }
         lanes
@@ -398,10 +389,7 @@ impl Viewer {
         };
         let client = &self.plan.shape.topology.nodes[operation.client as usize].label;
         if self.is_closed_loop(operation.client) {
-            format!(
-                "Request #{request} from {client} (user {})",
-                operation.user + 1
-            )
+            format!("Request #{request} from {client} (user {})", operation.user + 1)
         } else {
             format!("Request #{request} from {client}")
         }
@@ -411,10 +399,7 @@ impl Viewer {
         let shape = &self.plan.shape;
         let stores = shape.traits.iter().enumerate();
         let stores = stores.filter(|(_, traits)| traits.is_store);
-        let requests = Source {
-            store: None,
-            label: "Requests".to_owned(),
-        };
+        let requests = Source { store: None, label: "Requests".to_owned() };
         let calls = stores.map(|(node, _)| Source {
             store: Some(node as u32),
             label: format!("Calls to {}", shape.topology.nodes[node].label),
@@ -432,10 +417,7 @@ fn keep_marked_and_earliest(
     if operations.len() <= max {
         return;
     }
-    let marked_count = operations
-        .iter()
-        .filter(|(number, _)| is_marked(*number))
-        .count();
+    let marked_count = operations.iter().filter(|(number, _)| is_marked(*number)).count();
     let mut remaining_quota = max.saturating_sub(marked_count);
     operations.retain(|(number, _)| {
         let is_kept = is_marked(*number) || remaining_quota > 0;
@@ -454,23 +436,14 @@ fn visible_rows(
     let mut used_rows: Vec<Row> = operations.iter().map(|(_, row)| *row).collect();
     sort::ascending(&mut used_rows);
     used_rows.dedup();
-    let last_lane = |group: u16| {
-        used_rows
-            .iter()
-            .rfind(|row| row.0 == group)
-            .map_or(0, |row| row.1)
-    };
+    let last_lane =
+        |group: u16| used_rows.iter().rfind(|row| row.0 == group).map_or(0, |row| row.1);
     let mut groups: Vec<u16> = used_rows.iter().map(|row| row.0).collect();
     groups.dedup();
-    let row_count: usize = groups
-        .iter()
-        .map(|group| last_lane(*group) as usize + 1)
-        .sum();
+    let row_count: usize = groups.iter().map(|group| last_lane(*group) as usize + 1).sum();
     if row_count <= max {
         let rows = groups.iter().map(|group| (*group, last_lane(*group)));
-        return rows
-            .flat_map(|(group, last)| (0..=last).map(move |lane| (group, lane)))
-            .collect();
+        return rows.flat_map(|(group, last)| (0..=last).map(move |lane| (group, lane))).collect();
     }
     let has_marked = |row: &Row| {
         let mut in_row = operations.iter().filter(|(_, other)| other == row);

@@ -26,10 +26,7 @@ pub(super) fn downsample_evenly<T>(
         kept_count(index + 1, quotas[rank], counts[rank])
             > kept_count(index, quotas[rank], counts[rank])
     };
-    elements
-        .into_iter()
-        .filter(|element| should_keep(element))
-        .collect()
+    elements.into_iter().filter(|element| should_keep(element)).collect()
 }
 
 /// The number of items kept among the first `prefix_len`, when `quota` of `total` items are kept.
@@ -83,11 +80,7 @@ mod tests {
     fn low_priority_items_are_dropped_first() {
         assert_eq!(downsample_evenly((0..1000).collect(), 2, rank), [500, 501]);
         let sample = downsample_evenly((0..1000).collect(), 12, rank);
-        assert!(
-            sample
-                .iter()
-                .all(|number| rank(number) != SamplingRank::Common)
-        );
+        assert!(sample.iter().all(|number| rank(number) != SamplingRank::Common));
         assert_eq!(downsample_evenly(vec![1, 2, 3], 3, rank), [1, 2, 3]);
         assert!(downsample_evenly(Vec::new(), 3, rank).is_empty());
         assert!(downsample_evenly(vec![1, 2, 3], 0, rank).is_empty());

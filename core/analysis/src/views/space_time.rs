@@ -172,11 +172,7 @@ impl Viewer {
         let exists = |event: &u32| (*event as usize) < causal_trace.events.len();
         let selected_event = query.chosen.filter(exists);
         let cone = selected_event.map(|event| causal_trace.causal_cone(event));
-        let relations = CausalRelations {
-            causal_trace,
-            selected_event,
-            cone: cone.as_ref(),
-        };
+        let relations = CausalRelations { causal_trace, selected_event, cone: cone.as_ref() };
         let messages: Vec<(&Message, Tie)> = causal_trace
             .messages
             .iter()
@@ -254,11 +250,7 @@ impl Viewer {
         let messages_note = omission_note("messages", totals.0, caps.0, reason);
         let reason = "because not all fit. Request starts and completions are hidden first; zoom in to see them.";
         let events_note = omission_note("events", totals.1, caps.1, reason);
-        messages_note
-            .into_iter()
-            .chain(events_note)
-            .chain(sampling_note)
-            .collect()
+        messages_note.into_iter().chain(events_note).chain(sampling_note).collect()
     }
 
     fn message_arrow(&self, message: &Message, tie: Tie) -> Arrow {
@@ -271,9 +263,7 @@ impl Viewer {
             fate: match message.delivery {
                 DeliveryOutcome::Received(at, _) => Fate::Received { at: at.as_secs() },
                 DeliveryOutcome::Lost(at) => Fate::Lost { at: at.as_secs() },
-                DeliveryOutcome::Flying(until) => Fate::Flying {
-                    until: until.as_secs(),
-                },
+                DeliveryOutcome::Flying(until) => Fate::Flying { until: until.as_secs() },
             },
             kind: message.kind.word().to_owned(),
             request: (message.request != NO_REQUEST).then_some(message.request),
@@ -302,14 +292,7 @@ impl Viewer {
 
     fn diagram_event(&self, number: u32, event: &Event, tie: Tie) -> Happening {
         let (says, tone) = self.describe_event(event);
-        Happening {
-            number,
-            at: event.at.as_secs(),
-            process: event.process,
-            says,
-            tone,
-            tie,
-        }
+        Happening { number, at: event.at.as_secs(), process: event.process, says, tone, tie }
     }
 
     fn describe_event(&self, event: &Event) -> (String, Tone) {
@@ -327,15 +310,8 @@ impl Viewer {
                 (format!("request #{request} {action}"), Tone::Plain)
             }
             EventKind::Completed(request, outcome) => {
-                let tone = if outcome.is_success() {
-                    Tone::Good
-                } else {
-                    Tone::Bad
-                };
-                (
-                    format!("request #{request} completes: {}", outcome.word()),
-                    tone,
-                )
+                let tone = if outcome.is_success() { Tone::Good } else { Tone::Bad };
+                (format!("request #{request} completes: {}", outcome.word()), tone)
             }
             EventKind::Status(status) => {
                 let tone = match status {
@@ -354,13 +330,10 @@ impl Viewer {
 
     /// The intervals within a time range during which processes were not up.
     fn outage_spans(&self, causal_trace: &CausalTrace, (from, to): TimeRange) -> Vec<StatusSpan> {
-        let changes = causal_trace
-            .events
-            .iter()
-            .filter_map(|event| match event.kind {
-                EventKind::Status(status) => Some((event.process, event.at, status)),
-                _ => None,
-            });
+        let changes = causal_trace.events.iter().filter_map(|event| match event.kind {
+            EventKind::Status(status) => Some((event.process, event.at, status)),
+            _ => None,
+        });
         let mut next_change = vec![self.recording.end; self.plan.shape.topology.processes.len()];
         let mut spans = Vec::new();
         for (process, at, status) in changes.rev() {
@@ -403,9 +376,8 @@ impl Viewer {
     /// Describes the messages that led to an event, most recent first.
     fn describe_causes(&self, relations: &CausalRelations<'_>, number: u32) -> String {
         let trace = relations.causal_trace;
-        let past_events = (0..number)
-            .rev()
-            .filter(|event| relations.classify_event(*event) == Tie::Past);
+        let past_events =
+            (0..number).rev().filter(|event| relations.classify_event(*event) == Tie::Past);
         let received_messages =
             past_events.filter_map(|event| match trace.events[event as usize].kind {
                 EventKind::Received(message) => Some(&trace.messages[message as usize]),
@@ -453,10 +425,7 @@ impl CausalRelations<'_> {
         let Some(cone) = self.cone else {
             return Tie::Apart;
         };
-        match (
-            cone.is_cause[event as usize],
-            cone.is_effect[event as usize],
-        ) {
+        match (cone.is_cause[event as usize], cone.is_effect[event as usize]) {
             _ if self.selected_event == Some(event) => Tie::Chosen,
             (true, _) => Tie::Past,
             (_, true) => Tie::Future,

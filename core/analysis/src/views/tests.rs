@@ -56,12 +56,7 @@ fn all_operations(stretch: Stretch, store: Option<u32>) -> WantedOperations {
 }
 
 fn all_messages(stretch: Stretch, chosen: Option<u32>) -> WantedSpaceTime {
-    WantedSpaceTime {
-        stretch,
-        chosen,
-        messages: u32::MAX,
-        events: u32::MAX,
-    }
+    WantedSpaceTime { stretch, chosen, messages: u32::MAX, events: u32::MAX }
 }
 
 /// Computes the happened-before relation by brute force, as the transitive closure of process order and message delivery.
@@ -108,15 +103,9 @@ fn effects_are_the_transitive_closure_and_causes_a_part_of_it() {
             };
             for (other, other_predecessors) in predecessors.iter().enumerate() {
                 let is_cause = other == event || predecessors[event][other];
-                assert!(
-                    is_cause || !cone.is_cause[other],
-                    "{seed}: {other} before {event}"
-                );
+                assert!(is_cause || !cone.is_cause[other], "{seed}: {other} before {event}");
                 let is_effect = other == effect || other_predecessors[effect];
-                assert_eq!(
-                    cone.is_effect[other], is_effect,
-                    "{seed}: {other} after {event}"
-                );
+                assert_eq!(cone.is_effect[other], is_effect, "{seed}: {other} after {event}");
             }
         }
     }
@@ -128,10 +117,7 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
     let causal_trace = CausalTrace::new(&run.plan, &run.recording);
     assert!(causal_trace.events.is_sorted_by_key(|event| event.at));
     for chain in 0..causal_trace.chain_count {
-        let chain_events = causal_trace
-            .events
-            .iter()
-            .filter(|event| event.chain == chain);
+        let chain_events = causal_trace.events.iter().filter(|event| event.chain == chain);
         let processes: BTreeSet<u32> = chain_events.map(|event| event.process).collect();
         assert!(processes.len() <= 1, "chain {chain} is at {processes:?}");
     }
@@ -140,10 +126,7 @@ fn events_of_a_chain_stay_at_one_process_and_in_the_order_of_time() {
             let message = &causal_trace.messages[message as usize];
             let link = &run.plan.shape.topology.links[message.link as usize];
             assert_eq!(link.to, event.process);
-            assert_eq!(
-                link.from,
-                causal_trace.events[message.send_event as usize].process
-            );
+            assert_eq!(link.from, causal_trace.events[message.send_event as usize].process);
         }
     }
 }
@@ -159,34 +142,22 @@ fn a_time_range_shows_all_its_messages() {
         let sent = count(|entry| matches!(entry, What::Sent { .. }));
         let received = count(|entry| matches!(entry, What::Received { .. }));
         let lost = count(|entry| matches!(entry, What::Lost { .. }));
-        let arrows = viewer(&run)
-            .space_time(&all_messages(whole_run(), None))
-            .messages;
+        let arrows = viewer(&run).space_time(&all_messages(whole_run(), None)).messages;
         let count_arrows =
             |predicate: fn(&Arrow) -> bool| arrows.iter().filter(|arrow| predicate(arrow)).count();
         let lost_at_sender = count_arrows(|arrow| arrow.fate == Fate::Lost { at: arrow.sent });
         assert!(received > 100 && lost > 5 && lost_at_sender > 0);
-        assert_eq!(
-            count_arrows(|arrow| matches!(arrow.fate, Fate::Received { .. })),
-            received
-        );
-        assert_eq!(
-            count_arrows(|arrow| matches!(arrow.fate, Fate::Lost { .. })),
-            lost
-        );
+        assert_eq!(count_arrows(|arrow| matches!(arrow.fate, Fate::Received { .. })), received);
+        assert_eq!(count_arrows(|arrow| matches!(arrow.fate, Fate::Lost { .. })), lost);
         assert_eq!(arrows.len(), sent + lost_at_sender);
-        let window = Stretch::Between {
-            from: 0.1,
-            to: 0.15,
-        };
+        let window = Stretch::Between { from: 0.1, to: 0.15 };
         let partial_view = viewer(&run).space_time(&all_messages(window, None));
         let end_time = |arrow: &Arrow| match arrow.fate {
             Fate::Received { at } | Fate::Lost { at } => at,
             Fate::Flying { until } => until,
         };
-        let arrows_in_window = arrows
-            .iter()
-            .filter(|arrow| arrow.sent <= 0.15 && end_time(arrow) >= 0.1);
+        let arrows_in_window =
+            arrows.iter().filter(|arrow| arrow.sent <= 0.15 && end_time(arrow) >= 0.1);
         assert!(arrows_in_window.eq(&partial_view.messages), "seed {seed}");
     }
 }
@@ -199,22 +170,12 @@ fn causal_relations_do_not_depend_on_the_time_range() {
     let middle = &full_view.messages[full_view.messages.len() / 2];
     let selected_event = Some(middle.number);
     let full_view = viewer.space_time(&all_messages(whole_run(), selected_event));
-    let window = Stretch::Between {
-        from: middle.sent - 0.02,
-        to: middle.sent + 0.02,
-    };
+    let window = Stretch::Between { from: middle.sent - 0.02, to: middle.sent + 0.02 };
     let partial_view = viewer.space_time(&all_messages(window, selected_event));
     assert_eq!(partial_view.chosen, full_view.chosen);
-    let relations: BTreeSet<u8> = partial_view
-        .messages
-        .iter()
-        .map(|arrow| arrow.tie as u8)
-        .collect();
-    assert_eq!(
-        relations.len(),
-        4,
-        "past, future, chosen and apart are all there"
-    );
+    let relations: BTreeSet<u8> =
+        partial_view.messages.iter().map(|arrow| arrow.tie as u8).collect();
+    assert_eq!(relations.len(), 4, "past, future, chosen and apart are all there");
     for message in &partial_view.messages {
         assert!(full_view.messages.contains(message));
     }
@@ -232,12 +193,7 @@ fn downsampling_is_noted_and_keeps_causally_related_messages() {
     });
     assert_eq!(sampled_view.messages.len(), 30);
     assert_eq!(sampled_view.notes.len(), 2, "{:?}", sampled_view.notes);
-    assert!(
-        sampled_view
-            .messages
-            .iter()
-            .all(|arrow| arrow.tie != Tie::Apart)
-    );
+    assert!(sampled_view.messages.iter().all(|arrow| arrow.tie != Tie::Apart));
 }
 
 #[test]
@@ -246,20 +202,13 @@ fn downsampling_preserves_message_density() {
     let mut viewer = viewer(&run);
     let full_view = viewer.space_time(&all_messages(whole_run(), None));
     assert!(full_view.traffic.is_empty(), "all are drawn");
-    let sampled_view = viewer.space_time(&WantedSpaceTime {
-        messages: 60,
-        ..all_messages(whole_run(), None)
-    });
+    let sampled_view =
+        viewer.space_time(&WantedSpaceTime { messages: 60, ..all_messages(whole_run(), None) });
     assert_eq!(sampled_view.messages.len(), 60);
     // Each quarter of the run keeps the same fraction of its messages.
     let quarter = |messages: &[Arrow], quarter: f64| {
-        let (from, to) = (
-            sampled_view.to * quarter / 4.0,
-            sampled_view.to * (quarter + 1.0) / 4.0,
-        );
-        let in_quarter = messages
-            .iter()
-            .filter(|arrow| (from..to).contains(&arrow.sent));
+        let (from, to) = (sampled_view.to * quarter / 4.0, sampled_view.to * (quarter + 1.0) / 4.0);
+        let in_quarter = messages.iter().filter(|arrow| (from..to).contains(&arrow.sent));
         in_quarter.count() as f64
     };
     let sampling_ratio = sampled_view.messages.len() as f64 / full_view.messages.len() as f64;
@@ -270,11 +219,7 @@ fn downsampling_preserves_message_density() {
     }
     let histogram_total: u32 = sampled_view.traffic.iter().sum();
     assert_eq!(histogram_total as usize, full_view.messages.len());
-    assert!(
-        sampled_view.notes[0].contains("60 of "),
-        "{:?}",
-        sampled_view.notes
-    );
+    assert!(sampled_view.notes[0].contains("60 of "), "{:?}", sampled_view.notes);
 }
 
 #[test]
@@ -282,9 +227,7 @@ fn bars_of_a_lane_never_overlap_and_every_operation_has_one() {
     for seed in 1..=5 {
         let run = run(seed);
         let mut viewer = viewer(&run);
-        let sources = viewer
-            .operations(&all_operations(whole_run(), None))
-            .sources;
+        let sources = viewer.operations(&all_operations(whole_run(), None)).sources;
         assert_eq!(sources.len(), 2);
         for source in sources {
             let view = viewer.operations(&all_operations(whole_run(), source.store));
@@ -299,10 +242,7 @@ fn bars_of_a_lane_never_overlap_and_every_operation_has_one() {
             }
         }
         let expected = run.recording.operations.len() as u64;
-        assert_eq!(
-            viewer.operations(&all_operations(whole_run(), None)).total,
-            expected
-        );
+        assert_eq!(viewer.operations(&all_operations(whole_run(), None)).total, expected);
     }
 }
 
@@ -317,17 +257,11 @@ fn an_operation_keeps_its_lane_across_time_ranges() {
     };
     for start in 0..10 {
         let from = 0.05 * f64::from(start);
-        let time_range = Stretch::Between {
-            from,
-            to: from + 0.08,
-        };
+        let time_range = Stretch::Between { from, to: from + 0.08 };
         let partial_view = viewer.operations(&all_operations(time_range, None));
         let open_loop_lanes = partial_view.lanes.iter().filter(|lane| lane.user.is_none());
         for bar in open_loop_lanes.flat_map(|lane| &lane.bars) {
-            assert_eq!(
-                lane_in(&partial_view, bar.request),
-                lane_in(&full_view, bar.request)
-            );
+            assert_eq!(lane_in(&partial_view, bar.request), lane_in(&full_view, bar.request));
         }
     }
 }
@@ -343,11 +277,8 @@ fn marked_operations_survive_the_display_limits() {
         rows: 2,
         ..all_operations(whole_run(), None)
     });
-    let bars: Vec<u32> = view
-        .lanes
-        .iter()
-        .flat_map(|lane| lane.bars.iter().map(|bar| bar.request))
-        .collect();
+    let bars: Vec<u32> =
+        view.lanes.iter().flat_map(|lane| lane.bars.iter().map(|bar| bar.request)).collect();
     assert!(bars.contains(&last_request), "{bars:?}");
     assert!(bars.len() <= 5 && view.lanes.len() <= 2);
     let note = view.note.unwrap();
@@ -366,19 +297,11 @@ fn the_time_range_of_a_stale_read_contains_its_evidence() {
     let (run, verdict) = failing_run.expect("a leader that was cut off answers from its own state");
     let evidence = verdict.evidence.unwrap();
     let mut viewer = viewer(&run);
-    let store = viewer
-        .operations(&all_operations(whole_run(), None))
-        .sources[1]
-        .store;
+    let store = viewer.operations(&all_operations(whole_run(), None)).sources[1].store;
     let view = viewer.operations(&WantedOperations {
         key_of: evidence.requests.first().copied(),
         marked: evidence.requests.clone(),
-        ..all_operations(
-            Stretch::Of {
-                requests: evidence.requests.clone(),
-            },
-            store,
-        )
+        ..all_operations(Stretch::Of { requests: evidence.requests.clone() }, store)
     });
     assert!(view.from < evidence.at && evidence.at < view.to);
     let is_shown = |request: &u32| {

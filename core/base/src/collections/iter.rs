@@ -13,11 +13,7 @@ pub struct Iter<'a, K, V> {
 
 impl<'a, K, V> Iter<'a, K, V> {
     pub(super) fn new(front: &'a [(K, V)], middle: &'a [Vec<(K, V)>], back: &'a [(K, V)]) -> Self {
-        Self {
-            front,
-            middle,
-            back,
-        }
+        Self { front, middle, back }
     }
 }
 
@@ -80,11 +76,7 @@ impl<'a, K, V> IterMut<'a, K, V> {
         middle: &'a mut [Vec<(K, V)>],
         back: &'a mut [(K, V)],
     ) -> Self {
-        Self {
-            front,
-            middle: middle.iter_mut(),
-            back,
-        }
+        Self { front, middle: middle.iter_mut(), back }
     }
 }
 

@@ -38,11 +38,7 @@ impl<K, V> SortedMap<K, V> {
     const MAX_CHUNK_LEN: usize = 16 + CHUNK_BYTES / (size_of::<(K, V)>() + 1);
 
     pub const fn new() -> Self {
-        Self {
-            leading_chunks: Vec::new(),
-            last_chunk: Vec::new(),
-            len: 0,
-        }
+        Self { leading_chunks: Vec::new(), last_chunk: Vec::new(), len: 0 }
     }
 
     pub const fn len(&self) -> usize {
@@ -96,10 +92,7 @@ impl<K, V> SortedMap<K, V> {
     }
 
     pub fn first_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
-        (!self.is_empty()).then_some(OccupiedEntry {
-            map: self,
-            at: FIRST_POSITION,
-        })
+        (!self.is_empty()).then_some(OccupiedEntry { map: self, at: FIRST_POSITION })
     }
 
     pub fn last_entry(&mut self) -> Option<OccupiedEntry<'_, K, V>> {
@@ -132,16 +125,11 @@ impl<K, V> SortedMap<K, V> {
     }
 
     pub(super) fn chunk_mut(&mut self, chunk_index: usize) -> &mut Vec<(K, V)> {
-        self.leading_chunks
-            .get_mut(chunk_index)
-            .unwrap_or(&mut self.last_chunk)
+        self.leading_chunks.get_mut(chunk_index).unwrap_or(&mut self.last_chunk)
     }
 
     fn end_position(&self) -> Position {
-        Position {
-            chunk: self.leading_chunks.len(),
-            index: self.last_chunk.len(),
-        }
+        Position { chunk: self.leading_chunks.len(), index: self.last_chunk.len() }
     }
 
     pub(super) fn insert_at(&mut self, mut position: Position, entry: (K, V)) -> &mut V {
@@ -158,11 +146,8 @@ impl<K, V> SortedMap<K, V> {
     #[cold]
     fn split_chunk(&mut self, position: Position) -> Position {
         // An append starts a new chunk, so keys inserted in ascending order fill every chunk completely.
-        let split_index = if position == self.end_position() {
-            position.index
-        } else {
-            Self::MAX_CHUNK_LEN / 2
-        };
+        let split_index =
+            if position == self.end_position() { position.index } else { Self::MAX_CHUNK_LEN / 2 };
         let chunk = self.chunk_mut(position.chunk);
         let upper = chunk.split_off(split_index);
         let lower = mem::replace(chunk, upper);
@@ -170,10 +155,7 @@ impl<K, V> SortedMap<K, V> {
         position
             .index
             .checked_sub(split_index)
-            .map_or(position, |index| Position {
-                chunk: position.chunk + 1,
-                index,
-            })
+            .map_or(position, |index| Position { chunk: position.chunk + 1, index })
     }
 
     pub(super) fn remove_at(&mut self, position: Position) -> (K, V) {
@@ -188,9 +170,8 @@ impl<K, V> SortedMap<K, V> {
 
     #[cold]
     fn remove_chunk(&mut self, chunk_index: usize) {
-        let removed_chunk = self
-            .leading_chunks
-            .remove(chunk_index.min(self.leading_chunks.len() - 1));
+        let removed_chunk =
+            self.leading_chunks.remove(chunk_index.min(self.leading_chunks.len() - 1));
         if self.last_chunk.is_empty() {
             self.last_chunk = removed_chunk;
         }
@@ -277,11 +258,7 @@ impl<K: Ord, V> SortedMap<K, V> {
         let (earlier_chunks, later_chunks) = self.leading_chunks.split_at_mut(to.chunk);
         let (first_chunk, middle) = earlier_chunks[from.chunk..].split_at_mut(1);
         let last_chunk = later_chunks.first_mut().unwrap_or(&mut self.last_chunk);
-        IterMut::new(
-            &mut first_chunk[0][from.index..],
-            middle,
-            &mut last_chunk[..to.index],
-        )
+        IterMut::new(&mut first_chunk[0][from.index..], middle, &mut last_chunk[..to.index])
     }
 
     #[must_use]
@@ -356,10 +333,7 @@ impl<K: Ord, V> SortedMap<K, V> {
     /// The position just before `key`, or just after it if `is_after` is set.
     fn position_beside(&self, key: &K, is_after: bool) -> Position {
         match self.search(key) {
-            Ok(at) => Position {
-                index: at.index + usize::from(is_after),
-                ..at
-            },
+            Ok(at) => Position { index: at.index + usize::from(is_after), ..at },
             Err(at) => at,
         }
     }

@@ -99,11 +99,8 @@ impl<T: Ord> SortedSet<T> {
     }
 
     pub fn intersection<'a>(&'a self, other: &'a Self) -> impl Iterator<Item = &'a T> + Clone {
-        let (smaller_set, larger_set) = if self.len() <= other.len() {
-            (self, other)
-        } else {
-            (other, self)
-        };
+        let (smaller_set, larger_set) =
+            if self.len() <= other.len() { (self, other) } else { (other, self) };
         smaller_set.iter().filter(|item| larger_set.contains(item))
     }
 

@@ -41,18 +41,12 @@ fn random_operations_agree_with_a_b_tree() {
         let mut random_below = random_numbers(seed);
         let (mut map, mut oracle) = (SortedMap::new(), BTreeMap::new());
         for step in 0..3000 {
-            let key = if seed % 4 == 0 {
-                step
-            } else {
-                random_below(500)
-            };
+            let key = if seed % 4 == 0 { step } else { random_below(500) };
             let bound = |kind, key| {
                 [Bound::Included(key), Bound::Excluded(key), Bound::Unbounded][kind as usize]
             };
-            let range = (
-                bound(random_below(3), key),
-                bound(random_below(3), key + 1 + random_below(90)),
-            );
+            let range =
+                (bound(random_below(3), key), bound(random_below(3), key + 1 + random_below(90)));
             // The map grows, then empties.
             match random_below(if step < 1500 { 200 } else { 500 }) {
                 0 => {
@@ -67,8 +61,7 @@ fn random_operations_agree_with_a_b_tree() {
                     oracle.append(&mut expected);
                 }
                 2..20 => {
-                    map.range_mut(range)
-                        .for_each(|(_, value): (_, &mut LargeValue)| value[0] += 1);
+                    map.range_mut(range).for_each(|(_, value): (_, &mut LargeValue)| value[0] += 1);
                     oracle
                         .range_mut(range)
                         .for_each(|(_, value): (_, &mut LargeValue)| value[0] += 1);
@@ -97,46 +90,26 @@ fn equality_hashes_and_serialisation_ignore_the_insertion_order() {
     let oracle: BTreeMap<_, _> = entries().collect();
     let (ascending, descending): (SortedMap<_, _>, SortedMap<_, _>) =
         (entries().collect(), entries().rev().collect());
-    assert_ne!(
-        ascending.leading_chunks.len(),
-        descending.leading_chunks.len()
-    );
+    assert_ne!(ascending.leading_chunks.len(), descending.leading_chunks.len());
     assert_eq!(ascending, descending);
     assert_eq!([hash(&ascending), hash(&descending)], [hash(&oracle); 2]);
     let json = serde_json::to_string(&oracle).unwrap();
     assert_eq!(serde_json::to_string(&descending).unwrap(), json);
-    assert_eq!(
-        serde_json::from_str::<SortedMap<u32, u32>>(&json).unwrap(),
-        ascending
-    );
+    assert_eq!(serde_json::from_str::<SortedMap<u32, u32>>(&json).unwrap(), ascending);
 }
 
 #[test]
 fn set_operations_agree_with_a_b_tree() {
     let mut random_below = random_numbers(1);
     for _ in 0..200 {
-        let lists = [3, 12].map(|limit| {
-            (0..random_below(limit))
-                .map(|_| random_below(8))
-                .collect::<Vec<_>>()
-        });
+        let lists = [3, 12]
+            .map(|limit| (0..random_below(limit)).map(|_| random_below(8)).collect::<Vec<_>>());
         let [left, right] = lists.clone().map(SortedSet::from_iter);
         let [left_oracle, right_oracle] = lists.map(BTreeSet::from_iter);
-        assert!(
-            left.difference(&right)
-                .eq(left_oracle.difference(&right_oracle))
-        );
-        assert!(
-            right
-                .intersection(&left)
-                .eq(right_oracle.intersection(&left_oracle))
-        );
+        assert!(left.difference(&right).eq(left_oracle.difference(&right_oracle)));
+        assert!(right.intersection(&left).eq(right_oracle.intersection(&left_oracle)));
         assert_eq!(
-            (
-                left.is_subset(&right),
-                left.is_disjoint(&right),
-                left.cmp(&right)
-            ),
+            (left.is_subset(&right), left.is_disjoint(&right), left.cmp(&right)),
             (
                 left_oracle.is_subset(&right_oracle),
                 left_oracle.is_disjoint(&right_oracle),

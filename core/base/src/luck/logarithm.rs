@@ -70,17 +70,11 @@ fn higher_order_terms(r: f64) -> f64 {
 }
 
 const fn build_lookup_table() -> [TableEntry; 1 << CELL_BITS] {
-    let mut centres = [TableEntry {
-        inverse: 1.0,
-        logarithm: 0.0,
-    }; 1 << CELL_BITS];
+    let mut centres = [TableEntry { inverse: 1.0, logarithm: 0.0 }; 1 << CELL_BITS];
     let mut cell = 0;
     while cell < centres.len() {
         let centre = f64::from_bits(LOWEST_CENTRE + ((cell as u64) << OFFSET_BITS));
-        centres[cell] = TableEntry {
-            inverse: 1.0 / centre,
-            logarithm: ln_by_series(centre),
-        };
+        centres[cell] = TableEntry { inverse: 1.0 / centre, logarithm: ln_by_series(centre) };
         cell += 1;
     }
     centres
@@ -117,20 +111,12 @@ mod tests {
                 .wrapping_mul(6_364_136_223_846_793_005)
                 .wrapping_add(1_442_695_040_888_963_407);
             let uniform = ((state >> 12) as f64 + 0.5) / (1_u64 << 52) as f64;
-            for x in [
-                uniform,
-                1.0 - uniform * 1e-3,
-                1.0 + uniform,
-                uniform * 1e-12,
-                uniform * 1e12,
-            ] {
+            for x in [uniform, 1.0 - uniform * 1e-3, 1.0 + uniform, uniform * 1e-12, uniform * 1e12]
+            {
                 max_ulp_error = max_ulp_error.max(ulp_error(x));
             }
         }
-        assert!(
-            max_ulp_error <= 2,
-            "{max_ulp_error} units in the last place"
-        );
+        assert!(max_ulp_error <= 2, "{max_ulp_error} units in the last place");
     }
 
     #[test]

@@ -192,10 +192,7 @@ impl Luck {
     /// Returns the random draw for these inputs. Equal inputs give equal draws, regardless of call order.
     #[inline]
     pub fn draw(self, entity: Entity, purpose: Purpose, key: DrawKey) -> Draw {
-        Draw {
-            key: [self.seed.0, entity.0],
-            counter: [key.0, purpose as u64],
-        }
+        Draw { key: [self.seed.0, entity.0], counter: [key.0, purpose as u64] }
     }
 }
 

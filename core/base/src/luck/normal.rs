@@ -84,10 +84,7 @@ pub fn quantile(p: f64) -> f64 {
     let centre_offset = p - 0.5;
     if centre_offset.abs() <= 0.425 {
         return centre_offset
-            * rational_function(
-                CENTRE_COEFFICIENTS,
-                0.180_625 - centre_offset * centre_offset,
-            );
+            * rational_function(CENTRE_COEFFICIENTS, 0.180_625 - centre_offset * centre_offset);
     }
     let tail_depth = (-ln(if centre_offset < 0.0 { p } else { 1.0 - p })).sqrt();
     let magnitude = if tail_depth <= 5.0 {
@@ -95,11 +92,7 @@ pub fn quantile(p: f64) -> f64 {
     } else {
         rational_function(FAR_TAIL_COEFFICIENTS, tail_depth - 5.0)
     };
-    if centre_offset < 0.0 {
-        -magnitude
-    } else {
-        magnitude
-    }
+    if centre_offset < 0.0 { -magnitude } else { magnitude }
 }
 
 /// Probability that a standard normal is at most `x`.
@@ -115,10 +108,7 @@ pub(crate) fn density(x: f64) -> f64 {
 /// Evaluates a ratio of two polynomials at `x`, using Horner's rule.
 fn rational_function([numerator, denominator]: [[f64; 8]; 2], x: f64) -> f64 {
     let horner = |coefficients: [f64; 8]| {
-        coefficients
-            .iter()
-            .rev()
-            .fold(0.0, |sum, coefficient| sum * x + coefficient)
+        coefficients.iter().rev().fold(0.0, |sum, coefficient| sum * x + coefficient)
     };
     horner(numerator) / horner(denominator)
 }
@@ -140,10 +130,7 @@ mod tests {
             (1e-9, -5.997_807_015_007_686_5),
         ] {
             let actual = quantile(p);
-            assert!(
-                (actual - expected).abs() <= 4e-15 * expected.abs(),
-                "{p}: {actual}"
-            );
+            assert!((actual - expected).abs() <= 4e-15 * expected.abs(), "{p}: {actual}");
         }
     }
 

@@ -13,20 +13,14 @@ fn nth_draw(n: u64) -> Draw {
 /// Pearson's chi-squared statistic of counts that should be equal.
 fn chi_square(counts: &[u32]) -> f64 {
     let expected = f64::from(counts.iter().sum::<u32>()) / counts.len() as f64;
-    counts
-        .iter()
-        .map(|n| (f64::from(*n) - expected) * (f64::from(*n) - expected) / expected)
-        .sum()
+    counts.iter().map(|n| (f64::from(*n) - expected) * (f64::from(*n) - expected) / expected).sum()
 }
 
 /// Fails unless the chi-squared statistic lies within five standard deviations of its expectation.
 fn assert_uniform(counts: &[u32], label: &str) {
     let degrees_of_freedom = counts.len() as f64 - 1.0;
     let z_score = (chi_square(counts) - degrees_of_freedom) / (2.0 * degrees_of_freedom).sqrt();
-    assert!(
-        z_score.abs() < 5.0,
-        "{label}: {z_score:.1} standard deviations"
-    );
+    assert!(z_score.abs() < 5.0, "{label}: {z_score:.1} standard deviations");
 }
 
 fn bin_index(u: f64, bin_count: u32) -> u32 {
@@ -69,54 +63,38 @@ fn mean_and_variance_are_those_of_a_uniform() {
         .map(|n| (nth_draw(n).uniform() - mean) * (nth_draw(n).uniform() - mean))
         .sum::<f64>()
         / count;
-    assert!(
-        (mean - 0.5).abs() < 5.0 * (1.0 / 12.0 / count).sqrt(),
-        "{mean}"
-    );
-    assert!(
-        (variance - 1.0 / 12.0).abs() < 5.0 * (1.0 / 180.0 / count).sqrt(),
-        "{variance}"
-    );
+    assert!((mean - 0.5).abs() < 5.0 * (1.0 / 12.0 / count).sqrt(), "{mean}");
+    assert!((variance - 1.0 / 12.0).abs() < 5.0 * (1.0 / 180.0 / count).sqrt(), "{variance}");
 }
 
 #[test]
 fn draws_with_adjacent_inputs_are_independent() {
     let other_entity = Entity::named("orders/2");
     let other_rng = Luck::new(Seed(8));
-    assert_independent("keys", |n| {
-        (nth_draw(n).uniform(), nth_draw(n + 1).uniform())
-    });
+    assert_independent("keys", |n| (nth_draw(n).uniform(), nth_draw(n + 1).uniform()));
     assert_independent("words", |n| (nth_draw(n).uniform(), nth_draw(n).second()));
     assert_independent("purposes", |n| {
         (
             nth_draw(n).uniform(),
-            RNG.draw(ORDERS_ENTITY, Purpose::Latency, DrawKey::ordinal(n))
-                .uniform(),
+            RNG.draw(ORDERS_ENTITY, Purpose::Latency, DrawKey::ordinal(n)).uniform(),
         )
     });
     assert_independent("entities", |n| {
         (
             nth_draw(n).uniform(),
-            RNG.draw(other_entity, Purpose::Work, DrawKey::ordinal(n))
-                .uniform(),
+            RNG.draw(other_entity, Purpose::Work, DrawKey::ordinal(n)).uniform(),
         )
     });
     assert_independent("seeds", |n| {
         (
             nth_draw(n).uniform(),
-            other_rng
-                .draw(ORDERS_ENTITY, Purpose::Work, DrawKey::ordinal(n))
-                .uniform(),
+            other_rng.draw(ORDERS_ENTITY, Purpose::Work, DrawKey::ordinal(n)).uniform(),
         )
     });
     assert_independent("attempts", |n| {
         let draw_for_attempt = |attempt| {
-            RNG.draw(
-                ORDERS_ENTITY,
-                Purpose::Loss,
-                DrawKey::leg(stream_key(n as u32), attempt, 0),
-            )
-            .uniform()
+            RNG.draw(ORDERS_ENTITY, Purpose::Loss, DrawKey::leg(stream_key(n as u32), attempt, 0))
+                .uniform()
         };
         (draw_for_attempt(0), draw_for_attempt(1))
     });
@@ -172,19 +150,13 @@ fn every_input_bit_changes_half_of_the_output() {
                 (before[0] ^ after[0]).count_ones() + (before[1] ^ after[1]).count_ones();
         }
         // 64 * 128 coin flips: mean 4096, standard deviation 45.
-        assert!(
-            (f64::from(changed_bits) - 4096.0).abs() < 5.0 * 45.3,
-            "bit {bit}: {changed_bits}"
-        );
+        assert!((f64::from(changed_bits) - 4096.0).abs() < 5.0 * 45.3, "bit {bit}: {changed_bits}");
     }
 }
 
 #[test]
 fn extreme_words_stay_inside_the_open_interval() {
-    assert_eq!(
-        to_open_unit_interval(0).to_bits(),
-        (0.5 / (1_u64 << 52) as f64).to_bits()
-    );
+    assert_eq!(to_open_unit_interval(0).to_bits(), (0.5 / (1_u64 << 52) as f64).to_bits());
     assert!(to_open_unit_interval(u64::MAX) < 1.0);
     assert!(
         (1.0 - to_open_unit_interval(u64::MAX)).to_bits() == to_open_unit_interval(0).to_bits()
@@ -202,9 +174,7 @@ fn below_covers_its_range_evenly() {
 
 #[test]
 fn chance_matches_its_probability() {
-    let hit_count = (0..DRAW_COUNT)
-        .filter(|n| nth_draw(*n).chance(0.01))
-        .count() as f64;
+    let hit_count = (0..DRAW_COUNT).filter(|n| nth_draw(*n).chance(0.01)).count() as f64;
     assert!(
         (hit_count / DRAW_COUNT as f64 - 0.01).abs()
             < 5.0 * (0.01 * 0.99 / DRAW_COUNT as f64).sqrt(),
@@ -244,8 +214,5 @@ fn entity_hashes_and_draws_match_golden_values() {
         Purpose::Latency,
         DrawKey::leg(Fortune(7), 1, 2),
     );
-    assert_eq!(
-        draw.random_words(),
-        [0x3538_7c9e_2b42_4016, 0x4814_4489_27dd_77f1]
-    );
+    assert_eq!(draw.random_words(), [0x3538_7c9e_2b42_4016, 0x4814_4489_27dd_77f1]);
 }

@@ -24,10 +24,7 @@ const KEY_SCHEDULE_PARITY: u64 = 0x1BD1_1BDA_A9FC_1A22;
 #[inline(always)]
 pub(crate) fn threefry2x64(key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
     let schedule = key_schedule(key);
-    let words = [
-        counter[0].wrapping_add(key[0]),
-        counter[1].wrapping_add(key[1]),
-    ];
+    let words = [counter[0].wrapping_add(key[0]), counter[1].wrapping_add(key[1])];
     let words = four_rounds(words, ODD_GROUP_ROTATIONS, schedule, 1);
     let words = four_rounds(words, EVEN_GROUP_ROTATIONS, schedule, 2);
     let words = four_rounds(words, ODD_GROUP_ROTATIONS, schedule, 3);
@@ -44,17 +41,11 @@ fn key_schedule(key: [u64; 2]) -> [u64; 3] {
 #[inline(always)]
 fn four_rounds(words: [u64; 2], rotation: [u32; 4], schedule: [u64; 3], step: usize) -> [u64; 2] {
     let words = mix_round(
-        mix_round(
-            mix_round(mix_round(words, rotation[0]), rotation[1]),
-            rotation[2],
-        ),
+        mix_round(mix_round(mix_round(words, rotation[0]), rotation[1]), rotation[2]),
         rotation[3],
     );
     let second_subkey = schedule[(step + 1) % 3].wrapping_add(step as u64);
-    [
-        words[0].wrapping_add(schedule[step % 3]),
-        words[1].wrapping_add(second_subkey),
-    ]
+    [words[0].wrapping_add(schedule[step % 3]), words[1].wrapping_add(second_subkey)]
 }
 
 #[inline(always)]
@@ -75,10 +66,7 @@ mod tests {
     /// Known answers from the file `kat_vectors` of Random123, the authors' implementation.
     #[test]
     fn thirteen_rounds_match_the_published_test_vectors() {
-        assert_eq!(
-            threefry2x64([0; 2], [0; 2]),
-            [0xf167_b032_c3b4_80bd, 0xe91f_9fee_4b7a_6fb5]
-        );
+        assert_eq!(threefry2x64([0; 2], [0; 2]), [0xf167_b032_c3b4_80bd, 0xe91f_9fee_4b7a_6fb5]);
         assert_eq!(
             threefry2x64(ALL_ONES, ALL_ONES),
             [0xccde_c5c9_17a8_74b1, 0x4df5_3abc_a26c_eb01]
@@ -91,18 +79,11 @@ mod tests {
 
     /// Runs Threefry with `count` groups of four rounds, to check the test vectors for 20 and 32 rounds.
     fn with_round_groups(count: usize, key: [u64; 2], counter: [u64; 2]) -> [u64; 2] {
-        let initial_words = [
-            counter[0].wrapping_add(key[0]),
-            counter[1].wrapping_add(key[1]),
-        ];
+        let initial_words = [counter[0].wrapping_add(key[0]), counter[1].wrapping_add(key[1])];
         (1..=count).fold(initial_words, |words, step| {
             four_rounds(
                 words,
-                if step % 2 == 1 {
-                    ODD_GROUP_ROTATIONS
-                } else {
-                    EVEN_GROUP_ROTATIONS
-                },
+                if step % 2 == 1 { ODD_GROUP_ROTATIONS } else { EVEN_GROUP_ROTATIONS },
                 key_schedule(key),
                 step,
             )

@@ -38,10 +38,7 @@ impl Zipf {
         }
         let cumulative = build_cdf(n, s);
         let guide = build_guide_table(&cumulative).into();
-        Ok(Self {
-            cdf: cumulative.into(),
-            guide_table: guide,
-        })
+        Ok(Self { cdf: cumulative.into(), guide_table: guide })
     }
 
     /// The key for a uniform `u` in (0, 1), from [`Draw::uniform`](super::Draw::uniform); a larger `u` never gives a more
@@ -96,11 +93,7 @@ mod tests {
         let rng = Luck::new(Seed(3));
         let mut counts = vec![0.0; n];
         for ordinal in 0..DRAW_COUNT {
-            let draw = rng.draw(
-                Entity::named("users"),
-                Purpose::Key,
-                DrawKey::ordinal(ordinal),
-            );
+            let draw = rng.draw(Entity::named("users"), Purpose::Key, DrawKey::ordinal(ordinal));
             counts[zipf.sample(draw.uniform()) as usize] += 1.0 / DRAW_COUNT as f64;
         }
         counts
@@ -110,9 +103,7 @@ mod tests {
     #[test]
     fn keys_are_as_frequent_as_their_weight() {
         for s in [0.0, 0.5, 0.99, 1.0, 2.0] {
-            let weights: Vec<f64> = (1..=100)
-                .map(|rank| libm::pow(f64::from(rank), -s))
-                .collect();
+            let weights: Vec<f64> = (1..=100).map(|rank| libm::pow(f64::from(rank), -s)).collect();
             let total: f64 = weights.iter().sum();
             let measured_frequencies = frequencies(&Zipf::new(100, s).unwrap(), 100);
             for (key, weight) in weights.iter().enumerate() {
@@ -141,18 +132,9 @@ mod tests {
     /// The guide only shortens the search: the result is that of searching the whole table.
     #[test]
     fn the_guide_table_agrees_with_a_full_search() {
-        for (n, s) in [
-            (1, 1.0),
-            (3, 0.7),
-            (1000, 0.99),
-            (1000, 10.0),
-            (65_537, 1.3),
-        ] {
+        for (n, s) in [(1, 1.0), (3, 0.7), (1000, 0.99), (1000, 10.0), (65_537, 1.3)] {
             let zipf = Zipf::new(n, s).unwrap();
-            let boundaries = zipf
-                .cdf
-                .iter()
-                .flat_map(|c| [c.next_down(), *c, c.next_up()]);
+            let boundaries = zipf.cdf.iter().flat_map(|c| [c.next_down(), *c, c.next_up()]);
             let grid = (0..10_000).map(|step| f64::from(step) / 10_000.0);
             for u in boundaries.chain(grid).filter(|u| *u < 1.0) {
                 let full_search_key = zipf.cdf.partition_point(|threshold| *threshold <= u);
@@ -174,18 +156,9 @@ mod tests {
 
     #[test]
     fn out_of_range_parameters_are_rejected() {
-        for (n, s) in [
-            (0, 1.0),
-            (MAX_KEYS + 1, 1.0),
-            (10, -0.1),
-            (10, 10.1),
-            (10, f64::NAN),
-        ] {
+        for (n, s) in [(0, 1.0), (MAX_KEYS + 1, 1.0), (10, -0.1), (10, 10.1), (10, f64::NAN)] {
             let error = Zipf::new(n, s).unwrap_err();
-            assert!(
-                error.contains("found") && error.contains("expected"),
-                "{error}"
-            );
+            assert!(error.contains("found") && error.contains("expected"), "{error}");
         }
     }
 }

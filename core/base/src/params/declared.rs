@@ -54,9 +54,7 @@ impl<T: Field> Held for T {
 impl Declaration {
     /// The field's key in a scenario file: its identifier without any `r#` prefix.
     pub fn name(&self) -> &'static str {
-        self.identifier
-            .strip_prefix("r#")
-            .unwrap_or(self.identifier)
+        self.identifier.strip_prefix("r#").unwrap_or(self.identifier)
     }
 
     /// True if `magnitude`, the numeric form of `value`, is within the field's range. Otherwise adds a validation error to `issues`.
@@ -166,9 +164,7 @@ pub fn find(declared: &[Declaration], held: &[&dyn Held], path: &[&str]) -> Opti
     if subpath.is_empty() {
         return param(declared, field_name);
     }
-    let index = declared
-        .iter()
-        .position(|field| field.name() == *field_name)?;
+    let index = declared.iter().position(|field| field.name() == *field_name)?;
     held.get(index)?.found(subpath)
 }
 
@@ -181,11 +177,7 @@ pub fn list(
 ) {
     for (field, held) in declared.iter().zip(held) {
         let name = field.name();
-        let path = if prefix.is_empty() {
-            name.to_owned()
-        } else {
-            format!("{prefix}.{name}")
-        };
+        let path = if prefix.is_empty() { name.to_owned() } else { format!("{prefix}.{name}") };
         into.push((path.clone(), field.param()));
         if field.kind == Kind::Group {
             held.listed(&path, into);

@@ -24,11 +24,8 @@ pub fn open_declared<'a>(
         Some(format!("{}: {text}", field.name()))
     };
     expect_object(value, path, issues, &|| {
-        let entries: Vec<_> = declared
-            .iter()
-            .filter_map(example_entry)
-            .take(MAX_EXAMPLE_KEYS)
-            .collect();
+        let entries: Vec<_> =
+            declared.iter().filter_map(example_entry).take(MAX_EXAMPLE_KEYS).collect();
         match declared.first() {
             Some(first) if entries.is_empty() => format!("{}: ...", first.name()),
             Some(_) | None => entries.join(", "),
@@ -45,21 +42,14 @@ pub fn open_tagged<'a>(
     issues: &mut Issues,
 ) -> Option<Object<'a>> {
     expect_object(value, path, issues, &|| {
-        let tag_value = tag_values
-            .iter()
-            .find(|word| value == **word)
-            .or(tag_values.first());
+        let tag_value = tag_values.iter().find(|word| value == **word).or(tag_values.first());
         format!("{tag}: {}", tag_value.unwrap_or(&"..."))
     })
 }
 
 /// An example entry of the map at `path`, whose values are of this kind. A name that was written in place of the map becomes the key.
 pub(super) fn map_entry(kind: Kind, value: &Value, path: &Path) -> String {
-    let name = value
-        .get(0)
-        .unwrap_or(value)
-        .as_str()
-        .filter(|name| is_name(name));
+    let name = value.get(0).unwrap_or(value).as_str().filter(|name| is_name(name));
     let (key, example) = match (kind, path.as_str().rsplit('.').next()) {
         (Kind::Share, _) => ("503", "1%"),
         (Kind::Count | Kind::Factor, _) => (name.unwrap_or("NAME"), "1"),
@@ -80,12 +70,7 @@ fn expect_object<'a>(
     example_entries: &dyn Fn() -> String,
 ) -> Option<Object<'a>> {
     if !value.is_object() {
-        expected(
-            value,
-            &format!("an object such as {{ {} }}", example_entries()),
-            path,
-            issues,
-        );
+        expected(value, &format!("an object such as {{ {} }}", example_entries()), path, issues);
         return None;
     }
     Object::open(value, path, issues)

@@ -88,17 +88,12 @@ pub fn place(items: &[Value], segment: &str) -> Option<usize> {
     if let Ok(index) = segment.parse::<usize>() {
         return (index < items.len()).then_some(index);
     }
-    items
-        .iter()
-        .position(|item| item_name(item) == Some(segment))
+    items.iter().position(|item| item_name(item) == Some(segment))
 }
 
 /// Adds a validation error such as "expected a string, found 5" to `issues`.
 pub fn expected(value: &Value, allowed: &str, path: &Path, issues: &mut Issues) {
-    issues.add(
-        path,
-        format!("expected {allowed}, found {}", describe_value(value)),
-    );
+    issues.add(path, format!("expected {allowed}, found {}", describe_value(value)));
 }
 
 /// Adds a validation error for a value that is not one of `words`, and suggests the closest match.
@@ -106,11 +101,7 @@ pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Is
     let key = path.as_str().rsplit('.').next().unwrap_or_default();
     let problem = match value.as_str() {
         Some(input) => {
-            let noun = if matches!(key, "kind" | "fault" | "mode") {
-                key
-            } else {
-                "option"
-            };
+            let noun = if matches!(key, "kind" | "fault" | "mode") { key } else { "option" };
             let suggestion = option_of(key, input, words).or_else(|| nearest(input, words));
             unknown_name_message(NameSource::Scenario, noun, input, suggestion, words)
         }
@@ -136,9 +127,7 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
     }
     let given_keys = value.as_object().into_iter().flat_map(Map::keys);
     let given_keys: Vec<_> = given_keys.map(String::as_str).collect();
-    let misspelled_key = given_keys
-        .iter()
-        .find(|key| nearest_key(key, &keys).is_some());
+    let misspelled_key = given_keys.iter().find(|key| nearest_key(key, &keys).is_some());
     let problem = match misspelled_key.or(given_keys.first()) {
         Some(key) if examples.is_empty() => unknown_key(key, &keys),
         Some(_) => {
@@ -147,10 +136,7 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
         }
         None => {
             let example = forms.first().map_or("", |(_, example)| example);
-            format!(
-                "found {}; expected an object such as {example}",
-                describe_value(value)
-            )
+            format!("found {}; expected an object such as {example}", describe_value(value))
         }
     };
     issues.add(path, problem);
@@ -159,10 +145,7 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
 /// The key and value of a JSON object with exactly one entry; `None` for any other value.
 pub fn only_entry(value: &Value) -> Option<(&str, &Value)> {
     let entries = value.as_object().filter(|entries| entries.len() == 1)?;
-    entries
-        .iter()
-        .next()
-        .map(|(name, inner)| (name.as_str(), inner))
+    entries.iter().next().map(|(name, inner)| (name.as_str(), inner))
 }
 
 /// Describes a JSON value for an error message.
@@ -188,11 +171,7 @@ impl<'a> Object<'a> {
             expected(value, "an object { ... }", path, issues);
             return None;
         };
-        Some(Self {
-            map,
-            path,
-            known_keys: Vec::new(),
-        })
+        Some(Self { map, path, known_keys: Vec::new() })
     }
 
     /// Reads the discriminator field `tag`. If it is missing or not one of `words`, adds a validation error and returns `None`.
@@ -246,10 +225,7 @@ impl<'a> Object<'a> {
         self.known_keys.push(declared.name());
         let value = self.map.get(declared.name());
         if value.is_none() && declared.default.is_none() {
-            issues.add(
-                path,
-                "expected a value for this required key, found nothing; add the key",
-            );
+            issues.add(path, "expected a value for this required key, found nothing; add the key");
         }
         value
     }
@@ -260,12 +236,7 @@ impl<'a> Object<'a> {
             self.known_keys.contains(&name.as_str())
                 || *name == SCHEMA && self.path.as_str().is_empty()
         };
-        for name in self
-            .map
-            .keys()
-            .filter(|name| !is_known(name))
-            .take(issues.room())
-        {
+        for name in self.map.keys().filter(|name| !is_known(name)).take(issues.room()) {
             let path = self.path.child(name);
             issues.add(&path, unknown_key(name, &self.known_keys));
             path.key_log.record(UnknownKey {
@@ -322,20 +293,13 @@ text_field!(Share, Kind::Share, "0.1%", |share| Some(share.0));
 text_field!(Rate, Kind::Rate, "100/s", |rate| Some(rate.0));
 text_field!(Bytes, Kind::Bytes, "64KB", |bytes| Some(bytes.0 as f64));
 text_field!(Money, Kind::Money, "$100", |money| Some(money.0));
-text_field!(
-    Distribution,
-    Kind::Distribution,
-    "lognormal(p50=20ms, p99=90ms)",
-    |_| None
-);
+text_field!(Distribution, Kind::Distribution, "lognormal(p50=20ms, p99=90ms)", |_| None);
 
 impl Field for u32 {
     const KIND: Kind = Kind::Count;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-        let number = value
-            .as_u64()
-            .and_then(|number| Self::try_from(number).ok());
+        let number = value.as_u64().and_then(|number| Self::try_from(number).ok());
         if number.is_none() {
             expected(value, "a whole number", path, issues);
         }
@@ -405,10 +369,8 @@ impl Field for String {
         const MAX_TEXT_LEN: usize = 4000;
         let text = value.as_str().filter(|text| text.len() <= MAX_TEXT_LEN);
         if value.is_null() {
-            issues.add(
-                path,
-                "expected a string, found null; in YAML, quote text that starts with #",
-            );
+            issues
+                .add(path, "expected a string, found null; in YAML, quote text that starts with #");
         } else if text.is_none() {
             expected(value, "a string of at most 4000 bytes", path, issues);
         }
@@ -446,11 +408,7 @@ impl<T: Field> Field for Option<T> {
     const OPTIONAL: bool = true;
 
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
-        if value.is_null() {
-            Some(None)
-        } else {
-            T::read(value, path, issues).map(Some)
-        }
+        if value.is_null() { Some(None) } else { T::read(value, path, issues).map(Some) }
     }
 
     fn write(&self) -> Value {
@@ -535,12 +493,7 @@ impl<T: Field> Field for BTreeMap<String, T> {
     fn read(value: &Value, path: &Path, issues: &mut Issues) -> Option<Self> {
         let Value::Object(map) = value else {
             let example = super::example::map_entry(T::KIND, value, path);
-            expected(
-                value,
-                &format!("an object such as {{ {example} }}"),
-                path,
-                issues,
-            );
+            expected(value, &format!("an object such as {{ {example} }}"), path, issues);
             return None;
         };
         let mut entries = Self::new();

@@ -41,15 +41,8 @@ impl Path {
     #[must_use]
     pub fn child(&self, name: &str) -> Self {
         let name = shorten(name);
-        let text = if self.text.is_empty() {
-            name
-        } else {
-            [self.text.as_str(), &name].join(".")
-        };
-        Self {
-            text,
-            key_log: self.key_log.clone(),
-        }
+        let text = if self.text.is_empty() { name } else { [self.text.as_str(), &name].join(".") };
+        Self { text, key_log: self.key_log.clone() }
     }
 
     /// The path as text.
@@ -62,10 +55,7 @@ impl Issues {
     /// Records a validation error at `path`. Errors after the first 20 are dropped.
     pub fn add(&mut self, path: &Path, problem: impl Into<String>) {
         if self.0.len() < MAX_ISSUES {
-            self.0.push(Issue {
-                path: path.text.clone(),
-                problem: problem.into(),
-            });
+            self.0.push(Issue { path: path.text.clone(), problem: problem.into() });
         }
     }
 
@@ -85,11 +75,7 @@ impl Issues {
     /// # Errors
     /// These issues, if there are any.
     pub fn or<T>(self, value: T) -> Result<T, Self> {
-        if self.is_empty() {
-            Ok(value)
-        } else {
-            Err(self)
-        }
+        if self.is_empty() { Ok(value) } else { Err(self) }
     }
 }
 
@@ -102,10 +88,7 @@ impl From<Issue> for Issues {
 impl Issue {
     /// Creates a validation error with an empty path, which applies to the whole document.
     pub fn whole(problem: impl Into<String>) -> Self {
-        Self {
-            path: String::new(),
-            problem: problem.into(),
-        }
+        Self { path: String::new(), problem: problem.into() }
     }
 }
 
@@ -143,11 +126,7 @@ pub fn listed<'a>(names: impl IntoIterator<Item = &'a str>) -> String {
     let omitted_count = names.len().saturating_sub(MAX_LISTED);
     names.truncate(MAX_LISTED);
     let names = names.join(", ");
-    if omitted_count == 0 {
-        names
-    } else {
-        format!("{names} and {omitted_count} more")
-    }
+    if omitted_count == 0 { names } else { format!("{names} and {omitted_count} more") }
 }
 
 /// Formats a count with a singular or plural noun: `1 row`, `2 retries`, `3 processes`.
@@ -175,11 +154,8 @@ pub fn shorten(text: &str) -> String {
     if text.len() <= MAX_CHARS && text.bytes().all(is_printable_ascii) {
         return text.to_owned();
     }
-    let sanitised_text: String = text
-        .chars()
-        .map(|c| if c.is_control() { '\u{fffd}' } else { c })
-        .take(MAX_CHARS)
-        .collect();
+    let sanitised_text: String =
+        text.chars().map(|c| if c.is_control() { '\u{fffd}' } else { c }).take(MAX_CHARS).collect();
     if text.chars().nth(MAX_CHARS).is_some() {
         format!("{sanitised_text}...")
     } else {
@@ -191,11 +167,7 @@ pub fn shorten(text: &str) -> String {
 pub fn choose<T: Copy>(input: &str, allowed: &[(&str, T)]) -> Result<T, String> {
     let names: Vec<&str> = allowed.iter().map(|(name, _)| *name).collect();
     let matching_entry = allowed.iter().find(|(name, _)| *name == input);
-    matching_entry.map(|(_, value)| *value).ok_or_else(|| {
-        format!(
-            "expected {}, found \"{}\"",
-            names.join(" or "),
-            shorten(input)
-        )
-    })
+    matching_entry
+        .map(|(_, value)| *value)
+        .ok_or_else(|| format!("expected {}, found \"{}\"", names.join(" or "), shorten(input)))
 }

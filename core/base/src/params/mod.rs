@@ -146,9 +146,7 @@ impl Kind {
     /// Returns a message that says what was expected and what was found.
     pub fn parse(self, text: &str) -> Result<f64, String> {
         match self {
-            Self::Time => text
-                .parse::<crate::time::Span>()
-                .map(crate::time::Span::as_secs),
+            Self::Time => text.parse::<crate::time::Span>().map(crate::time::Span::as_secs),
             Self::Share => text.parse::<Share>().map(|share| share.0),
             Self::Rate => text.parse::<Rate>().map(|rate| rate.0),
             Self::Bytes => text.parse::<Bytes>().map(|bytes| bytes.0 as f64),

@@ -66,9 +66,7 @@ pub fn nearest<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
 #[inline(never)]
 pub fn nearest_key<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
     let unit_suffixes = ["_ms", "_secs", "_seconds", "_percent"];
-    let stem = unit_suffixes
-        .iter()
-        .find_map(|unit| input.strip_suffix(unit));
+    let stem = unit_suffixes.iter().find_map(|unit| input.strip_suffix(unit));
     let input = normalise(stem.unwrap_or(input));
     let (mut best_match, mut min_distance, mut completions) = (None, usize::MAX, Vec::new());
     for word in known {
@@ -88,10 +86,7 @@ pub fn nearest_key<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
             completions.push(*word);
         }
     }
-    best_match.or(completions
-        .first()
-        .copied()
-        .filter(|_| completions.len() == 1))
+    best_match.or(completions.first().copied().filter(|_| completions.len() == 1))
 }
 
 /// Lists the valid names. For a long list, gives a few examples and says where to find the rest.
@@ -108,15 +103,10 @@ pub(super) fn describe_valid_names(source: NameSource, noun: &str, known: &[&str
         0 => "none is defined".to_owned(),
         1 => format!("expected {}", list_first(1)),
         count @ 2..=8 => format!("expected one of {}", list_first(count)),
-        count @ 9..=MAX_LISTED_NAMES => format!(
-            "expected {} or {}",
-            list_first(count - 1),
-            shorten(known[count - 1])
-        ),
-        _ => format!(
-            "expected {} or another {noun} that {source}",
-            list_first(EXAMPLE_COUNT)
-        ),
+        count @ 9..=MAX_LISTED_NAMES => {
+            format!("expected {} or {}", list_first(count - 1), shorten(known[count - 1]))
+        }
+        _ => format!("expected {} or another {noun} that {source}", list_first(EXAMPLE_COUNT)),
     }
 }
 
@@ -145,9 +135,7 @@ pub fn unknown_key(input: &str, known: &[&str]) -> String {
     let mut terms = STANDARD_TERMS.iter();
     let synonym_entry =
         terms.find(|(key, term)| known.contains(key) && super::is_same_term(term, input));
-    let suggestion = synonym_entry
-        .map(|(key, _)| *key)
-        .or_else(|| nearest_key(input, known));
+    let suggestion = synonym_entry.map(|(key, _)| *key).or_else(|| nearest_key(input, known));
     unknown_name_message(NameSource::Schema, "key", input, suggestion, known)
 }
 
@@ -172,9 +160,8 @@ impl Issue {
         let (_, hint) = rest.rsplit_once("; ")?;
         Some(if let Some(key) = hint.strip_prefix("did you mean `") {
             KeyHint::Nearest(key.split('`').next()?)
-        } else if let Some(list) = hint
-            .strip_prefix("expected ")
-            .filter(|list| list.contains(", ") && !list.contains('`'))
+        } else if let Some(list) =
+            hint.strip_prefix("expected ").filter(|list| list.contains(", ") && !list.contains('`'))
         {
             let key_groups = list.trim_start_matches("one of ").split(", ");
             KeyHint::All(key_groups.flat_map(|keys| keys.split(" or ")).collect())
@@ -236,14 +223,7 @@ mod tests {
 
     #[test]
     fn a_different_setting_is_not_suggested_as_a_typo_fix() {
-        let known = [
-            "backoff",
-            "min_replicas",
-            "timeout",
-            "read",
-            "max_surge",
-            "max_unavailable",
-        ];
+        let known = ["backoff", "min_replicas", "timeout", "read", "max_surge", "max_unavailable"];
         for (input, expected) in [
             ("max_backoff", None),
             ("max_replicas", None),

@@ -96,9 +96,7 @@ pub const OPTION_TERMS: &[(&str, &str, &str)] = &[
 
 /// The characters of a word, in lower case and without separators.
 pub(super) fn normalised_chars(word: &str) -> impl Iterator<Item = char> {
-    let letters = word
-        .chars()
-        .filter(|letter| !matches!(letter, ' ' | '-' | '_'));
+    let letters = word.chars().filter(|letter| !matches!(letter, ' ' | '-' | '_'));
     letters.map(|letter| letter.to_ascii_lowercase())
 }
 

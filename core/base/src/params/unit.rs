@@ -29,12 +29,8 @@ pub struct Bytes(pub u64);
 pub struct Money(pub f64);
 
 const SIZE_UNITS: [(&str, f64); 4] = [("GB", 1e9), ("MB", 1e6), ("KB", 1e3), ("B", 1.0)];
-const INPUT_ONLY_SIZE_UNITS: [(&str, f64); 4] = [
-    ("kB", 1e3),
-    ("KiB", 1024.0),
-    ("MiB", 1_048_576.0),
-    ("GiB", 1_073_741_824.0),
-];
+const INPUT_ONLY_SIZE_UNITS: [(&str, f64); 4] =
+    [("kB", 1e3), ("KiB", 1024.0), ("MiB", 1_048_576.0), ("GiB", 1_073_741_824.0)];
 
 /// The nouns allowed in a rate, such as `req` in `40 req/s`. Other words are rejected, because they could be a multiplier or a size unit.
 const RATE_NOUNS: &str = "r req request op call msg message event tx txn";
@@ -48,10 +44,7 @@ fn parse_decimal(text: &str) -> Option<f64> {
 }
 
 fn parse_error<T>(text: &str, expected: &str) -> Result<T, String> {
-    Err(format!(
-        "expected {expected}, found \"{}\"",
-        super::issue::shorten(text)
-    ))
+    Err(format!("expected {expected}, found \"{}\"", super::issue::shorten(text)))
 }
 
 impl FromStr for Share {
@@ -61,10 +54,7 @@ impl FromStr for Share {
         let parse_fraction =
             || parse_decimal(trimmed_text).filter(|_| trimmed_text.starts_with("0."));
         let percent = trimmed_text.strip_suffix('%').and_then(parse_decimal);
-        match percent
-            .map(|percent| percent / 100.0)
-            .or_else(parse_fraction)
-        {
+        match percent.map(|percent| percent / 100.0).or_else(parse_fraction) {
             Some(share) => Ok(Self(share)),
             None => parse_error(text, "a percentage such as 0.1% or 50%"),
         }
@@ -83,24 +73,17 @@ impl FromStr for Rate {
     fn from_str(text: &str) -> Result<Self, String> {
         let normalised_text = text.trim().to_ascii_lowercase().replace(" per ", "/");
         let parse_rate = || {
-            let count_per_second = ["rps", "qps", "tps"]
-                .iter()
-                .find_map(|unit| normalised_text.strip_suffix(unit));
-            let (count, period) = normalised_text
-                .split_once('/')
-                .or(count_per_second.zip(Some("s")))?;
+            let count_per_second =
+                ["rps", "qps", "tps"].iter().find_map(|unit| normalised_text.strip_suffix(unit));
+            let (count, period) =
+                normalised_text.split_once('/').or(count_per_second.zip(Some("s")))?;
             let digits = count.trim_end().trim_end_matches(char::is_alphabetic);
             let noun = count[digits.len()..].trim().trim_end_matches('s');
             let has_known_noun = RATE_NOUNS.split(' ').any(|known| known == noun);
             let count = parse_decimal(if has_known_noun { digits } else { count })?;
-            Some(Self(
-                count / crate::time::parse_unit(period.trim())?.as_secs(),
-            ))
+            Some(Self(count / crate::time::parse_unit(period.trim())?.as_secs()))
         };
-        parse_rate().map_or_else(
-            || parse_error(text, "a rate such as 100/s, 6/min or 3600/h"),
-            Ok,
-        )
+        parse_rate().map_or_else(|| parse_error(text, "a rate such as 100/s, 6/min or 3600/h"), Ok)
     }
 }
 
@@ -126,10 +109,8 @@ impl FromStr for Bytes {
 impl fmt::Display for Bytes {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let size = self.0 as f64;
-        let (unit, scale) = SIZE_UNITS
-            .into_iter()
-            .find(|(_, scale)| size >= *scale)
-            .unwrap_or(("B", 1.0));
+        let (unit, scale) =
+            SIZE_UNITS.into_iter().find(|(_, scale)| size >= *scale).unwrap_or(("B", 1.0));
         write!(f, "{}{unit}", format_decimal(size / scale, 9))
     }
 }

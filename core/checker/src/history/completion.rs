@@ -51,9 +51,8 @@ const MISMATCH_WORDS: [&str; 12] = [
 ];
 
 /// Substrings of error names that indicate a mismatch of something other than the value. Such errors reveal nothing about the value.
-const NON_VALUE_MISMATCHES: [&str; 8] = [
-    "version", "revision", "epoch", "leader", "cluster", "type", "schema", "checksum",
-];
+const NON_VALUE_MISMATCHES: [&str; 8] =
+    ["version", "revision", "epoch", "leader", "cluster", "type", "schema", "checksum"];
 
 /// True if an error says that a compare-and-set found another value than the expected one.
 ///

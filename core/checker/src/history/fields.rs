@@ -95,11 +95,7 @@ pub(super) struct Fields<'o> {
 
 impl<'o> Fields<'o> {
     pub(super) fn new(line: u32, options: &'o ReadOptions) -> Self {
-        Self {
-            line,
-            options,
-            values: Default::default(),
-        }
+        Self { line, options, values: Default::default() }
     }
 
     /// True if `name` is a recognised field.
@@ -136,10 +132,8 @@ impl<'o> Fields<'o> {
     pub(super) fn set(&mut self, field: Field, form: Option<Form>) -> Result<(), Issue> {
         let stored_value = &mut self.values[field as usize];
         if stored_value.is_some() {
-            let problem = format!(
-                "the field {} appears twice in this operation; remove one",
-                field.name()
-            );
+            let problem =
+                format!("the field {} appears twice in this operation; remove one", field.name());
             return Err(error_at_line(self.line, problem));
         }
         *stored_value = form;
@@ -180,10 +174,8 @@ impl<'o> Fields<'o> {
         // Elle histories may omit the function, because every operation is a transaction.
         let form = self.take(Field::Function);
         let form = form.unwrap_or_else(|| Form::Keyword("txn".to_owned()));
-        let function = form
-            .name()
-            .ok_or_else(|| invalid_field_error(line, "f", &form, "a name"))?
-            .to_owned();
+        let function =
+            form.name().ok_or_else(|| invalid_field_error(line, "f", &form, "a name"))?.to_owned();
         Ok(Some(WorkloadEvent {
             line,
             process,
@@ -198,10 +190,7 @@ impl<'o> Fields<'o> {
     /// True if the event's function is in `functions`.
     pub(super) fn calls_any(mut self, functions: &[&str]) -> bool {
         let function = self.take(Field::Function);
-        function
-            .as_ref()
-            .and_then(Form::name)
-            .is_some_and(|name| functions.contains(&name))
+        function.as_ref().and_then(Form::name).is_some_and(|name| functions.contains(&name))
     }
 
     /// Converts the fields to a register, key-value or lock event; `None` for a nemesis (fault injector) event.
@@ -240,12 +229,7 @@ impl<'o> Fields<'o> {
         let order = self.take(Field::WriteOrder).map(|form| match form.name() {
             Some("causal") => Ok(WriteOrder::Causal),
             Some("real-time") => Ok(WriteOrder::RealTime),
-            _ => Err(invalid_field_error(
-                self.line,
-                "write-order",
-                &form,
-                "causal or real-time",
-            )),
+            _ => Err(invalid_field_error(self.line, "write-order", &form, "causal or real-time")),
         });
         order.transpose()
     }
@@ -268,14 +252,12 @@ impl<'o> Fields<'o> {
             Some(name) => (Field::ReadValue, shorten(name)),
             None => (Field::Value, Field::Value.name().to_owned()),
         };
-        self.take(field)
-            .ok_or_else(|| missing_value_error(self.line, &name))
+        self.take(field).ok_or_else(|| missing_value_error(self.line, &name))
     }
 
     fn parse_unsigned(&mut self, field: Field, expected: &str) -> Result<Option<u64>, Issue> {
         let form = self.take(field);
-        form.map(|form| parse_unsigned(self.line, field.name(), &form, expected))
-            .transpose()
+        form.map(|form| parse_unsigned(self.line, field.name(), &form, expected)).transpose()
     }
 }
 
@@ -299,12 +281,7 @@ pub(super) fn parse_process(line: u32, field: Field, form: Form) -> Result<Strin
         Form::Int(number) => Ok(number.to_string()),
         Form::Number(digits) if is_integer(&digits) => Ok(digits),
         Form::Text(name) | Form::Keyword(name) => Ok(name),
-        other => Err(invalid_field_error(
-            line,
-            field.name(),
-            &other,
-            "a number or a name",
-        )),
+        other => Err(invalid_field_error(line, field.name(), &other, "a number or a name")),
     }
 }
 
@@ -340,12 +317,7 @@ fn parse_event_kind(line: u32, form: &Form) -> Result<EventKind, Issue> {
         Some("ok") => Ok(EventKind::Ok),
         Some("fail") => Ok(EventKind::Fail),
         Some("info") => Ok(EventKind::Info),
-        _ => Err(invalid_field_error(
-            line,
-            "type",
-            form,
-            "invoke, ok, fail or info",
-        )),
+        _ => Err(invalid_field_error(line, "type", form, "invoke, ok, fail or info")),
     }
 }
 

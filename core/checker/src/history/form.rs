@@ -50,9 +50,7 @@ impl Form {
     /// Builds a map. If a key occurs twice, returns that key as the error.
     pub(super) fn map(mut pairs: Vec<(Self, Self)>) -> Result<Self, Self> {
         netsplit_base::sort::by(&mut pairs, |(key, _), (next_key, _)| key.cmp(next_key));
-        let duplicate = pairs
-            .windows(2)
-            .find(|adjacent| adjacent[0].0 == adjacent[1].0);
+        let duplicate = pairs.windows(2).find(|adjacent| adjacent[0].0 == adjacent[1].0);
         match duplicate {
             Some(adjacent) => Err(adjacent[0].0.clone()),
             None => Ok(Self::Map(pairs)),
@@ -61,9 +59,7 @@ impl Form {
 
     /// Builds a number from its canonical spelling, using `Int` if the number fits.
     pub(super) fn number(spelling: String) -> Self {
-        spelling
-            .parse()
-            .map_or_else(|_| Self::Number(spelling), Self::Int)
+        spelling.parse().map_or_else(|_| Self::Number(spelling), Self::Int)
     }
 }
 

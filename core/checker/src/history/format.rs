@@ -59,10 +59,7 @@ pub(crate) fn read_sessions(bytes: &[u8], options: &ReadOptions) -> Result<ReadH
 /// The order of writes that a history declares.
 pub(crate) fn read_write_order(bytes: &[u8]) -> Result<WriteOrder, Issue> {
     let declared_orders = optional_field_values(bytes, "write-order", Fields::parse_write_order)?;
-    Ok(declared_orders
-        .first()
-        .copied()
-        .unwrap_or(WriteOrder::Causal))
+    Ok(declared_orders.first().copied().unwrap_or(WriteOrder::Causal))
 }
 
 /// Collects the values of an optional field. Skips parsing if the field's name never occurs in the text.
@@ -79,10 +76,7 @@ fn optional_field_values<T>(
 }
 
 /// Parser options for workload histories, whose checkers extract keys and values themselves.
-static WORKLOAD_OPTIONS: ReadOptions = ReadOptions {
-    keys: Keys::Detect,
-    read_value: None,
-};
+static WORKLOAD_OPTIONS: ReadOptions = ReadOptions { keys: Keys::Detect, read_value: None };
 
 /// Parses a history, and converts the fields of each event with `convert`.
 ///
@@ -124,11 +118,7 @@ fn build_history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHisto
             }
         }
         let history = pairing::history_of_records(records)?;
-        return Ok(ReadHistory {
-            history,
-            keys,
-            has_nested_lists: false,
-        });
+        return Ok(ReadHistory { history, keys, has_nested_lists: false });
     }
     if events.is_empty() {
         return Err(Issue::whole(
@@ -138,11 +128,7 @@ fn build_history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHisto
     let keys = keys::assign_keys(&mut events, options.keys)?;
     let has_nested_lists = events.iter().any(HistoryEvent::has_nested_argument);
     let history = pairing::history_of_events(events)?;
-    Ok(ReadHistory {
-        history,
-        keys,
-        has_nested_lists,
-    })
+    Ok(ReadHistory { history, keys, has_nested_lists })
 }
 
 /// The magic numbers of binary file formats, each with the format's name.
@@ -164,14 +150,10 @@ fn decode_text(bytes: &[u8]) -> Result<&str, Issue> {
             bytes.len()
         )));
     }
-    if let Some((_, name)) = BINARY_SIGNATURES
-        .iter()
-        .find(|(signature, _)| bytes.starts_with(signature))
+    if let Some((_, name)) =
+        BINARY_SIGNATURES.iter().find(|(signature, _)| bytes.starts_with(signature))
     {
-        return Err(error_at_line(
-            1,
-            format!("expected UTF-8 text, found {name}"),
-        ));
+        return Err(error_at_line(1, format!("expected UTF-8 text, found {name}")));
     }
     let text = std::str::from_utf8(bytes).map_err(|problem| invalid_utf8_error(bytes, problem))?;
     Ok(text.strip_prefix('\u{feff}').unwrap_or(text))
@@ -189,14 +171,10 @@ enum Format {
 fn detect_format(text: &str) -> Result<Format, Issue> {
     let (line, start) = skip_leading_comments(text);
     let mut leading_chars = start.chars().filter(|c| !c.is_whitespace());
-    match (
-        leading_chars.next(),
-        leading_chars.next(),
-        leading_chars.next(),
-    ) {
-        (None, ..) => Err(Issue::whole(format!(
-            "expected {EXPECTED_FORMATS}, found an empty history"
-        ))),
+    match (leading_chars.next(), leading_chars.next(), leading_chars.next()) {
+        (None, ..) => {
+            Err(Issue::whole(format!("expected {EXPECTED_FORMATS}, found an empty history")))
+        }
         (Some('{'), Some('"'), _) | (Some('['), Some('{'), Some('"')) => Ok(Format::Json),
         (Some('{' | '[' | '(' | '#' | '^'), ..) => Ok(Format::EdnMaps),
         _ if jepsen_log::has_operation_line(text) => Ok(Format::JepsenLog),
@@ -228,8 +206,5 @@ fn skip_leading_comments(text: &str) -> (u32, &str) {
 
 fn invalid_utf8_error(bytes: &[u8], problem: std::str::Utf8Error) -> Issue {
     let valid_lines = bytes[..problem.valid_up_to()].split(|byte| *byte == b'\n');
-    error_at_line(
-        valid_lines.count() as u32,
-        "the history is not valid UTF-8 text",
-    )
+    error_at_line(valid_lines.count() as u32, "the history is not valid UTF-8 text")
 }

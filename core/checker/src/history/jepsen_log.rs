@@ -23,8 +23,7 @@ const EVENT_TYPES: [&str; 4] = [":invoke", ":ok", ":fail", ":info"];
 
 /// True if the text has an operation line.
 pub(super) fn has_operation_line(text: &str) -> bool {
-    text.lines()
-        .any(|line| split_operation_line(line).is_some())
+    text.lines().any(|line| split_operation_line(line).is_some())
 }
 
 /// Parses the log, and converts each operation line with `convert`.
@@ -38,12 +37,7 @@ pub(super) fn entries<'o, T>(
         if let Some((process, rest)) = split_operation_line(line)
             && !process.starts_with(':')
         {
-            entries.extend(convert(parse_fields(
-                index as u32 + 1,
-                process,
-                rest,
-                options,
-            )?)?);
+            entries.extend(convert(parse_fields(index as u32 + 1, process, rest, options)?)?);
         }
     }
     Ok(entries)

@@ -40,16 +40,9 @@ pub(super) fn entries<'o, T>(
     options: &'o ReadOptions,
     convert: fn(Fields<'o>) -> Result<Option<T>, Issue>,
 ) -> Result<Vec<T>, Issue> {
-    let objects = if text.trim_start().starts_with('[') {
-        split_array(text)?
-    } else {
-        split_stream(text)?
-    };
-    let mut line_counter = LineCounter {
-        text,
-        offset: 0,
-        line: 1,
-    };
+    let objects =
+        if text.trim_start().starts_with('[') { split_array(text)? } else { split_stream(text)? };
+    let mut line_counter = LineCounter { text, offset: 0, line: 1 };
     let mut entries = Vec::new();
     for object in objects {
         let line = line_counter.line_of(object.get());
@@ -62,12 +55,7 @@ fn split_array(text: &str) -> Result<Vec<&RawValue>, Issue> {
     serde_json::from_str(text).map_err(|error| {
         let line = error.line() as u32;
         let found = text.lines().nth(error.line().saturating_sub(1));
-        syntax_error(
-            line,
-            found.unwrap_or_default(),
-            "a complete JSON array",
-            &error,
-        )
+        syntax_error(line, found.unwrap_or_default(), "a complete JSON array", &error)
     })
 }
 
@@ -82,11 +70,7 @@ fn split_stream(text: &str) -> Result<Vec<&RawValue>, Issue> {
             Some(Ok(value)) => raw_values.push(value),
             Some(Err(error)) => {
                 let value_start = text.len() - text[offset..].trim_start().len();
-                let mut line_counter = LineCounter {
-                    text,
-                    offset: 0,
-                    line: 1,
-                };
+                let mut line_counter = LineCounter { text, offset: 0, line: 1 };
                 let line = line_counter.line_at(value_start);
                 let found = text[value_start..].lines().next().unwrap_or_default();
                 return Err(syntax_error(line, found, "a complete JSON object", &error));
@@ -121,10 +105,7 @@ fn syntax_error(line: u32, found: &str, expected: &str, error: &serde_json::Erro
     let reason = error.split(" at line ").next().unwrap_or_default();
     error_at_line(
         line,
-        format!(
-            "expected {expected}, found \"{}\" ({reason})",
-            shorten(found.trim())
-        ),
+        format!("expected {expected}, found \"{}\" ({reason})", shorten(found.trim())),
     )
 }
 
@@ -275,10 +256,7 @@ fn parse_number(line: u32, text: &str) -> Result<Form, Issue> {
 
 fn duplicate_key_error(line: u32, name: &Form) -> Issue {
     let name = shorten(&name.to_string());
-    error_at_line(
-        line,
-        format!("the key {name} appears twice in one JSON object; remove one"),
-    )
+    error_at_line(line, format!("the key {name} appears twice in one JSON object; remove one"))
 }
 
 /// Parses text that contains exactly one JSON value.

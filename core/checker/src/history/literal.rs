@@ -20,10 +20,7 @@ impl FromStr for Value {
             Ok(None | Some(Form::Symbol(_))) => Ok(as_text()),
             Ok(Some(form)) => Ok(Self::from(form)),
             Err(_) if !begins_as_edn(text) => Ok(as_text()),
-            Err(issue) => Err(format!(
-                "{}; quote a string that looks like EDN",
-                issue.problem
-            )),
+            Err(issue) => Err(format!("{}; quote a string that looks like EDN", issue.problem)),
         }
     }
 }

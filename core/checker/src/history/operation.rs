@@ -131,8 +131,7 @@ impl Moment {
 impl Operation {
     /// The completion time; `None` if the operation's outcome is indeterminate.
     pub fn known(&self) -> Option<Moment> {
-        self.completed
-            .filter(|_| self.outcome != Completion::Unknown)
+        self.completed.filter(|_| self.outcome != Completion::Unknown)
     }
 }
 
@@ -141,11 +140,7 @@ impl Moment {
     pub fn seconds(self, decimals: usize) -> String {
         const NANOS_PER_SECOND: u64 = 1_000_000_000;
         let fraction = format!("{:09}", self.at % NANOS_PER_SECOND);
-        format!(
-            "{}.{} s",
-            self.at / NANOS_PER_SECOND,
-            &fraction[..decimals.clamp(1, 9)]
-        )
+        format!("{}.{} s", self.at / NANOS_PER_SECOND, &fraction[..decimals.clamp(1, 9)])
     }
 }
 
@@ -155,9 +150,7 @@ pub fn decimals(moments: impl IntoIterator<Item = Moment>) -> usize {
     sort::ascending(&mut timestamps);
     timestamps.dedup();
     let are_distinct_at = |resolution: u64| {
-        timestamps
-            .windows(2)
-            .all(|pair| pair[0] / resolution != pair[1] / resolution)
+        timestamps.windows(2).all(|pair| pair[0] / resolution != pair[1] / resolution)
     };
     match () {
         () if are_distinct_at(1_000_000) => 3,

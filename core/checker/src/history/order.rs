@@ -19,9 +19,7 @@ pub(super) fn sort_events(events: &mut [HistoryEvent]) -> Result<EventOrder, Iss
         events.sort_by_key(|event| event.index);
         check_unique_indices(events)?;
         let is_ascending = |sort_key: fn(&HistoryEvent) -> Option<u64>| {
-            events
-                .windows(2)
-                .all(|pair| sort_key(&pair[0]) <= sort_key(&pair[1]))
+            events.windows(2).all(|pair| sort_key(&pair[0]) <= sort_key(&pair[1]))
         };
         let agrees_with_index = if has_times {
             is_ascending(|event| event.time)
@@ -42,9 +40,7 @@ pub(super) fn sort_events(events: &mut [HistoryEvent]) -> Result<EventOrder, Iss
 }
 
 fn check_unique_indices(events: &[HistoryEvent]) -> Result<(), Issue> {
-    let duplicate = events
-        .windows(2)
-        .find(|pair| pair[0].index == pair[1].index);
+    let duplicate = events.windows(2).find(|pair| pair[0].index == pair[1].index);
     duplicate.map_or(Ok(()), |pair| {
         let index = pair[1].index.unwrap_or_default();
         let (first_line, second_line) = (pair[0].line.min(pair[1].line), pair[0].line.max(pair[1].line));
@@ -82,14 +78,8 @@ impl EventOrder {
         match self {
             Self::IndexWithTime => Moment { at: time, turn },
             Self::Time => Moment::nanos(time),
-            Self::Index => Moment {
-                at: event.index.unwrap_or_default(),
-                turn,
-            },
-            Self::Lines => Moment {
-                at: u64::from(event.line),
-                turn,
-            },
+            Self::Index => Moment { at: event.index.unwrap_or_default(), turn },
+            Self::Lines => Moment { at: u64::from(event.line), turn },
         }
     }
 }

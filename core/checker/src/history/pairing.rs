@@ -56,11 +56,7 @@ pub(super) fn history_of_records(mut records: Vec<OperationRecord>) -> Result<Hi
         } else {
             pairing.intern_process(&invocation)
         };
-        pairing.invoke(
-            process,
-            EventOrder::Time.timestamp_of(&invocation, 0),
-            invocation,
-        )?;
+        pairing.invoke(process, EventOrder::Time.timestamp_of(&invocation, 0), invocation)?;
         if let Some(event) = record.completion {
             pairing.complete(process, EventOrder::Time.timestamp_of(&event, 0), &event)?;
         }
@@ -111,9 +107,7 @@ impl HistoryBuilder {
         let mut process_positions = SortedMap::new();
         for event in events {
             let process = self.intern_process(&event);
-            let index = *process_positions
-                .entry(process)
-                .or_insert(events_by_process.len());
+            let index = *process_positions.entry(process).or_insert(events_by_process.len());
             if index == events_by_process.len() {
                 events_by_process.push(SimultaneousEvents::default());
             }
@@ -179,10 +173,7 @@ impl HistoryBuilder {
             return Err(unmatched_error(event, "which has no operation in flight"));
         };
         if invocation.function != event.function {
-            return Err(unmatched_error(
-                event,
-                "which has a different operation in flight",
-            ));
+            return Err(unmatched_error(event, "which has a different operation in flight"));
         }
         check_matches_invocation(&invocation, event)?;
         let operation = &mut self.operations[index];
@@ -243,20 +234,17 @@ fn parse_call(event: &HistoryEvent) -> Result<Call, Issue> {
         (Function::Acquire, _) => Ok(Call::Acquire),
         (Function::Release, _) => Ok(Call::Release),
         (Function::Write, _) => Ok(Call::Write(value())),
-        (Function::Append, Form::List(_) | Form::Set(_) | Form::Map(_) | Form::Nil) => Err(
-            invalid_field_error(event.line, "append value", form, "a string or a number"),
-        ),
+        (Function::Append, Form::List(_) | Form::Set(_) | Form::Map(_) | Form::Nil) => {
+            Err(invalid_field_error(event.line, "append value", form, "a string or a number"))
+        }
         (Function::Append, _) => Ok(Call::Append(value())),
         (Function::CompareAndSet, Form::List(pair)) if pair.len() == 2 => Ok(Call::CompareAndSet {
             expected: pair[0].clone().into(),
             new: pair[1].clone().into(),
         }),
-        (Function::CompareAndSet, other) => Err(invalid_field_error(
-            event.line,
-            "cas value",
-            other,
-            "a pair [expected new]",
-        )),
+        (Function::CompareAndSet, other) => {
+            Err(invalid_field_error(event.line, "cas value", other, "a pair [expected new]"))
+        }
     }
 }
 

@@ -45,9 +45,7 @@ impl OperationRecord {
         let line = fields.line;
         let input = CaseInsensitiveMap::parse(fields.take(Field::Input), line, "input")?;
         let call_time = parse_timestamp(fields.take(Field::Call), line, "call")?;
-        let client = fields
-            .take(Field::Client)
-            .or_else(|| fields.take(Field::Process));
+        let client = fields.take(Field::Client).or_else(|| fields.take(Field::Process));
         let client = client.map(|form| parse_process(line, Field::Client, form));
         let client = client.transpose()?;
         let has_client = client.is_some();
@@ -78,11 +76,7 @@ impl OperationRecord {
             }
             Some(at) => output.completion_event(&invocation, at)?,
         };
-        Ok(Self {
-            invocation,
-            completion,
-            has_client,
-        })
+        Ok(Self { invocation, completion, has_client })
     }
 }
 
@@ -104,12 +98,7 @@ impl CaseInsensitiveMap {
             Some(Form::Map(pairs)) => Ok(Self::new(pairs)),
             other => {
                 let found = other.unwrap_or(Form::Nil);
-                Err(invalid_field_error(
-                    line,
-                    name,
-                    &found,
-                    "an object with op, key and value",
-                ))
+                Err(invalid_field_error(line, name, &found, "an object with op, key and value"))
             }
         }
     }
@@ -142,39 +131,28 @@ fn parse_function(input: &CaseInsensitiveMap, line: u32) -> Result<Function, Iss
         Form::Int(2) => Some(Function::Append),
         Form::Literal(literal) if literal == "true" => Some(Function::Read),
         Form::Literal(literal) if literal == "false" => Some(Function::Write),
-        other => other
-            .name()
-            .and_then(|name| match normalize_name(name).as_str() {
-                "compareandset" | "compareandswap" => Some(Function::CompareAndSet),
-                name => Function::by_name(name),
-            }),
+        other => other.name().and_then(|name| match normalize_name(name).as_str() {
+            "compareandset" | "compareandswap" => Some(Function::CompareAndSet),
+            name => Function::by_name(name),
+        }),
     };
     function.ok_or_else(|| invalid_field_error(line, "op", op, EXPECTED_OPERATIONS))
 }
 
 /// The two values of a compare-and-set: the expected one and the new one.
 fn cas_arguments(input: &CaseInsensitiveMap) -> Option<Form> {
-    const FIELD_PAIRS: [(&str, &str); 4] = [
-        ("expected", "new"),
-        ("old", "new"),
-        ("from", "to"),
-        ("arg1", "arg2"),
-    ];
+    const FIELD_PAIRS: [(&str, &str); 4] =
+        [("expected", "new"), ("old", "new"), ("from", "to"), ("arg1", "arg2")];
     let from_field_pair = |(expected, new): &(&str, &str)| {
-        let pair = vec![
-            input.first_present(&[*expected])?.clone(),
-            input.first_present(&[*new])?.clone(),
-        ];
+        let pair =
+            vec![input.first_present(&[*expected])?.clone(), input.first_present(&[*new])?.clone()];
         Some(Form::List(pair))
     };
     let from_value_list = || match input.first_present(&VALUE_FIELDS) {
         Some(list @ Form::List(items)) if items.len() == 2 => Some(list.clone()),
         _ => None,
     };
-    FIELD_PAIRS
-        .iter()
-        .find_map(from_field_pair)
-        .or_else(from_value_list)
+    FIELD_PAIRS.iter().find_map(from_field_pair).or_else(from_value_list)
 }
 
 const VALUE_FIELDS: [&str; 3] = ["value", "val", "v"];
@@ -211,11 +189,7 @@ impl RecordOutput<'_> {
             Some(Form::Map(pairs)) => Some(CaseInsensitiveMap::new(pairs.clone())),
             _ => None,
         };
-        let field = |name| {
-            object
-                .as_ref()
-                .and_then(|object| object.first_present(&[name]))
-        };
+        let field = |name| object.as_ref().and_then(|object| object.first_present(&[name]));
         let has_literal = |name, wanted: &str| matches!(field(name), Some(Form::Literal(found)) if found == wanted);
         let error = self.error.clone();
         let error = error.or_else(|| field("error").or(field("err")).cloned());
@@ -237,13 +211,7 @@ impl RecordOutput<'_> {
             Function::Read => Some(self.read_result(object.as_ref(), invocation.line)?),
             _ => None,
         };
-        Ok(Some(HistoryEvent {
-            kind,
-            value,
-            time: Some(at),
-            key: None,
-            ..invocation.clone()
-        }))
+        Ok(Some(HistoryEvent { kind, value, time: Some(at), key: None, ..invocation.clone() }))
     }
 
     fn read_result(&self, object: Option<&CaseInsensitiveMap>, line: u32) -> Result<Form, Issue> {
@@ -267,15 +235,10 @@ impl RecordOutput<'_> {
 
 /// True for functions that can return false without an error.
 fn can_return_false(function: Function) -> bool {
-    matches!(
-        function,
-        Function::CompareAndSet | Function::Acquire | Function::Release
-    )
+    matches!(function, Function::CompareAndSet | Function::Acquire | Function::Release)
 }
 
 /// True for the error value "ok", which some services report on success.
 fn is_ok_status(error: &Form) -> bool {
-    error
-        .name()
-        .is_some_and(|name| normalize_name(name) == "ok")
+    error.name().is_some_and(|name| normalize_name(name) == "ok")
 }

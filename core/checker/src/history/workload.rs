@@ -155,9 +155,7 @@ pub fn read(bytes: &[u8]) -> Result<Vec<Step>, Issue> {
     for (position, event) in (0..).zip(events) {
         let end = match event.kind {
             EventKind::Invoke => {
-                let overlaps = in_flight
-                    .insert(event.process.clone(), steps.len())
-                    .is_some();
+                let overlaps = in_flight.insert(event.process.clone(), steps.len()).is_some();
                 if overlaps && event.process == UNNAMED_PROCESS {
                     let problem = "this operation overlaps another, so it needs a process field to match its invocation with its completion";
                     return Err(error_at_line(event.line, problem));
@@ -193,11 +191,7 @@ pub(crate) fn is_workload(bytes: &[u8]) -> bool {
     const WORKLOAD_FUNCTIONS: [&str; 6] = ["txn", "add", "transfer", "enqueue", "dequeue", "drain"];
     // An empty error stops the parser at the first match.
     let stop_on_match = |fields: Fields<'static>| {
-        if fields.calls_any(&WORKLOAD_FUNCTIONS) {
-            Err(Issue::whole(""))
-        } else {
-            Ok(None::<()>)
-        }
+        if fields.calls_any(&WORKLOAD_FUNCTIONS) { Err(Issue::whole("")) } else { Ok(None::<()>) }
     };
     format::parse_events(bytes, stop_on_match) == Err(Issue::whole(""))
 }
@@ -212,10 +206,7 @@ fn reorder_simultaneous(events: Vec<WorkloadEvent>) -> Vec<WorkloadEvent> {
     for group in simultaneous_groups() {
         let mut position_ranges = SortedMap::new();
         for (position, event) in group.iter().enumerate() {
-            position_ranges
-                .entry(&event.process)
-                .or_insert((position, position))
-                .1 = position;
+            position_ranges.entry(&event.process).or_insert((position, position)).1 = position;
         }
         for (position, event) in group.iter().enumerate() {
             let (first, last) = position_ranges[&event.process];

@@ -52,9 +52,7 @@ pub fn of_keys(judged: &JudgedKeys) -> Vec<Row> {
             describe_call(operation),
             told(&judged.options, operation),
             format_invocation(history, operation, decimals),
-            operation
-                .known()
-                .map_or_else(String::new, |at| format_time(history, at, decimals)),
+            operation.known().map_or_else(String::new, |at| format_time(history, at, decimals)),
         ],
         is_last: index == violation.last,
     };

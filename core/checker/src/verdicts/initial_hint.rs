@@ -22,13 +22,8 @@ pub(super) fn append_hint(
     };
     let violating_operation = &history.operations[violation.last];
     let ((Call::Read, Completion::Returned(observed_value))
-    | (
-        Call::CompareAndSet {
-            expected: observed_value,
-            ..
-        },
-        Completion::Done,
-    )) = (&violating_operation.call, &violating_operation.outcome)
+    | (Call::CompareAndSet { expected: observed_value, .. }, Completion::Done)) =
+        (&violating_operation.call, &violating_operation.outcome)
     else {
         return;
     };
@@ -45,10 +40,7 @@ pub(super) fn append_hint(
         return;
     }
     let initial = observed_value.clone();
-    let options = Options {
-        initial,
-        ..options.clone()
-    };
+    let options = Options { initial, ..options.clone() };
     if guarantees::check_with_write_order(history, &options, guarantee, order)
         .is_ok_and(|recheck| recheck.holds == Holds::Yes)
     {

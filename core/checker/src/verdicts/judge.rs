@@ -240,19 +240,13 @@ pub fn check(
         return check_workload(workload, steps, question, consistency, on_start);
     }
     let (parse_result, write_order) = match consistency {
-        Some(ConsistencyModel::Keys(guarantee)) if guarantee != Guarantee::Linearizable => (
-            history::read_sessions(bytes, &question.reading),
-            history::read_write_order(bytes)?,
-        ),
-        Some(_) | None => (
-            history::read_with(bytes, &question.reading),
-            WriteOrder::Causal,
-        ),
+        Some(ConsistencyModel::Keys(guarantee)) if guarantee != Guarantee::Linearizable => {
+            (history::read_sessions(bytes, &question.reading), history::read_write_order(bytes)?)
+        }
+        Some(_) | None => (history::read_with(bytes, &question.reading), WriteOrder::Causal),
     };
     // A history that does not parse as single-key operations may be a Jepsen workload.
-    let is_key_history = parse_result
-        .as_ref()
-        .is_ok_and(|parsed| !parsed.has_nested_lists);
+    let is_key_history = parse_result.as_ref().is_ok_and(|parsed| !parsed.has_nested_lists);
     if !is_key_history && question.judge.is_none() {
         let steps = history::workload::read(bytes);
         if let Some(workload) = steps.as_deref().ok().and_then(Workload::of) {
@@ -298,11 +292,7 @@ fn check_workload(
         steps,
         judgement,
     });
-    Ok(Report {
-        judged: result,
-        level,
-        anomalies,
-    })
+    Ok(Report { judged: result, level, anomalies })
 }
 
 /// The isolation level to check; only `list-append` and `rw-register` have one.
@@ -320,11 +310,9 @@ fn isolation_level(
             })
         }
         Some(ConsistencyModel::Transactions(level)) if is_transactional => Ok(Some(level)),
-        Some(requested) if is_transactional => Err(inapplicable_model_error(
-            requested,
-            "the transactions",
-            &level_names(),
-        )),
+        Some(requested) if is_transactional => {
+            Err(inapplicable_model_error(requested, "the transactions", &level_names()))
+        }
         Some(requested) => Err(inapplicable_model_error(requested, "the workload", "none")),
     }
 }
@@ -363,10 +351,7 @@ fn check_keys(
         Some(Judge::Workload(_)) | None => Model::of(&history),
     };
     settings::validate(Judge::Keys(model), question, &[])?;
-    let options = Options {
-        model,
-        ..question.options.clone()
-    };
+    let options = Options { model, ..question.options.clone() };
     let mut finding = guarantees::check_with_write_order(&history, &options, guarantee, order)
         .map_err(with_line_number)?;
     initial_hint::append_hint(&mut finding, &history, &options, guarantee, order);
@@ -389,10 +374,7 @@ fn check_keys(
 
 /// Changes an error's location from "operation N" to "line N", because operations read from a file are numbered by line.
 fn with_line_number(issue: Issue) -> Issue {
-    Issue {
-        path: issue.path.replace("operation ", "line "),
-        ..issue
-    }
+    Issue { path: issue.path.replace("operation ", "line "), ..issue }
 }
 
 #[cfg(test)]
@@ -418,33 +400,18 @@ mod tests {
 
     #[test]
     fn checker_is_detected_from_operations() {
-        assert_eq!(
-            detected_checker(&[("write", "1"), ("read", "1")]),
-            "register"
-        );
+        assert_eq!(detected_checker(&[("write", "1"), ("read", "1")]), "register");
         assert_eq!(detected_checker(&[("cas", "[1 2]")]), "cas-register");
         assert_eq!(detected_checker(&[("append", "\"a\"")]), "kv");
         assert_eq!(detected_checker(&[("acquire", "nil")]), "mutex");
-        assert_eq!(
-            detected_checker(&[("txn", "[[:append 1 1]]")]),
-            "list-append"
-        );
+        assert_eq!(detected_checker(&[("txn", "[[:append 1 1]]")]), "list-append");
         assert_eq!(detected_checker(&[("txn", "[[:r 1 []]]")]), "list-append");
         assert_eq!(detected_checker(&[("txn", "[[:w 1 1]]")]), "rw-register");
-        assert_eq!(
-            detected_checker(&[("txn", "[[:write 1 1]]")]),
-            "multi-register"
-        );
-        assert_eq!(
-            detected_checker(&[("read", "{0 5}"), ("transfer", "{}")]),
-            "bank"
-        );
+        assert_eq!(detected_checker(&[("txn", "[[:write 1 1]]")]), "multi-register");
+        assert_eq!(detected_checker(&[("read", "{0 5}"), ("transfer", "{}")]), "bank");
         assert_eq!(detected_checker(&[("add", "1"), ("read", "1")]), "counter");
         assert_eq!(detected_checker(&[("add", "1"), ("read", "#{1}")]), "set");
-        assert_eq!(
-            detected_checker(&[("enqueue", "1"), ("dequeue", "1")]),
-            "queue"
-        );
+        assert_eq!(detected_checker(&[("enqueue", "1"), ("dequeue", "1")]), "queue");
     }
 
     #[test]
@@ -470,10 +437,8 @@ mod tests {
 
     #[test]
     fn an_explicit_checker_overrides_detection() {
-        let question = Question {
-            judge: Some(Judge::Keys(Model::Register)),
-            ..Question::default()
-        };
+        let question =
+            Question { judge: Some(Judge::Keys(Model::Register)), ..Question::default() };
         let cas = event("invoke", "cas", "[1 2]");
         let error = judge(cas.as_bytes(), &question, |_| {}).unwrap_err();
         let problem = error.to_string();
@@ -489,10 +454,7 @@ mod tests {
 
     /// Checks a history against the named consistency model.
     fn check_against(text: &str, consistency: &str) -> Result<Judged, String> {
-        let question = Question {
-            consistency: Some(consistency.parse()?),
-            ..Question::default()
-        };
+        let question = Question { consistency: Some(consistency.parse()?), ..Question::default() };
         judge(text.as_bytes(), &question, |_| {}).map_err(|issue| issue.to_string())
     }
 
@@ -503,10 +465,7 @@ mod tests {
             + &event("invoke", "read", "nil").replace("process 0", "process 1")
             + &event("ok", "read", "nil").replace("process 0", "process 1");
         assert_eq!(check_text(&stale_read).unwrap().holds(), Holds::No);
-        assert_eq!(
-            check_against(&stale_read, "sequential").unwrap().holds(),
-            Holds::Yes
-        );
+        assert_eq!(check_against(&stale_read, "sequential").unwrap().holds(), Holds::Yes);
         let error = check_against(&stale_read, "serializable").unwrap_err();
         assert!(
             error.starts_with(
@@ -519,10 +478,7 @@ mod tests {
         assert!(error.contains("read-committed"), "{error}");
         let bank = event("invoke", "transfer", "{}");
         let error = check_against(&bank, "serializable").unwrap_err();
-        assert!(
-            error.ends_with("of this history (none), found serializable"),
-            "{error}"
-        );
+        assert!(error.ends_with("of this history (none), found serializable"), "{error}");
         let unknown_model_error = check_against(&stale_read, "strong").unwrap_err();
         assert!(
             unknown_model_error.starts_with("expected a consistency model (linearizable"),

@@ -42,11 +42,7 @@ pub(super) fn violating_subset(
     let mut rest = candidates;
     // Invariant: `needed` and `rest` together are a violation. If the budget runs out, all of `rest` is kept.
     while let Some(removable_len) = removable_len(oracle, &needed, rest) {
-        let end = if oracle.is_exhausted() {
-            rest.len()
-        } else {
-            removable_len + 1
-        };
+        let end = if oracle.is_exhausted() { rest.len() } else { removable_len + 1 };
         needed.extend(&rest[removable_len..end]);
         rest = &rest[end..];
     }

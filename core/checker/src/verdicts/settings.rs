@@ -10,14 +10,9 @@ use crate::history::{Keys, Value};
 
 /// Checks that the model honours every option that differs from its default. `steps` are the operations of a workload.
 pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Result<(), Issue> {
-    let Question {
-        options, reading, ..
-    } = question;
+    let Question { options, reading, .. } = question;
     let option_error = |found: &str, expected: &str| {
-        Err(Issue::whole(format!(
-            "expected {expected} for model {}, found {found}",
-            judge.name()
-        )))
+        Err(Issue::whole(format!("expected {expected} for model {}, found {found}", judge.name())))
     };
     let initial = &options.initial;
     let (is_valid_initial, expected) = match judge {
@@ -40,21 +35,15 @@ pub(super) fn validate(judge: Judge, question: &Question, steps: &[Step]) -> Res
     let Judge::Workload(workload) = judge else {
         return Ok(());
     };
-    let supports_unknown_nil = matches!(
-        workload,
-        Workload::ListAppend | Workload::RwRegister | Workload::MultiRegister
-    );
+    let supports_unknown_nil =
+        matches!(workload, Workload::ListAppend | Workload::RwRegister | Workload::MultiRegister);
     if options.nil == Nil::Unknown && !supports_unknown_nil {
         return option_error("--nil unknown", "--nil absent");
     }
     if options.failed_cas == FailedCas::NoEffect {
         return option_error("--failed-cas", "no --failed-cas option");
     }
-    if reading
-        .read_value
-        .as_ref()
-        .is_some_and(|field| field != "value")
-    {
+    if reading.read_value.as_ref().is_some_and(|field| field != "value") {
         return option_error("--read-value", "only the field \"value\"");
     }
     let supported_keys = match workload {

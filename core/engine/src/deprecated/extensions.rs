@@ -20,10 +20,7 @@ impl std::fmt::Debug for Extensions {
 impl Extensions {
     /// The stored value of type `T`, if any.
     pub fn get<T: Any>(&self) -> Option<&T> {
-        self.0
-            .iter()
-            .rev()
-            .find_map(|value| (&**value as &dyn Any).downcast_ref())
+        self.0.iter().rev().find_map(|value| (&**value as &dyn Any).downcast_ref())
     }
 
     /// Stores a value, overriding any earlier value of type `T`.

@@ -98,10 +98,7 @@ impl<M> Default for Backlog<M> {
 impl<M> Backlog<M> {
     /// The number of log entries that the machine may apply.
     pub(super) fn apply_limit(&self) -> u64 {
-        self.unfinished_entries
-            .first()
-            .copied()
-            .unwrap_or(self.started_entries)
+        self.unfinished_entries.first().copied().unwrap_or(self.started_entries)
     }
 
     /// Queues a message that needs thread pool work. A message that needs none is returned for immediate delivery.
@@ -117,8 +114,7 @@ impl<M> Backlog<M> {
             }
             Incoming::Free(message) | Incoming::Request(_, message) => return Some(message),
             Incoming::Writes(writes) => {
-                self.queued_writes
-                    .extend(writes.into_iter().map(|write| (from, write)));
+                self.queued_writes.extend(writes.into_iter().map(|write| (from, write)));
                 self.start_writes(run);
             }
         }

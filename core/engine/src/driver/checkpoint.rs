@@ -13,10 +13,7 @@ pub struct Checkpoint<K, R> {
 
 impl<K, R> Default for Checkpoint<K, R> {
     fn default() -> Self {
-        Self {
-            records: BTreeMap::new(),
-            covered_len: 0,
-        }
+        Self { records: BTreeMap::new(), covered_len: 0 }
     }
 }
 

@@ -26,14 +26,7 @@ pub struct Conversation {
 impl Conversation {
     /// Creates the state of a transaction that has sent no messages yet. The messages' random numbers derive from the key `fortune`.
     pub fn new(fortune: Fortune, traced: bool) -> Self {
-        Self {
-            fortune,
-            traced,
-            letters: [0; 2],
-            last_command: None,
-            attempt: 0,
-            furthest_phase: 0,
-        }
+        Self { fortune, traced, letters: [0; 2], last_command: None, attempt: 0, furthest_phase: 0 }
     }
 
     /// Records a saga's phase. Returns true if the phase is later than every phase recorded before.
@@ -53,11 +46,7 @@ impl Conversation {
     /// Returns the attempt number, which restarts at 1 when `step` or `forward` changes.
     pub fn count_order(&mut self, step: u32, forward: bool) -> u16 {
         let is_retry = self.last_command.replace((step, forward)) == Some((step, forward));
-        self.attempt = if is_retry {
-            self.attempt.saturating_add(1)
-        } else {
-            1
-        };
+        self.attempt = if is_retry { self.attempt.saturating_add(1) } else { 1 };
         self.attempt
     }
 }

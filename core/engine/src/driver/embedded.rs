@@ -49,12 +49,7 @@ pub struct EmbeddedStore {
 impl EmbeddedStore {
     /// Embeds the driver of a store.
     pub fn new(driver: Box<dyn Driver>) -> Self {
-        Self {
-            driver,
-            replies: VecDeque::new(),
-            log_position: 0,
-            request_count: 0,
-        }
+        Self { driver, replies: VecDeque::new(), log_position: 0, request_count: 0 }
     }
 
     /// The embedded store's driver, for read-only queries. Use [`Self::drive`] for methods that need a [`Runtime`].
@@ -144,11 +139,7 @@ macro_rules! forward {
 #[warn(clippy::missing_trait_methods)]
 impl Runtime for InnerRuntime<'_> {
     fn reply(&mut self, task: TaskId, outcome: Outcome, value: u32) {
-        self.replies.push_back(StoreReply {
-            task,
-            outcome,
-            value,
-        });
+        self.replies.push_back(StoreReply { task, outcome, value });
     }
 
     fn note_seen(&mut self, task: TaskId, position: u32) {

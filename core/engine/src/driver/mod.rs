@@ -317,11 +317,7 @@ pub trait Runtime {
     /// Like [`Runtime::call`], for the action or compensation of a saga step. The transactions that the call runs are attributed to that step.
     #[doc(hidden)]
     fn call_step(&mut self, number: u32, call: &StepCall) {
-        self.call_with(
-            &call.outbound_call(number),
-            call.payload(),
-            call.target.endpoint,
-        );
+        self.call_with(&call.outbound_call(number), call.payload(), call.target.endpoint);
     }
 
     /// The saga step or compensation that a request executes, if any. It can be looked up even after the orchestrator has stopped waiting.

@@ -69,10 +69,7 @@ impl Relay {
     /// Creates a relay that publishes events with different keys concurrently. Its driver must pass results to [`Self::attempt_ended`].
     #[doc(hidden)]
     pub fn batching() -> Self {
-        Self {
-            is_batching: true,
-            ..Self::default()
-        }
+        Self { is_batching: true, ..Self::default() }
     }
 
     /// Number of unpublished events.
@@ -82,17 +79,10 @@ impl Relay {
 
     /// Queues a durably committed event for publication. `number` is the event's id in the outbox, and `poll` is the polling interval.
     pub fn add(&mut self, number: u32, event: Outgoing, poll: Span, run: &mut dyn Runtime) {
-        let pending = PendingEvent {
-            event,
-            attempts: 0,
-            is_acknowledged: false,
-        };
+        let pending = PendingEvent { event, attempts: 0, is_acknowledged: false };
         self.events.insert(number, pending);
         self.unacknowledged_count += 1;
-        self.step_lane(
-            self.lane_of(event.request.key),
-            OutboxInput::Committed(number),
-        );
+        self.step_lane(self.lane_of(event.request.key), OutboxInput::Committed(number));
         self.schedule_poll(poll, run);
     }
 
@@ -102,10 +92,7 @@ impl Relay {
     }
 
     fn in_flight_event_id(&self, request: &Request) -> Option<u32> {
-        let event_id = self
-            .lanes
-            .get(&self.lane_of(request.key))?
-            .in_flight_event?;
+        let event_id = self.lanes.get(&self.lane_of(request.key))?.in_flight_event?;
         let pending = self.events.get(&event_id)?;
         ((pending.event.request.fortune, pending.attempts) == (request.fortune, request.attempt))
             .then_some(event_id)
@@ -126,10 +113,7 @@ impl Relay {
     /// Handles the result of a publish attempt. Returns the id of the event to mark as published, if any. `poll` is the polling interval.
     pub fn finished(&mut self, outcome: Outcome, poll: Span, run: &mut dyn Runtime) -> Option<u32> {
         let oldest = self.events.values().next()?;
-        let request = Request {
-            attempt: oldest.attempts,
-            ..oldest.event.request
-        };
+        let request = Request { attempt: oldest.attempts, ..oldest.event.request };
         self.attempt_ended(&request, outcome, poll, run)
     }
 
@@ -144,10 +128,7 @@ impl Relay {
     ) -> Option<u32> {
         let (event_id, confirmed) = (self.in_flight_event_id(request)?, outcome.is_success());
         self.is_failing = !confirmed;
-        self.step_lane(
-            self.lane_of(request.key),
-            OutboxInput::Published { confirmed },
-        );
+        self.step_lane(self.lane_of(request.key), OutboxInput::Published { confirmed });
         self.schedule_poll(poll, run);
         if confirmed {
             self.publish_ready(run);
@@ -165,9 +146,7 @@ impl Relay {
     #[doc(hidden)]
     pub fn batch_neighbours(&self, key: u32) -> (bool, bool) {
         let lane = self.lanes.get(&self.lane_of(key));
-        lane.map_or((false, false), |lane| {
-            (lane.has_previous, lane.remaining_in_batch > 0)
-        })
+        lane.map_or((false, false), |lane| (lane.has_previous, lane.remaining_in_batch > 0))
     }
 
     /// Discards the relay's volatile state and invalidates its timer.
@@ -180,11 +159,7 @@ impl Relay {
     }
 
     fn lane_of(&self, key: u32) -> u32 {
-        if self.is_batching {
-            key % MAX_BATCH_SIZE
-        } else {
-            0
-        }
+        if self.is_batching { key % MAX_BATCH_SIZE } else { 0 }
     }
 
     fn step_lane(&mut self, lane_index: u32, input: OutboxInput) {
@@ -213,12 +188,7 @@ impl Relay {
         if let Some(pending) = self.events.get_mut(&event_id) {
             pending.is_acknowledged = true;
         }
-        while self
-            .events
-            .values()
-            .next()
-            .is_some_and(|oldest| oldest.is_acknowledged)
-        {
+        while self.events.values().next().is_some_and(|oldest| oldest.is_acknowledged) {
             self.events.pop_first();
         }
     }
@@ -231,10 +201,7 @@ impl Relay {
         let since_last_poll = (run.now().0 + poll_interval.scaled(offset_draw.uniform()).0)
             .checked_rem(poll_interval.0);
         self.poll_generation += 1;
-        let key = TimerKey {
-            timer: 0,
-            setting: self.poll_generation,
-        };
+        let key = TimerKey { timer: 0, setting: self.poll_generation };
         run.wake_after(poll_interval - Span(since_last_poll.unwrap_or(0)), key);
     }
 
@@ -253,20 +220,13 @@ impl Relay {
         };
         pending.attempts = pending.attempts.saturating_add(1);
         let (event, attempt) = (pending.event, pending.attempts);
-        let lane = self
-            .lanes
-            .entry(self.lane_of(event.request.key))
-            .or_default();
+        let lane = self.lanes.entry(self.lane_of(event.request.key)).or_default();
         (lane.in_flight_event, lane.has_previous) = (Some(event_id), lane.remaining_in_batch > 0);
         lane.remaining_in_batch = match lane.remaining_in_batch {
             0 => lane.outbox.waiting().min(MAX_BATCH_SIZE as usize) - 1,
             remaining_in_batch => remaining_in_batch - 1,
         };
-        let request = Request {
-            call: CallId::default(),
-            attempt,
-            ..event.request
-        };
+        let request = Request { call: CallId::default(), attempt, ..event.request };
         run.start(event.program, &request);
     }
 }

@@ -177,21 +177,14 @@ impl<P: Protocol> Replica<P> {
     fn wait_for_disk(&mut self, held_outputs: Vec<Effect<P>>) {
         if !held_outputs.is_empty() {
             let ready_outputs = self.disk.wait(held_outputs);
-            debug_assert!(
-                ready_outputs.is_none(),
-                "a record is durable before its sync"
-            );
+            debug_assert!(ready_outputs.is_none(), "a record is durable before its sync");
         }
     }
 
     /// Handles an input, then any messages that the replica sends to itself.
     #[doc(hidden)]
     pub fn step(&mut self, input: P::Input, run: &mut dyn Runtime) {
-        let now = if P::USES_MONOTONIC_CLOCK {
-            run.monotonic_now()
-        } else {
-            run.local_now()
-        };
+        let now = if P::USES_MONOTONIC_CLOCK { run.monotonic_now() } else { run.local_now() };
         let mut next_input = Some(input);
         while let Some(input) = next_input {
             let mut outputs = std::mem::take(&mut self.output_buffer);
@@ -225,8 +218,7 @@ impl<P: Protocol> Replica<P> {
     /// Applies the log entries whose thread pool jobs have finished, and starts jobs for the following entries.
     fn apply_entries(&mut self, run: &mut dyn Runtime) {
         let mut outputs = std::mem::take(&mut self.output_buffer);
-        self.protocol
-            .limit_apply(self.backlog.apply_limit(), &mut outputs);
+        self.protocol.limit_apply(self.backlog.apply_limit(), &mut outputs);
         self.execute_outputs(&mut outputs, run);
         self.output_buffer = outputs;
         if self.backlog.start_entries(self.protocol.unapplied(), run) {
@@ -301,10 +293,8 @@ impl<P: Protocol> Driver for Replica<P> {
     fn recover(&mut self, incarnation: u32, run: &mut dyn Runtime) {
         let mut outputs = Vec::new();
         // Recover from synced records only. Including unsynced records would hide a missing `Persist` in the protocol.
-        self.protocol
-            .recover(incarnation, self.disk.durable(), &mut outputs);
-        self.protocol
-            .limit_apply(self.backlog.apply_limit(), &mut outputs);
+        self.protocol.recover(incarnation, self.disk.durable(), &mut outputs);
+        self.protocol.limit_apply(self.backlog.apply_limit(), &mut outputs);
         self.execute_outputs(&mut outputs, run);
     }
 

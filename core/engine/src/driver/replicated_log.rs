@@ -109,10 +109,8 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     /// Takes the next effect whose log entry is committed.
     pub fn next_ready(&mut self) -> Option<W> {
         let commit_index = self.raft().commit_index();
-        let is_ready = self
-            .awaiting_commit
-            .front()
-            .is_some_and(|(index, _)| *index <= commit_index);
+        let is_ready =
+            self.awaiting_commit.front().is_some_and(|(index, _)| *index <= commit_index);
         let ready_entry = is_ready.then(|| self.awaiting_commit.pop_front());
         ready_entry.flatten().map(|(_, effect)| effect)
     }
@@ -129,10 +127,8 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
         let (term, commit_index) = (raft.term(), raft.commit_index());
         // A new leader's commit index may lag until it commits an entry of its term (Raft, section 8). If it served earlier,
         // it could miss a decision of its predecessor and decide differently.
-        let has_committed_in_term = raft
-            .log()
-            .get(commit_index)
-            .is_some_and(|entry| entry.term == term);
+        let has_committed_in_term =
+            raft.log().get(commit_index).is_some_and(|entry| entry.term == term);
         let leader_term = (raft.role() == Role::Leader && has_committed_in_term).then_some(term);
         if leader_term == self.leader_term {
             return None;
@@ -156,15 +152,9 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     fn committed_commands(&self, cursor: &mut Cursor, term: u64) -> Vec<C> {
         let (log, index) = (self.raft().log(), self.raft().commit_index());
         // By log matching, an equal index and term imply that the prefix already read is unchanged.
-        let is_rewound = log
-            .get(cursor.index)
-            .is_none_or(|entry| entry.term != cursor.term);
+        let is_rewound = log.get(cursor.index).is_none_or(|entry| entry.term != cursor.term);
         let start_index = if is_rewound { 1 } else { cursor.index + 1 };
-        *cursor = Cursor {
-            index,
-            term,
-            is_rewound,
-        };
+        *cursor = Cursor { index, term, is_rewound };
         let committed_commands =
             (start_index..=index).filter_map(|index| match &log.get(index)?.content {
                 Content::Payload(Payload::Command { command, .. }) => Some(command.clone()),
@@ -260,9 +250,7 @@ impl<C: Clone + 'static> Protocol for Member<C> {
     }
 
     fn synced(&mut self, _: u64, new_records: u64) -> Self::Input {
-        Input::Persisted {
-            records: new_records,
-        }
+        Input::Persisted { records: new_records }
     }
 
     fn setting(&mut self, timer: Timer) -> TimerKey {

@@ -16,10 +16,7 @@ impl<const N: usize> Timers<N> {
     /// Starts a new generation of `timer`, which must be below `N`, and invalidates its earlier keys.
     pub fn set(&mut self, timer: usize) -> TimerKey {
         self.0[timer] += 1;
-        TimerKey {
-            timer: timer as u32,
-            setting: self.0[timer],
-        }
+        TimerKey { timer: timer as u32, setting: self.0[timer] }
     }
 
     /// The index of the expired timer; `None` if the key is stale.

@@ -12,42 +12,27 @@ pub struct Clock {
 
 impl Default for Clock {
     fn default() -> Self {
-        Self {
-            adjusted_at: Instant::ZERO,
-            reading_at_adjustment: Instant::ZERO,
-            rate: 1.0,
-        }
+        Self { adjusted_at: Instant::ZERO, reading_at_adjustment: Instant::ZERO, rate: 1.0 }
     }
 }
 
 impl Clock {
     /// An accurate clock that shows `epoch` at the start of the run.
     pub(crate) fn starting_at(epoch: Instant) -> Self {
-        Self {
-            reading_at_adjustment: epoch,
-            ..Self::default()
-        }
+        Self { reading_at_adjustment: epoch, ..Self::default() }
     }
 
     /// The local time at simulation time `now`.
     pub fn shows(&self, now: Instant) -> Instant {
         let elapsed = now - self.adjusted_at;
         self.reading_at_adjustment
-            + if self.rate == 1.0 {
-                elapsed
-            } else {
-                elapsed.scaled(self.rate)
-            }
+            + if self.rate == 1.0 { elapsed } else { elapsed.scaled(self.rate) }
     }
 
     /// Steps the clock by `jump` nanoseconds and sets its `rate` (1 means no drift). The local time never goes below zero.
     pub fn adjust(&mut self, now: Instant, jump: i64, rate: f64) {
         let local_time = Instant(self.shows(now).0.saturating_add_signed(jump));
-        *self = Self {
-            adjusted_at: now,
-            reading_at_adjustment: local_time,
-            rate,
-        };
+        *self = Self { adjusted_at: now, reading_at_adjustment: local_time, rate };
     }
 }
 

@@ -142,9 +142,7 @@ impl ProcessCondition {
             local
         } else {
             // Never round down to zero. The timer would fire before its local deadline and be set again in an endless loop.
-            local
-                .scaled(1.0 / self.clock_rate)
-                .max(Span(local.0.min(1)))
+            local.scaled(1.0 / self.clock_rate).max(Span(local.0.min(1)))
         }
     }
 }
@@ -226,9 +224,7 @@ impl ActiveEffects {
 impl Effects {
     // Keeps the effects sorted by fault number, not by start time, because floating-point products depend on the order of their factors.
     fn begin(&mut self, fault: u32, effect: Effect) {
-        let index = self
-            .0
-            .partition_point(|(active_fault, _)| *active_fault <= fault);
+        let index = self.0.partition_point(|(active_fault, _)| *active_fault <= fault);
         self.0.insert(index, (fault, effect));
     }
 
@@ -292,18 +288,12 @@ mod tests {
             Effect::Errors(0.1),
             Effect::Errors(0.7),
             Effect::HostDown,
-            Effect::Clock {
-                offset: -5,
-                rate: 1.3,
-            },
+            Effect::Clock { offset: -5, rate: 1.3 },
         ];
         let link_effects = [
             Effect::Cut,
             Effect::Latency(Span(7)),
-            Effect::Loss {
-                share: 0.2,
-                until: Instant::NEVER,
-            },
+            Effect::Loss { share: 0.2, until: Instant::NEVER },
         ];
         let process_faults = process_effects.map(|effect| (effect, vec![0, 2], Vec::new()));
         let link_faults = link_effects.map(|effect| (effect, Vec::new(), vec![1]));
@@ -325,12 +315,8 @@ mod tests {
 
     fn current_conditions(effects: &ActiveEffects) -> Conditions {
         Conditions {
-            processes: (0..PROCESS_COUNT as u32)
-                .map(|process| effects.process(process))
-                .collect(),
-            links: (0..LINK_COUNT as u32)
-                .map(|link| effects.link(link))
-                .collect(),
+            processes: (0..PROCESS_COUNT as u32).map(|process| effects.process(process)).collect(),
+            links: (0..LINK_COUNT as u32).map(|link| effects.link(link)).collect(),
         }
     }
 
@@ -341,9 +327,7 @@ mod tests {
         let mut active = vec![false; faults.len()];
         let mut rng_state = 1_u64;
         for _ in 0..1000 {
-            rng_state = rng_state
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1);
+            rng_state = rng_state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             let fault = (rng_state >> 33) as usize % faults.len();
             let (effect, processes, links) = &faults[fault];
             if active[fault] {
@@ -352,10 +336,7 @@ mod tests {
                 effects.begin(fault as u32, *effect, processes, links);
             }
             active[fault] = !active[fault];
-            assert_eq!(
-                current_conditions(&effects),
-                recomputed_conditions(&faults, &active)
-            );
+            assert_eq!(current_conditions(&effects), recomputed_conditions(&faults, &active));
         }
     }
 }

@@ -70,15 +70,9 @@ impl<R, W> Disk<R, W> {
 
     /// Removes and returns the next waiter whose records are durable.
     pub fn next_ready(&mut self) -> Option<W> {
-        let is_ready = self
-            .awaiting_sync
-            .front()
-            .is_some_and(|(length, _)| *length <= self.durable_len);
-        if is_ready {
-            self.awaiting_sync.pop_front().map(|(_, waiter)| waiter)
-        } else {
-            None
-        }
+        let is_ready =
+            self.awaiting_sync.front().is_some_and(|(length, _)| *length <= self.durable_len);
+        if is_ready { self.awaiting_sync.pop_front().map(|(_, waiter)| waiter) } else { None }
     }
 
     /// Drops the unsynced records and all waiters.

@@ -110,11 +110,7 @@ impl MessageLuck {
     /// The message's random number for `purpose`. Each `try_number` gives an independent number, as for a retransmission.
     pub fn draw(self, purpose: Purpose, try_number: u32) -> netsplit_base::luck::Draw {
         let draw_index = (try_number << 1) as u16 | u16::from(self.answer);
-        self.luck.draw(
-            self.entity,
-            purpose,
-            DrawKey::leg(self.fortune, self.attempt, draw_index),
-        )
+        self.luck.draw(self.entity, purpose, DrawKey::leg(self.fortune, self.attempt, draw_index))
     }
 }
 
@@ -142,11 +138,7 @@ impl<M> Network<M> {
         luck: MessageLuck,
     ) -> Transit {
         if condition.cut {
-            return if profile.stream {
-                Transit::Held
-            } else {
-                Transit::Lost
-            };
+            return if profile.stream { Transit::Held } else { Transit::Lost };
         }
         let link_state = &mut self.links[link as usize];
         let departure_time = link_state.reserve_departure(now, profile.bandwidth, size);
@@ -205,11 +197,7 @@ impl<M> Network<M> {
 
     /// Buffers a stream message on a partitioned link until the partition heals.
     pub fn hold(&mut self, link: u32, sent: Instant, message: M) {
-        let held_message = HeldMessage {
-            sequence: self.total_held,
-            sent_at: sent,
-            message,
-        };
+        let held_message = HeldMessage { sequence: self.total_held, sent_at: sent, message };
         let held_key = (self.senders[link as usize], link);
         self.held.entry(held_key).or_default().push(held_message);
         self.total_held += 1;
@@ -236,10 +224,7 @@ impl<M> Network<M> {
         released_messages
             .into_iter()
             .map(|(initial_rto, held)| {
-                (
-                    next_retransmission(initial_rto, held.sent_at, now),
-                    held.message,
-                )
+                (next_retransmission(initial_rto, held.sent_at, now), held.message)
             })
             .collect()
     }
@@ -248,9 +233,7 @@ impl<M> Network<M> {
     pub fn forget(&mut self, sender: u32) -> impl Iterator<Item = M> {
         let held_by_sender = self.held.range((sender, 0)..=(sender, u32::MAX));
         let held_keys: Vec<_> = held_by_sender.map(|(held_key, _)| *held_key).collect();
-        let dropped_by_link = held_keys
-            .iter()
-            .filter_map(|held_key| self.held.remove(held_key));
+        let dropped_by_link = held_keys.iter().filter_map(|held_key| self.held.remove(held_key));
         let mut dropped_messages: Vec<_> = dropped_by_link.flatten().collect();
         self.currently_held -= dropped_messages.len();
         sort::by_key(&mut dropped_messages, |held| held.sequence);
@@ -295,11 +278,8 @@ fn is_lost(
     rng: MessageLuck,
     transmission: u32,
 ) -> bool {
-    let loss = if at < condition.lossy_until {
-        profile.loss.max(condition.loss)
-    } else {
-        profile.loss
-    };
+    let loss =
+        if at < condition.lossy_until { profile.loss.max(condition.loss) } else { profile.loss };
     let combined_loss = loss + profile.added_loss - loss * profile.added_loss;
     rng.draw(Purpose::Loss, transmission).chance(combined_loss)
 }
@@ -315,13 +295,7 @@ fn loss_delay(
     let max_transmissions = if profile.stream { MAX_TRANSMISSIONS } else { 1 };
     let mut schedule = (0..max_transmissions).zip(transmission_offsets(profile.retransmit));
     let (_, delay) = schedule.find(|(transmission, delay)| {
-        !is_lost(
-            departure_time + *delay,
-            profile,
-            condition,
-            rng,
-            *transmission,
-        )
+        !is_lost(departure_time + *delay, profile, condition, rng, *transmission)
     })?;
     Some(delay)
 }
@@ -342,20 +316,14 @@ pub(super) fn transmission_offsets(initial_rto: Span) -> impl Iterator<Item = Sp
 
 /// The next retransmission of a message first sent at `sent`; `None` if the stream has given up.
 fn next_retransmission(initial_rto: Span, sent: Instant, now: Instant) -> Option<Instant> {
-    let mut retransmissions = transmission_offsets(initial_rto)
-        .skip(1)
-        .map(|delay| sent + delay);
+    let mut retransmissions = transmission_offsets(initial_rto).skip(1).map(|delay| sent + delay);
     retransmissions.find(|time| *time >= now)
 }
 
 fn datagram_transit(arrival_time: Instant, profile: &LinkProfile, rng: MessageLuck) -> Transit {
     let is_reordered =
         profile.reorder > 0.0 && rng.draw(Purpose::Reorder, 0).chance(profile.reorder);
-    let arrival_time = if is_reordered {
-        arrival_time + profile.reorder_by
-    } else {
-        arrival_time
-    };
+    let arrival_time = if is_reordered { arrival_time + profile.reorder_by } else { arrival_time };
     let is_duplicated =
         profile.duplicate > 0.0 && rng.draw(Purpose::Duplicate, 0).chance(profile.duplicate);
     let duplicate_arrival =
@@ -421,20 +389,12 @@ mod tests {
 
     #[test]
     fn a_loss_delays_only_its_own_message() {
-        let lossy_link = LinkProfile {
-            loss: 0.2,
-            ..profile("1ms")
-        };
-        let arrival_times: Vec<_> = send_messages(&lossy_link, 20_000)
-            .iter()
-            .filter_map(first_arrival)
-            .collect();
+        let lossy_link = LinkProfile { loss: 0.2, ..profile("1ms") };
+        let arrival_times: Vec<_> =
+            send_messages(&lossy_link, 20_000).iter().filter_map(first_arrival).collect();
         assert_eq!(arrival_times.len(), 20_000);
         for (seconds, expected) in [(0.002, 0.2), (0.2, 0.2), (0.6, 0.04), (1.4, 0.008)] {
-            let late_count = arrival_times
-                .iter()
-                .filter(|at| at.as_secs() > seconds)
-                .count();
+            let late_count = arrival_times.iter().filter(|at| at.as_secs() > seconds).count();
             let ratio = late_count as f64 / 20_000.0;
             assert!((ratio / expected - 1.0).abs() < 0.2, "{seconds}: {ratio}");
         }
@@ -451,10 +411,7 @@ mod tests {
         };
         let transits = send_messages(&datagram_link, 20_000);
         let fraction = |count: usize| count as f64 / 20_000.0;
-        let lost_count = transits
-            .iter()
-            .filter(|transit| **transit == Transit::Lost)
-            .count();
+        let lost_count = transits.iter().filter(|transit| **transit == Transit::Lost).count();
         assert!((fraction(lost_count) - 0.2).abs() < 0.01);
         let duplicate_count = transits
             .iter()
@@ -466,36 +423,22 @@ mod tests {
 
     #[test]
     fn a_bandwidth_limit_queues_messages() {
-        let slow_link = LinkProfile {
-            bandwidth: Some(1_000_000),
-            ..profile("5ms")
-        };
-        let arrival_times: Vec<_> = send_messages(&slow_link, 3)
-            .iter()
-            .filter_map(first_arrival)
-            .collect();
-        assert_eq!(
-            arrival_times,
-            [6, 7, 8].map(|millis| Instant(millis * 1_000_000))
-        );
+        let slow_link = LinkProfile { bandwidth: Some(1_000_000), ..profile("5ms") };
+        let arrival_times: Vec<_> =
+            send_messages(&slow_link, 3).iter().filter_map(first_arrival).collect();
+        assert_eq!(arrival_times, [6, 7, 8].map(|millis| Instant(millis * 1_000_000)));
     }
 
     #[test]
     fn a_partition_buffers_streams_and_drops_datagrams() {
         let mut network = Network::<&str>::new(vec![0]);
-        let partition = LinkCondition {
-            cut: true,
-            ..LinkCondition::default()
-        };
+        let partition = LinkCondition { cut: true, ..LinkCondition::default() };
         let stream = profile("1ms");
         assert_eq!(
             network.send(Instant(0), 0, &stream, partition, || 0, message_rng(0)),
             Transit::Held
         );
-        let datagram = LinkProfile {
-            stream: false,
-            ..stream
-        };
+        let datagram = LinkProfile { stream: false, ..stream };
         assert_eq!(
             network.send(Instant(0), 0, &datagram, partition, || 0, message_rng(0)),
             Transit::Lost
@@ -522,10 +465,8 @@ mod tests {
     fn healed_links_release_messages_oldest_first() {
         let mut network = with_held_messages();
         let initial_rto = Span::from_millis(200);
-        let released = network.release(
-            Instant(1),
-            [(0, initial_rto), (1, initial_rto), (3, initial_rto)],
-        );
+        let released =
+            network.release(Instant(1), [(0, initial_rto), (1, initial_rto), (3, initial_rto)]);
         let order: Vec<_> = released.iter().map(|(_, message)| *message).collect();
         assert_eq!(order, [0, 2, 3, 4, 6, 7]);
         assert_eq!(network.held(), 2, "link 2 is still cut");
@@ -548,10 +489,7 @@ mod tests {
         assert_eq!(next_send(110_000), Some(at_millis(204_600)));
         assert_eq!(next_send(700_000), Some(at_millis(804_600)));
         assert_eq!(next_send(805_000), None);
-        let dead_link = LinkProfile {
-            loss: 1.0,
-            ..profile("1ms")
-        };
+        let dead_link = LinkProfile { loss: 1.0, ..profile("1ms") };
         assert_eq!(send_messages(&dead_link, 1), [Transit::Lost]);
     }
 

@@ -225,10 +225,7 @@ impl<E: Copy> Queue<E> {
         if self.sorted_keys.len() == MAX_SORTED_KEYS {
             self.spill_to_heap();
         }
-        let belongs_in_heap = self
-            .heap
-            .peek()
-            .is_some_and(|Reverse(heap_min)| *heap_min < key);
+        let belongs_in_heap = self.heap.peek().is_some_and(|Reverse(heap_min)| *heap_min < key);
         if belongs_in_heap {
             return self.heap.push(Reverse(key));
         }
@@ -249,16 +246,14 @@ impl<E: Copy> Queue<E> {
         }
         let unscanned_len = self.sorted_keys.len().saturating_sub(LINEAR_SCAN_LIMIT + 1);
         let insert_index = self.sorted_keys[..unscanned_len].partition_point(|other| *other > key);
-        self.sorted_keys
-            .copy_within(insert_index..unscanned_len, insert_index + 1);
+        self.sorted_keys.copy_within(insert_index..unscanned_len, insert_index + 1);
         self.sorted_keys[insert_index] = key;
     }
 
     /// Moves the later half of the sorted keys to the heap.
     #[cold]
     fn spill_to_heap(&mut self) {
-        self.heap
-            .extend(self.sorted_keys.drain(..MAX_SORTED_KEYS / 2).map(Reverse));
+        self.heap.extend(self.sorted_keys.drain(..MAX_SORTED_KEYS / 2).map(Reverse));
     }
 
     /// Refills the sorted keys from the heap or the wheel. The queue must not be empty.
@@ -271,8 +266,7 @@ impl<E: Copy> Queue<E> {
             }
         }
         while self.sorted_keys.len() < MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
-            self.sorted_keys
-                .extend(self.heap.pop().map(|Reverse(key)| key));
+            self.sorted_keys.extend(self.heap.pop().map(|Reverse(key)| key));
         }
         self.sorted_keys.reverse();
         if let [last, .., first] = self.sorted_keys[..]
@@ -280,8 +274,7 @@ impl<E: Copy> Queue<E> {
             && self.heap.len() >= WHEEL_THRESHOLD
         {
             let mean_gap = (last.at() - first.at()).0 / self.sorted_keys.len() as u64;
-            self.wheel
-                .start(last.at(), Span(mean_gap * KEYS_PER_BUCKET));
+            self.wheel.start(last.at(), Span(mean_gap * KEYS_PER_BUCKET));
         }
     }
 
@@ -294,11 +287,9 @@ impl<E: Copy> Queue<E> {
     /// Moves the timing wheel's next bucket to the sorted list, or to the heap if the bucket is overfull. Stops the wheel if its bucket width wastes
     /// too much work.
     fn take_bucket(&mut self) {
-        self.wheel
-            .drain_next_bucket(|key| self.sorted_keys.push(key));
+        self.wheel.drain_next_bucket(|key| self.sorted_keys.push(key));
         while self.sorted_keys.len() <= MAX_SORTED_KEYS / 2 && self.heap_precedes_wheel() {
-            self.sorted_keys
-                .extend(self.heap.pop().map(|Reverse(key)| key));
+            self.sorted_keys.extend(self.heap.pop().map(|Reverse(key)| key));
         }
         match self.sorted_keys.len() {
             0 => self.wasted_wheel_work += 1,
@@ -334,9 +325,8 @@ mod tests {
         for (event_id, (at, class)) in schedule.into_iter().enumerate() {
             queue.schedule(Instant(at), class, event_id);
         }
-        let order: Vec<_> = std::iter::from_fn(|| queue.pop())
-            .map(|(_, event_id)| event_id)
-            .collect();
+        let order: Vec<_> =
+            std::iter::from_fn(|| queue.pop()).map(|(_, event_id)| event_id).collect();
         assert_eq!(order, [2, 1, 4, 3, 0]);
     }
 
@@ -345,9 +335,7 @@ mod tests {
         let mut queue = Queue::new();
         let mut rng_state = 1_u64;
         for event_id in 0..10_000_u64 {
-            rng_state = rng_state
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1);
+            rng_state = rng_state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             queue.schedule(Instant(rng_state >> 54), Class::Normal, event_id);
         }
         let order: Vec<_> = std::iter::from_fn(|| queue.pop()).collect();
@@ -361,16 +349,10 @@ mod tests {
         let mut rng_state = 1_u64;
         let mut now = Instant::ZERO;
         for event_id in 0..100_000_u64 {
-            rng_state = rng_state
-                .wrapping_mul(6_364_136_223_846_793_005)
-                .wrapping_add(1);
+            rng_state = rng_state.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
             // Most delays are short and a few are long. The queue grows far beyond the sorted keys, then drains.
             let delay_shift = if rng_state >> 62 == 0 { 40 } else { 50 };
-            queue.schedule(
-                now + Span(rng_state >> delay_shift),
-                Class::Normal,
-                event_id,
-            );
+            queue.schedule(now + Span(rng_state >> delay_shift), Class::Normal, event_id);
             let pop_count = if event_id < 50_000 { event_id % 2 } else { 2 };
             for _ in 0..pop_count {
                 if let Some((at, _)) = queue.pop() {
@@ -380,10 +362,7 @@ mod tests {
             }
         }
         assert_eq!(queue.len(), 0);
-        assert!(
-            queue.events.len() < 30_000,
-            "slots of past events are reused"
-        );
+        assert!(queue.events.len() < 30_000, "slots of past events are reused");
     }
 
     #[test]
@@ -391,24 +370,12 @@ mod tests {
         let (mut queue, mut oracle) = (Queue::new(), BinaryHeap::new());
         let (mut now, mut rebuilds, mut event_id) = (Instant::ZERO, 0, 0_u64);
         // Each phase is `(log2 of the maximum delay, pending events)`. The phases cover dense, sparse and simultaneous events, and a draining queue.
-        let phases = [
-            (20, 3000),
-            (36, 600),
-            (8, 5000),
-            (0, 900),
-            (24, 2000),
-            (24, 0),
-            (30, 700),
-        ];
+        let phases = [(20, 3000), (36, 600), (8, 5000), (0, 900), (24, 2000), (24, 0), (30, 700)];
         for (delay_bits, pending_count) in phases {
             for _ in 0..20_000 {
                 while oracle.len() <= pending_count {
                     let at = now + Span(mixed(event_id) % (1 << delay_bits));
-                    let class = if event_id % 97 == 0 {
-                        Class::Fault
-                    } else {
-                        Class::Normal
-                    };
+                    let class = if event_id % 97 == 0 { Class::Fault } else { Class::Normal };
                     queue.schedule(at, class, event_id);
                     oracle.push(Reverse((at, class, event_id)));
                     event_id += 1;

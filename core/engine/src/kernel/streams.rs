@@ -37,10 +37,7 @@ pub(crate) struct SegmentId {
 impl SegmentId {
     /// A placeholder id for messages sent to a host that is down. Such messages are in no backlog, and the connection closes when their timer expires.
     pub(crate) fn placeholder(stream: StreamId) -> Self {
-        Self {
-            stream,
-            sequence: u64::MAX,
-        }
+        Self { stream, sequence: u64::MAX }
     }
 }
 
@@ -166,9 +163,8 @@ impl<M: Copy> Streams<M> {
         let backlog = self.backlogs.get_mut(&id.stream)?;
         let segment = backlog.segments.get_mut(&id.sequence)?;
         let expires_at = now + backoff_rto(timeout, segment.timeouts);
-        segment.is_last_try = transmission_offsets(timeout)
-            .nth(segment.timeouts as usize + 1)
-            .is_none();
+        segment.is_last_try =
+            transmission_offsets(timeout).nth(segment.timeouts as usize + 1).is_none();
         segment.status = SegmentStatus::TimesOut(expires_at);
         segment.losses += 1;
         backlog.undetected_losses.push(id.sequence);
@@ -248,23 +244,13 @@ impl<M: Copy> Streams<M> {
 
     /// Removes and returns all backlogged messages of a crashed process.
     pub(crate) fn drain_sender(&mut self, sender: u32) -> Vec<M> {
-        let first_stream = |sender| StreamId {
-            sender,
-            ..StreamId::default()
-        };
+        let first_stream = |sender| StreamId { sender, ..StreamId::default() };
         let mut messages = Vec::new();
-        while let Some((&stream, _)) = self
-            .backlogs
-            .range(first_stream(sender)..first_stream(sender + 1))
-            .next()
+        while let Some((&stream, _)) =
+            self.backlogs.range(first_stream(sender)..first_stream(sender + 1)).next()
             && let Some(backlog) = self.backlogs.remove(&stream)
         {
-            messages.extend(
-                backlog
-                    .segments
-                    .into_values()
-                    .map(|segment| segment.message),
-            );
+            messages.extend(backlog.segments.into_values().map(|segment| segment.message));
         }
         self.len -= messages.len();
         messages
@@ -275,20 +261,13 @@ impl<M: Copy> Streams<M> {
 mod tests {
     use super::*;
 
-    const STREAM: StreamId = StreamId {
-        sender: 3,
-        link: 0,
-        connection: 0,
-    };
+    const STREAM: StreamId = StreamId { sender: 3, link: 0, connection: 0 };
     const TIMEOUT: Span = Span(200);
 
     fn with_lost_message() -> (Streams<char>, SegmentId) {
         let mut streams = Streams::new(1);
         let lost_segment = streams.push(STREAM, 'a');
-        assert_eq!(
-            streams.mark_lost(lost_segment, Instant(0), TIMEOUT),
-            Some(Instant(200))
-        );
+        assert_eq!(streams.mark_lost(lost_segment, Instant(0), TIMEOUT), Some(Instant(200)));
         (streams, lost_segment)
     }
 
@@ -296,28 +275,13 @@ mod tests {
     fn later_traffic_repairs_a_loss_and_waits_for_it() {
         let (mut streams, lost_segment) = with_lost_message();
         let later_segment = streams.push(STREAM, 'b');
-        assert_eq!(
-            streams.record_arrival(later_segment, Instant(11), Instant(21)),
-            [lost_segment]
-        );
+        assert_eq!(streams.record_arrival(later_segment, Instant(11), Instant(21)), [lost_segment]);
         assert_eq!(streams.pop_deliverable(STREAM, Instant(1)), None);
         let now = Instant(21);
-        assert_eq!(
-            streams.expire_timer(lost_segment, now),
-            Some(Expiry::Retransmit('a', 1))
-        );
-        assert_eq!(
-            streams.record_arrival(lost_segment, Instant(31), Instant(41)),
-            []
-        );
-        assert_eq!(
-            streams.pop_deliverable(STREAM, now),
-            Some((Instant(31), 'a'))
-        );
-        assert_eq!(
-            streams.pop_deliverable(STREAM, now),
-            Some((Instant(31), 'b'))
-        );
+        assert_eq!(streams.expire_timer(lost_segment, now), Some(Expiry::Retransmit('a', 1)));
+        assert_eq!(streams.record_arrival(lost_segment, Instant(31), Instant(41)), []);
+        assert_eq!(streams.pop_deliverable(STREAM, now), Some((Instant(31), 'a')));
+        assert_eq!(streams.pop_deliverable(STREAM, now), Some((Instant(31), 'b')));
         assert!(!streams.is_blocked(STREAM));
         assert_eq!(streams.expire_timer(lost_segment, Instant(200)), None);
     }
@@ -326,47 +290,27 @@ mod tests {
     fn without_traffic_the_timeout_doubles_until_the_stream_gives_up() {
         let (mut streams, timeout) = (Streams::new(1), Span::from_millis(200));
         let lost_segment = streams.push(STREAM, 'a');
-        let mut now = streams
-            .mark_lost(lost_segment, Instant::ZERO, timeout)
-            .unwrap();
+        let mut now = streams.mark_lost(lost_segment, Instant::ZERO, timeout).unwrap();
         // As in Linux: 15 retransmissions, of which the last five are 120 s apart.
         for losses in 1..=15 {
             let expiry = streams.expire_timer(lost_segment, now);
             assert_eq!(expiry, Some(Expiry::Retransmit('a', losses)));
             let next_expiry = streams.mark_lost(lost_segment, now, timeout).unwrap();
-            assert_eq!(
-                next_expiry - now,
-                Span::from_millis(120_000.min(200 << losses))
-            );
+            assert_eq!(next_expiry - now, Span::from_millis(120_000.min(200 << losses)));
             now = next_expiry;
         }
         assert_eq!(now, Instant::ZERO + Span::from_millis(924_600));
-        assert_eq!(
-            streams.expire_timer(lost_segment, now),
-            Some(Expiry::GiveUp)
-        );
+        assert_eq!(streams.expire_timer(lost_segment, now), Some(Expiry::GiveUp));
     }
 
     #[test]
     fn other_connections_of_the_link_are_independent() {
         let (mut streams, _) = with_lost_message();
-        let other_stream = StreamId {
-            connection: 1,
-            ..STREAM
-        };
+        let other_stream = StreamId { connection: 1, ..STREAM };
         assert!(streams.is_blocked(STREAM) && !streams.is_blocked(other_stream));
-        assert_eq!(
-            streams.reserve_delivery_time(STREAM, Instant(50)),
-            Instant(50)
-        );
-        assert_eq!(
-            streams.reserve_delivery_time(other_stream, Instant(20)),
-            Instant(20)
-        );
-        assert_eq!(
-            streams.reserve_delivery_time(other_stream, Instant(10)),
-            Instant(20)
-        );
+        assert_eq!(streams.reserve_delivery_time(STREAM, Instant(50)), Instant(50));
+        assert_eq!(streams.reserve_delivery_time(other_stream, Instant(20)), Instant(20));
+        assert_eq!(streams.reserve_delivery_time(other_stream, Instant(10)), Instant(20));
     }
 
     #[test]

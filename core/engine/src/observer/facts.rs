@@ -56,9 +56,7 @@ impl<'a> Facts<'a> {
             // Compute without borrowing the cache, because `T::of` may request other derived values.
             let value = Rc::new(T::of(self));
             let cache_entry: Rc<dyn Any> = value.clone();
-            self.derived_cache
-                .borrow_mut()
-                .push((TypeId::of::<T>(), cache_entry));
+            self.derived_cache.borrow_mut().push((TypeId::of::<T>(), cache_entry));
             value
         })
     }
@@ -149,10 +147,7 @@ fn measurable_until(recording: &Recording) -> Instant {
     if recording.truncated.is_none() || recording.sampled > 0 {
         return Instant::NEVER;
     }
-    let latencies = recording
-        .operations
-        .iter()
-        .filter_map(ClientRequest::latency);
+    let latencies = recording.operations.iter().filter_map(ClientRequest::latency);
     let max_latency = latencies.max().unwrap_or(Span::ZERO);
     Instant(recording.end.0.saturating_sub(max_latency.0))
 }

@@ -29,30 +29,18 @@ impl Judgement {
         match violation {
             Some(evidence) => Self::failed(says, evidence),
             None if count == 0 => Self::empty(cases),
-            None => Self {
-                holds: Holds::Yes,
-                says,
-                evidence: None,
-            },
+            None => Self { holds: Holds::Yes, says, evidence: None },
         }
     }
 
     /// A failed check, with its explanation (`says`) and counterexample (`evidence`).
     pub fn failed(says: String, evidence: Evidence) -> Self {
-        Self {
-            holds: Holds::No,
-            says,
-            evidence: Some(evidence),
-        }
+        Self { holds: Holds::No, says, evidence: Some(evidence) }
     }
 
     /// An inconclusive result: the check neither passed nor failed. `says` gives the reason.
     pub fn inconclusive(says: String) -> Self {
-        Self {
-            holds: Holds::Undecided,
-            says,
-            evidence: None,
-        }
+        Self { holds: Holds::Undecided, says, evidence: None }
     }
 
     /// An inconclusive result for a run with nothing to check. `cases` names the missing items, such as "committed transactions".

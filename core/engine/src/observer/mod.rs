@@ -170,9 +170,7 @@ impl MetricDefinition {
             unit: self.unit,
             definition: self.text.to_owned(),
             better: self.better,
-            line: self
-                .line
-                .map(|(chart, line)| (chart.to_owned(), line.to_owned())),
+            line: self.line.map(|(chart, line)| (chart.to_owned(), line.to_owned())),
         })
     }
 }
@@ -194,18 +192,8 @@ impl VerdictDefinition {
     /// Runs the check; `None` if it does not apply to the scenario.
     pub fn of(&self, facts: &Facts<'_>) -> Option<Verdict> {
         (self.applies)(facts.plan).then(|| {
-            let Judgement {
-                holds,
-                says,
-                evidence,
-            } = (self.check)(facts).unless_truncated(facts);
-            Verdict {
-                id: self.id.to_owned(),
-                name: self.name.to_owned(),
-                holds,
-                says,
-                evidence,
-            }
+            let Judgement { holds, says, evidence } = (self.check)(facts).unless_truncated(facts);
+            Verdict { id: self.id.to_owned(), name: self.name.to_owned(), holds, says, evidence }
         })
     }
 }

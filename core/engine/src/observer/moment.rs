@@ -124,13 +124,7 @@ impl State {
         self.applied += 1;
         match entry.what {
             What::Sent { arrives, .. } if arrives <= at => {}
-            What::Sent {
-                link,
-                request,
-                arrives,
-                kind,
-                attempt,
-            } => {
+            What::Sent { link, request, arrives, kind, attempt } => {
                 self.flights.push(FlightState {
                     link,
                     request,
@@ -140,39 +134,21 @@ impl State {
                     arrives,
                 });
             }
-            What::Received {
-                link,
-                request,
-                kind,
-                attempt,
+            What::Received { link, request, kind, attempt }
+            | What::Lost { link, request, kind, attempt } => {
+                self.remove_in_flight((link, request, kind, attempt))
             }
-            | What::Lost {
-                link,
-                request,
-                kind,
-                attempt,
-            } => self.remove_in_flight((link, request, kind, attempt)),
-            What::Load {
-                process,
-                busy,
-                queued,
-            } => {
+            What::Load { process, busy, queued } => {
                 let process = &mut self.processes[process as usize];
                 (process.busy, process.queued) = (busy, queued);
             }
             What::Status { process, status } => self.processes[process as usize].status = status,
-            What::Report {
-                process,
-                name,
-                value,
-            } => {
+            What::Report { process, name, value } => {
                 self.processes[process as usize].reports[name as usize] = Some(value);
             }
-            What::Breaker {
-                process,
-                route,
-                state,
-            } => self.breakers[plan.shape.load_balancer(process, route)] = state,
+            What::Breaker { process, route, state } => {
+                self.breakers[plan.shape.load_balancer(process, route)] = state
+            }
             What::Fault { fault, begins } => self.active[fault as usize] = begins,
             _ => {}
         }

@@ -55,9 +55,8 @@ pub(crate) fn weighted_histogram(samples: impl Iterator<Item = (Span, u64)> + Cl
         (libm::log10(span.as_secs().max(MIN_LATENCY)) * BINS_PER_DECADE).floor() as i32
     };
     let lower_edge = |bin: i32| libm::pow(10.0, f64::from(bin) / BINS_PER_DECADE);
-    let bounds: Vec<f64> = (bin_of(min_latency)..=bin_of(max_latency) + 1)
-        .map(lower_edge)
-        .collect();
+    let bounds: Vec<f64> =
+        (bin_of(min_latency)..=bin_of(max_latency) + 1).map(lower_edge).collect();
     let mut counts = vec![0; bounds.len() - 1];
     let inner_bounds = &bounds[1..bounds.len() - 1];
     for (latency, count) in samples {
@@ -76,18 +75,13 @@ mod tests {
         // This is a permutation of 1 to 100, because 101 is prime.
         let mut values: Vec<_> = (1..=100).map(|step| Span(step * 37 % 101)).collect();
         let actual = quantiles(&mut values, [0.0, 0.005, 0.5, 0.99, 0.999, 1.0]);
-        assert_eq!(
-            actual,
-            [1, 1, 50, 99, 100, 100].map(|nanos| Some(Span(nanos)))
-        );
+        assert_eq!(actual, [1, 1, 50, 99, 100, 100].map(|nanos| Some(Span(nanos))));
         assert_eq!(quantiles(&mut [], [0.5, 0.9]), [None, None]);
     }
 
     #[test]
     fn a_histogram_counts_every_value_once() {
-        let values: Vec<_> = (0..5000_u64)
-            .map(|index| Span(index * index * 1000))
-            .collect();
+        let values: Vec<_> = (0..5000_u64).map(|index| Span(index * index * 1000)).collect();
         let histogram = histogram(&values);
         assert_eq!(histogram.counts.iter().sum::<u64>(), 5000);
         assert_eq!(histogram.bounds.len(), histogram.counts.len() + 1);

@@ -58,11 +58,7 @@ impl Course {
 
     /// Index of the last chart sample point at or before the time `at`.
     pub fn before(&self, at: Instant) -> usize {
-        if at >= self.end {
-            self.bins()
-        } else {
-            (at.0 / self.bin_width.0) as usize
-        }
+        if at >= self.end { self.bins() } else { (at.0 / self.bin_width.0) as usize }
     }
 
     /// Index of the time bin that contains `at`. A boundary belongs to the later bin, and times past the end belong to the last bin.
@@ -99,10 +95,7 @@ impl Course {
     pub fn rates(&self, counts: &[u64]) -> Vec<f64> {
         let rate_at = |moment| {
             let seconds = self.time_before(moment) / 1e9;
-            ratio(
-                self.sum(moment, |bin| counts.get(bin).copied().unwrap_or(0)),
-                seconds,
-            )
+            ratio(self.sum(moment, |bin| counts.get(bin).copied().unwrap_or(0)), seconds)
         };
         self.moments().map(rate_at).collect()
     }
@@ -110,12 +103,8 @@ impl Course {
     /// For each sample point, the sum of `parts` divided by the sum of `wholes` over its sliding window; NaN if the divisor is 0. Both
     /// slices hold one count per time bin.
     pub fn shares(&self, parts: &[u64], wholes: &[u64]) -> Vec<f64> {
-        let ratio_at = |moment| {
-            ratio(
-                self.sum(moment, |bin| parts[bin]),
-                self.sum(moment, |bin| wholes[bin]),
-            )
-        };
+        let ratio_at =
+            |moment| ratio(self.sum(moment, |bin| parts[bin]), self.sum(moment, |bin| wholes[bin]));
         self.moments().map(ratio_at).collect()
     }
 
@@ -135,9 +124,7 @@ pub fn levels(start: i64, changes: &[i64]) -> Vec<f64> {
         *sum += change;
         Some(*sum as f64)
     });
-    std::iter::once(start as f64)
-        .chain(running_totals)
-        .collect()
+    std::iter::once(start as f64).chain(running_totals).collect()
 }
 
 /// `part / whole`, or NaN if `whole` is not positive.
@@ -167,20 +154,10 @@ mod tests {
         let time_axis = time_axis();
         assert_eq!((time_axis.window(), time_axis.bins()), (Span(SECOND), 16));
         assert_eq!(time_axis.moments(), 0..17);
-        for (millis, moment) in [
-            (0, 0),
-            (199, 0),
-            (200, 1),
-            (2999, 14),
-            (3099, 15),
-            (3100, 16),
-        ] {
+        for (millis, moment) in [(0, 0), (199, 0), (200, 1), (2999, 14), (3099, 15), (3100, 16)] {
             assert_eq!(time_axis.before(at(millis)), moment, "{millis} ms");
         }
-        assert_eq!(
-            (time_axis.bins_before(2), time_axis.bins_before(7)),
-            (0..2, 2..7)
-        );
+        assert_eq!((time_axis.bins_before(2), time_axis.bins_before(7)), (0..2, 2..7));
         assert_eq!(
             [0, 1, 5, 6].map(|moment| time_axis.time_before(moment)),
             [0.0, 0.2e9, 1e9, 1e9]
@@ -204,17 +181,11 @@ mod tests {
     #[test]
     fn a_window_spans_one_to_five_bins() {
         let window_for_bin = |bin| {
-            let recording = Recording {
-                bin,
-                ..Recording::default()
-            };
+            let recording = Recording { bin, ..Recording::default() };
             Course::of(&recording).window()
         };
         assert_eq!(window_for_bin(Span::from_millis(10)), Span::from_millis(50));
         assert_eq!(window_for_bin(Span::from_millis(500)), Span(SECOND));
-        assert_eq!(
-            window_for_bin(Span::from_millis(5000)),
-            Span::from_millis(5000)
-        );
+        assert_eq!(window_for_bin(Span::from_millis(5000)), Span::from_millis(5000));
     }
 }

@@ -25,9 +25,7 @@ impl Assumptions {
     /// The assumptions recorded in `plan`. All fields are `None` if the plan was not built from a `Document`.
     pub fn of(plan: &Plan) -> &Self {
         let settings = plan.settings.first();
-        &settings
-            .map_or(&NONE, |settings| PlanOptions::of(settings))
-            .assumptions
+        &settings.map_or(&NONE, |settings| PlanOptions::of(settings)).assumptions
     }
 
     /// True if the SLO with the text `want` was chosen by the importer rather than by the user.

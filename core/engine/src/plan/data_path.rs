@@ -60,10 +60,7 @@ impl DataPath {
     ) -> impl Iterator<Item = u16> {
         let is_relevant =
             move |op: &&Op| verb.mutates() || !matches!(op, Op::Async(_) | Op::Publish { .. });
-        ops.into_iter()
-            .filter(is_relevant)
-            .flat_map(Op::routes)
-            .copied()
+        ops.into_iter().filter(is_relevant).flat_map(Op::routes).copied()
     }
 
     /// True if the path includes a node whose reads return previously written values, such as a store.

@@ -51,21 +51,13 @@ pub struct Release {
 impl Release {
     /// Creates a release with no added errors and no slowdown.
     pub fn new(fault: u32, settings: RolloutSettings, boot: Span) -> Self {
-        Self {
-            fault,
-            settings,
-            boot,
-            errors: 0.0,
-            slowdown: 1.0,
-        }
+        Self { fault, settings, boot, errors: 0.0, slowdown: 1.0 }
     }
 }
 
 impl Plan {
     pub(crate) fn deployment_of(&self, node: u16) -> Option<&DeploymentPlan> {
-        self.deployments
-            .iter()
-            .find(|deployment| deployment.node == node)
+        self.deployments.iter().find(|deployment| deployment.node == node)
     }
 
     /// The processes of a node that exist at the start of the run.

@@ -81,23 +81,14 @@ impl DynamicTarget {
                 links_between(shape, &self.sides_with_leaders(sides, &selected_processes)),
             ),
         };
-        ResolvedTarget {
-            fault,
-            found: selected_processes,
-            processes,
-            links,
-        }
+        ResolvedTarget { fault, found: selected_processes, processes, links }
     }
 
     /// Returns `sides` with each leader target's processes added to the group that the target belongs to.
     fn sides_with_leaders(&self, sides: &Sides, selected: &[Vec<u32>]) -> Sides {
         let mut sides = sides.clone();
         for (target, processes) in self.leaders.iter().zip(selected) {
-            let side = if target.second {
-                &mut sides.to
-            } else {
-                &mut sides.from
-            };
+            let side = if target.second { &mut sides.to } else { &mut sides.from };
             for process in processes {
                 if let Some(side) = side {
                     side[*process as usize] = true;
@@ -157,10 +148,7 @@ impl ResolvedTarget {
     /// The fault's label, with each leader target replaced by the processes that it selected.
     pub fn label(&self, plan: &super::Plan) -> String {
         let fault = &plan.faults[self.fault as usize];
-        let targets = fault
-            .dynamic_target
-            .iter()
-            .flat_map(|target| &target.leaders);
+        let targets = fault.dynamic_target.iter().flat_map(|target| &target.leaders);
         let mut label = fault.label.clone();
         for (target, processes) in targets.zip(&self.found) {
             let name = |process: &u32| plan.process_label(*process).to_owned();
@@ -178,13 +166,9 @@ impl ResolvedTarget {
     /// A warning message for each `leader:` target whose store had no leader when the fault started.
     pub fn notices(&self, plan: &super::Plan) -> Vec<String> {
         let fault = &plan.faults[self.fault as usize];
-        let targets = fault
-            .dynamic_target
-            .iter()
-            .flat_map(|target| &target.leaders);
-        let leaderless_targets = targets
-            .zip(&self.found)
-            .filter(|(_, selected)| selected.is_empty());
+        let targets = fault.dynamic_target.iter().flat_map(|target| &target.leaders);
+        let leaderless_targets =
+            targets.zip(&self.found).filter(|(_, selected)| selected.is_empty());
         leaderless_targets
             .map(|(target, _)| {
                 format!(

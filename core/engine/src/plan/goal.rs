@@ -134,11 +134,7 @@ impl Goal {
             Comparison::AtMost => bound.next_down(),
             Comparison::AtLeast => bound.next_up(),
         };
-        Ok(Self::Metric {
-            id,
-            comparison,
-            bound,
-        })
+        Ok(Self::Metric { id, comparison, bound })
     }
 }
 
@@ -212,12 +208,8 @@ fn parse_bound(text: &str, unit: Unit) -> Option<f64> {
         Unit::Seconds => text.parse::<Span>().ok().map(Span::as_secs),
         Unit::PerSecond => text.parse::<Rate>().ok().map(|rate| rate.0),
         Unit::Dollars => text.parse::<Money>().ok().map(|money| money.0),
-        Unit::Times => text
-            .strip_suffix('x')
-            .and_then(|number| number.trim().parse().ok()),
+        Unit::Times => text.strip_suffix('x').and_then(|number| number.trim().parse().ok()),
         Unit::Count => None,
     };
-    with_unit
-        .or_else(|| text.parse().ok())
-        .filter(|bound: &f64| bound.is_finite())
+    with_unit.or_else(|| text.parse().ok()).filter(|bound: &f64| bound.is_finite())
 }

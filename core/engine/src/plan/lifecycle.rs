@@ -50,9 +50,7 @@ impl Settings {
     pub fn edit_lifecycle(&mut self, node: u16, edit: impl FnOnce(&mut LifecycleSettings)) {
         let node_count = self.nodes.len();
         PlanOptions::edit(self, |options| {
-            options
-                .lifecycles
-                .resize(node_count, LifecycleSettings::default());
+            options.lifecycles.resize(node_count, LifecycleSettings::default());
             edit(&mut options.lifecycles[usize::from(node)]);
         });
     }
@@ -60,13 +58,9 @@ impl Settings {
     /// Returns the processes in `target` except failover monitors, which a rollout does not replace. A single-process target is returned unchanged.
     pub fn without_monitors(&self, shape: &Shape, target: &[u32]) -> Vec<u32> {
         let is_replica = |process: &u32| {
-            self.lifecycle(shape.processes[*process as usize].node)
-                .monitor
-                != Some(*process)
+            self.lifecycle(shape.processes[*process as usize].node).monitor != Some(*process)
         };
         let processes = target.iter().copied();
-        processes
-            .filter(|process| target.len() == 1 || is_replica(process))
-            .collect()
+        processes.filter(|process| target.len() == 1 || is_replica(process)).collect()
     }
 }

@@ -15,18 +15,13 @@ pub struct MessageTimes {
 impl MessageTimes {
     /// Creates the delays from a distribution for each message kind.
     pub fn of_kinds(times: Vec<(MessageKind, Sampler)>) -> Self {
-        Self {
-            times,
-            extensions: Extensions::default(),
-        }
+        Self { times, extensions: Extensions::default() }
     }
 
     /// The extra delay of a message kind, if it has one.
     #[inline]
     pub fn of(&self, kind: MessageKind) -> Option<&Sampler> {
         let mut delays = self.times.iter();
-        delays
-            .find(|(delayed_kind, _)| *delayed_kind == kind)
-            .map(|(_, time)| time)
+        delays.find(|(delayed_kind, _)| *delayed_kind == kind).map(|(_, time)| time)
     }
 }

@@ -32,11 +32,7 @@ impl Notice {
     /// Creates a notice about the setting at `path`.
     #[doc(hidden)]
     pub fn new(path: &Path, problem: String, advice: impl Into<String>) -> Self {
-        Self {
-            path: path.as_str().to_owned(),
-            problem,
-            advice: advice.into(),
-        }
+        Self { path: path.as_str().to_owned(), problem, advice: advice.into() }
     }
 
     /// Warns that a fault starts after the run has ended.
@@ -64,22 +60,14 @@ impl Notice {
     pub fn vanished(path: &Path, target: &str) -> Self {
         let target = shorten(target);
         let problem = format!("the fault targets {target}{MISSING_INSTANCE_SUFFIX}");
-        Self::new(
-            path,
-            problem,
-            "add replicas, or target an existing instance or the whole node",
-        )
+        Self::new(path, problem, "add replicas, or target an existing instance or the whole node")
     }
 
     /// Warns that a fault targets a zone or region with no instance, because the node has too few replicas to place one there.
     #[doc(hidden)]
     pub fn empty_area(path: &Path, target: &str) -> Self {
         let problem = format!("the fault targets {}{EMPTY_AREA_SUFFIX}", shorten(target));
-        Self::new(
-            path,
-            problem,
-            "add replicas, or target a zone that is in use",
-        )
+        Self::new(path, problem, "add replicas, or target a zone that is in use")
     }
 
     /// True if this notice was made by [`Self::vanished`] or [`Self::empty_area`].
@@ -108,12 +96,7 @@ impl Notice {
         catalogue: &Catalogue,
         duration: Span,
     ) -> Option<Self> {
-        let Goal::Metric {
-            id,
-            comparison,
-            bound,
-        } = goal
-        else {
+        let Goal::Metric { id, comparison, bound } = goal else {
             return None;
         };
         let unit = catalogue.unit_of(id)?;
@@ -129,11 +112,7 @@ impl Notice {
         let limit_text = unit.print(limit);
         let problem =
             format!("the SLO \"{want}\" always {verb}: {id} is never {side} {limit_text}");
-        Some(Self::new(
-            path,
-            problem,
-            "choose a threshold within the range of the metric",
-        ))
+        Some(Self::new(path, problem, "choose a threshold within the range of the metric"))
     }
 }
 

@@ -67,9 +67,7 @@ impl PlanOptions {
     /// The options that belong to one version of a plan's settings.
     pub fn of(settings: &Settings) -> &Self {
         let mut nodes = settings.nodes.iter();
-        nodes
-            .find_map(|node| node.handlers.options.as_deref())
-            .unwrap_or(&NONE)
+        nodes.find_map(|node| node.handlers.options.as_deref()).unwrap_or(&NONE)
     }
 
     /// The options of a route.
@@ -96,10 +94,7 @@ impl PlanOptions {
 
     /// Sets the assumptions, and the texts of the SLOs that an importer chose.
     pub fn assume(&mut self, assumptions: Assumptions, assumed_slos: Vec<String>) {
-        self.assumptions = Assumptions {
-            assumed_slos,
-            ..assumptions
-        };
+        self.assumptions = Assumptions { assumed_slos, ..assumptions };
     }
 }
 
@@ -118,19 +113,14 @@ impl<'a> Timetable<'a> {
             Change::Settings(_, index) => Some((*at, *index)),
             Change::Begin(_) | Change::End(_) => None,
         });
-        Self {
-            plan,
-            changes: changes.collect(),
-        }
+        Self { plan, changes: changes.collect() }
     }
 
     /// The settings in effect at an instant.
     #[inline]
     pub fn at(&self, at: Instant) -> &'a Settings {
         let applied_count = self.changes.partition_point(|(start, _)| *start <= at);
-        let version = applied_count
-            .checked_sub(1)
-            .map_or(0, |last| self.changes[last].1);
+        let version = applied_count.checked_sub(1).map_or(0, |last| self.changes[last].1);
         &self.plan.settings[version as usize]
     }
 }

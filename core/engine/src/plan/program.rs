@@ -273,11 +273,7 @@ pub struct Usage {
 
 impl Default for Usage {
     fn default() -> Self {
-        Self {
-            mean: 1.0,
-            max: 1,
-            is_async: false,
-        }
+        Self { mean: 1.0, max: 1, is_async: false }
     }
 }
 
@@ -294,12 +290,7 @@ impl Program {
     /// Creates a program without fallback paths.
     pub fn of(ops: Vec<Op>) -> Self {
         let failure_targets = vec![None; ops.len()];
-        Self {
-            ops,
-            failure_targets,
-            degrading_try_blocks: Vec::new(),
-            usage: Vec::new(),
-        }
+        Self { ops, failure_targets, degrading_try_blocks: Vec::new(), usage: Vec::new() }
     }
 
     /// Makes the instruction at index `index` jump to `alternative` if it fails.
@@ -317,11 +308,7 @@ impl Program {
 
     /// The fallback path of the instruction at index `index`, if it has one.
     pub fn on_failure(&self, index: u16) -> Option<Alternative> {
-        let next = self
-            .failure_targets
-            .get(index as usize)
-            .copied()
-            .flatten()?;
+        let next = self.failure_targets.get(index as usize).copied().flatten()?;
         let mut try_blocks = self.degrading_try_blocks.iter();
         // A `try` block's fallback starts after the block and the jump that skips the fallback.
         let is_partial = try_blocks.any(|block| block.contains(&index) && block.end + 1 == next);
@@ -354,12 +341,7 @@ impl Program {
     /// fallback gives a degraded response.
     #[doc(hidden)]
     pub fn compiled(ops: Vec<Op>, handlers: Vec<Option<u16>>, tried: Vec<Range<u16>>) -> Self {
-        Self {
-            ops,
-            failure_targets: handlers,
-            degrading_try_blocks: tried,
-            usage: Vec::new(),
-        }
+        Self { ops, failure_targets: handlers, degrading_try_blocks: tried, usage: Vec::new() }
     }
 
     /// Attaches the per-request execution counts ([`Usage`]) of the instructions, in program order.
@@ -416,10 +398,7 @@ impl Handlers {
     /// Sets the handlers of specific request types, which override the default handlers.
     #[must_use]
     pub fn with_types(self, types: BTreeMap<RequestKind, Program>) -> Self {
-        Self {
-            by_request_type: types,
-            ..self
-        }
+        Self { by_request_type: types, ..self }
     }
 
     /// Sets the `[read, write]` handlers of named API endpoints, by endpoint id.
@@ -431,21 +410,13 @@ impl Handlers {
         endpoints: BTreeMap<u16, [Program; 2]>,
         rejected: Vec<RequestKind>,
     ) -> Self {
-        Self {
-            endpoints,
-            rejected_types: rejected,
-            ..self
-        }
+        Self { endpoints, rejected_types: rejected, ..self }
     }
 
     /// The handler for a request to a named API endpoint. Falls back to [`Self::of`] if `endpoint` is 0 or has no handler for the request.
     #[inline]
     pub fn at(&self, endpoint: u16, verb: Verb, kind: RequestKind) -> &Program {
-        if endpoint == 0 {
-            self.of(verb, kind)
-        } else {
-            self.of_endpoint(endpoint, verb, kind)
-        }
+        if endpoint == 0 { self.of(verb, kind) } else { self.of_endpoint(endpoint, verb, kind) }
     }
 
     #[inline(never)]
@@ -464,9 +435,7 @@ impl Handlers {
         let default_handlers = self.by_verb.iter().chain(self.by_request_type.values());
         let default_handlers = default_handlers.filter(move |_| endpoint_handlers.is_none());
         let endpoint_handlers = endpoint_handlers.into_iter().flatten();
-        endpoint_handlers
-            .chain(default_handlers)
-            .chain(&self.background)
+        endpoint_handlers.chain(default_handlers).chain(&self.background)
     }
 
     /// The handler that each named API endpoint runs for the operation `verb`.
@@ -480,10 +449,7 @@ impl Handlers {
     #[must_use]
     pub fn with_all_verbs(self, program: &Program) -> Self {
         let verbs = Verb::ALL.map(|_| program.clone());
-        Self {
-            by_verb: verbs,
-            ..self
-        }
+        Self { by_verb: verbs, ..self }
     }
 
     /// Sets the handler of a request type.
@@ -499,11 +465,8 @@ impl Handlers {
     /// The handler for the request type `kind`. Falls back to the default handler for `verb`.
     #[inline]
     pub fn of(&self, verb: Verb, kind: RequestKind) -> &Program {
-        let type_handler = if self.by_request_type.is_empty() {
-            None
-        } else {
-            self.by_request_type.get(&kind)
-        };
+        let type_handler =
+            if self.by_request_type.is_empty() { None } else { self.by_request_type.get(&kind) };
         type_handler.unwrap_or(&self.by_verb[verb as usize])
     }
 
@@ -516,8 +479,6 @@ impl Handlers {
     /// Iterates over all handlers, including background and endpoint handlers.
     pub fn all(&self) -> impl Iterator<Item = &Program> {
         let request_handlers = self.by_verb.iter().chain(self.by_request_type.values());
-        request_handlers
-            .chain(&self.background)
-            .chain(self.endpoints.values().flatten())
+        request_handlers.chain(&self.background).chain(self.endpoints.values().flatten())
     }
 }

@@ -13,10 +13,7 @@ use crate::vocabulary::{Outcome, Verb};
 
 /// The call policies of a route (caller-to-callee edge), such as timeouts, retries and load balancing.
 #[derive(Clone, Debug)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent flags, each asked by its name"
-)]
+#[expect(clippy::struct_excessive_bools, reason = "independent flags, each asked by its name")]
 pub struct RouteSettings {
     /// Time limit of an attempt.
     pub timeout: Option<Span>,

@@ -15,9 +15,6 @@ pub struct RunLimits {
 /// The default limits are sized for a browser tab.
 impl Default for RunLimits {
     fn default() -> Self {
-        Self {
-            memory: Bytes(64_000_000),
-            events: 20_000_000,
-        }
+        Self { memory: Bytes(64_000_000), events: 20_000_000 }
     }
 }

@@ -155,9 +155,7 @@ impl Settings {
         let routes = &shape.routes_of[node as usize];
         let mut callees = routes.iter().map(|route| shape.routes[*route as usize].to);
         let shard = callees.find(|callee| shape.traits[node as usize].is_router && *callee != node);
-        self.nodes[shard.unwrap_or(node) as usize]
-            .machine
-            .as_deref()
+        self.nodes[shard.unwrap_or(node) as usize].machine.as_deref()
     }
 
     /// True if any operation may execute more than once, through retries, hedging or a node's own protocol.
@@ -229,9 +227,7 @@ impl Settings {
                         machine.map_or(0.0, |machine| machine.expected_events())
                     }
                     // Only one route is taken, so assume the most expensive.
-                    Op::Pass {
-                        reach: Reach::One, ..
-                    } => calls.fold(0.0, f64::max),
+                    Op::Pass { reach: Reach::One, .. } => calls.fold(0.0, f64::max),
                     _ => calls.sum(),
                 }
             };
@@ -265,12 +261,7 @@ impl WorkloadSettings {
         match &self.load {
             Load::Open { curve, .. } => curve.expected(end),
             // Assumes a minimal response time, so the estimate is an upper bound.
-            Load::Closed {
-                users,
-                think_mean,
-                requests,
-                ..
-            } => {
+            Load::Closed { users, think_mean, requests, .. } => {
                 let per_user = end.as_secs() / (think_mean + 0.001);
                 f64::from(*users)
                     * requests.map_or(per_user, |requests| per_user.min(f64::from(requests)))

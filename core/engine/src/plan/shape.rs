@@ -46,10 +46,7 @@ pub struct Shape {
 /// The capabilities of a node. Other code checks these instead of the node's kind.
 #[doc(alias = "Capabilities")]
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Default)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent flags, each asked by its name"
-)]
+#[expect(clippy::struct_excessive_bools, reason = "independent flags, each asked by its name")]
 pub struct Traits {
     /// The node is a client: it generates requests.
     pub sends: bool,
@@ -191,9 +188,7 @@ impl Shape {
                 Distance::Wide(..) => 2,
             }
         };
-        (route_plan.endpoints.0..route_plan.endpoints.1)
-            .map(distance)
-            .collect()
+        (route_plan.endpoints.0..route_plan.endpoints.1).map(distance).collect()
     }
 
     /// True if a route (caller-to-callee edge) leads to an in-process cache, and so uses no network.
@@ -209,9 +204,7 @@ impl Shape {
 
     /// Looks up the 1-based id of a named API endpoint; `None` if no call uses that name.
     pub fn endpoint(&self, name: &str) -> Option<u16> {
-        let position = self
-            .endpoints
-            .binary_search_by(|endpoint| endpoint.as_str().cmp(name));
+        let position = self.endpoints.binary_search_by(|endpoint| endpoint.as_str().cmp(name));
         u16::try_from(position.ok()? + 1).ok()
     }
 
@@ -231,9 +224,7 @@ impl Shape {
     /// Looks up a node's index by its name.
     pub fn node(&self, name: &str) -> Option<u16> {
         let mut nodes = self.topology.nodes.iter();
-        nodes
-            .position(|node| node.name == name)
-            .map(|node| node as u16)
+        nodes.position(|node| node.name == name).map(|node| node as u16)
     }
 
     /// Index of the route (caller-to-callee edge) from node `from` to the node named `callee`.

@@ -79,10 +79,9 @@ impl Gate for BreakerGate {
         self.record_transitions(run);
         let record_index = run.asked(decision.is_ok());
         match decision {
-            Ok(permit) => Admission::Passes(self.admitted.keep(AdmittedAttempt {
-                permit,
-                record_index,
-            })),
+            Ok(permit) => {
+                Admission::Passes(self.admitted.keep(AdmittedAttempt { permit, record_index }))
+            }
             Err(Rejected { .. }) => Admission::Refused(Outcome::BreakerOpen),
         }
     }
@@ -106,11 +105,7 @@ impl Gate for BreakerGate {
         }
         run.told(
             attempt.record_index,
-            if is_success {
-                Feedback::Success
-            } else {
-                Feedback::Failure
-            },
+            if is_success { Feedback::Success } else { Feedback::Failure },
         );
         self.record_transitions(run);
     }

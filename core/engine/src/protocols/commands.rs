@@ -10,21 +10,15 @@ use crate::vocabulary::{Outcome, Verb};
 pub(super) fn command_of(request: &Request) -> ClientCommand<Command, u32> {
     let (key, value) = (request.key, request.written());
     let execute = |command| ClientCommand::Execute {
-        stamp: Some(Stamp {
-            session: request.fortune.as_u64(),
-            sequence: 0,
-            unanswered: 0,
-        }),
+        stamp: Some(Stamp { session: request.fortune.as_u64(), sequence: 0, unanswered: 0 }),
         command,
     };
     match request.verb {
         Verb::Read => ClientCommand::Read(key),
         Verb::Write | Verb::Event => execute(Command::Write { key, value }),
-        Verb::CompareAndSet => execute(Command::CompareAndSet {
-            key,
-            expected: request.expected(),
-            value,
-        }),
+        Verb::CompareAndSet => {
+            execute(Command::CompareAndSet { key, expected: request.expected(), value })
+        }
     }
 }
 

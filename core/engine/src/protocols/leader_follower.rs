@@ -64,32 +64,23 @@ impl Protocol for LeaderFollowerProcess {
         self.timers.stop();
         if let LeaderFollower::Replica(replica) = &mut self.machine {
             let unchanged_len = replica.restart(log) as u32;
-            let durable_suffix = replica.entries()[unchanged_len as usize..]
-                .iter()
-                .map(log_entry);
-            self.observer
-                .record_crash(unchanged_len, durable_suffix, run);
+            let durable_suffix = replica.entries()[unchanged_len as usize..].iter().map(log_entry);
+            self.observer.record_crash(unchanged_len, durable_suffix, run);
         }
     }
 
     fn requested(request: TaskId, incoming: &Request, _: u64) -> Result<Self::Input, Outcome> {
         let (key, value) = (incoming.key, incoming.written());
         let store_request = match incoming.verb {
-            Verb::Read => machine::Request::Read {
-                key,
-                seen: incoming.payload().session().position(),
-            },
+            Verb::Read => {
+                machine::Request::Read { key, seen: incoming.payload().session().position() }
+            }
             Verb::Write | Verb::Event => machine::Request::Write { key, value },
-            Verb::CompareAndSet => machine::Request::CompareAndSet {
-                key,
-                expected: incoming.expected(),
-                value,
-            },
+            Verb::CompareAndSet => {
+                machine::Request::CompareAndSet { key, expected: incoming.expected(), value }
+            }
         };
-        Ok(Input::Request {
-            request,
-            what: store_request,
-        })
+        Ok(Input::Request { request, what: store_request })
     }
 
     fn received(from: u32, message: Message) -> Self::Input {
@@ -124,9 +115,7 @@ impl Protocol for LeaderFollowerProcess {
 
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
         let timer = self.timers.expired(key)?;
-        Some(Input::Timer(
-            [Timer::Ask, Timer::Repeat, Timer::Release, Timer::Refer][timer],
-        ))
+        Some(Input::Timer([Timer::Ask, Timer::Repeat, Timer::Release, Timer::Refer][timer]))
     }
 
     fn kind(message: &Message) -> MessageKind {
@@ -173,8 +162,7 @@ impl Protocol for LeaderFollowerProcess {
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
         if let LeaderFollower::Replica(replica) = &self.machine {
-            self.observer
-                .record_role(role(replica), replica.term() as u32, run);
+            self.observer.record_role(role(replica), replica.term() as u32, run);
         }
     }
 
@@ -205,19 +193,11 @@ impl Protocol for LeaderFollowerProcess {
 }
 
 fn role(replica: &Replica<TaskId>) -> ReplicaRole {
-    if replica.leads() {
-        ReplicaRole::Leader
-    } else {
-        ReplicaRole::Follower
-    }
+    if replica.leads() { ReplicaRole::Leader } else { ReplicaRole::Follower }
 }
 
 fn log_entry(entry: &Entry) -> LogEntry {
-    LogEntry {
-        term: entry.term as u32,
-        key: entry.key,
-        value: entry.value,
-    }
+    LogEntry { term: entry.term as u32, key: entry.key, value: entry.value }
 }
 
 impl MachineSettings for LeaderFollowerSettings {
@@ -262,10 +242,7 @@ pub struct StrictLeaderFollower {
 impl StrictLeaderFollower {
     /// Adds a minimum number of in-sync replicas to `settings`; see [`LeaderFollower::set_min_in_sync`].
     pub fn new(settings: LeaderFollowerSettings, min_in_sync: u32) -> Self {
-        Self {
-            settings,
-            min_in_sync,
-        }
+        Self { settings, min_in_sync }
     }
 }
 

@@ -18,12 +18,7 @@ impl LogEntry {
     /// The observation of this entry being appended at `index`.
     pub(super) fn append_observation(self, index: u32) -> Observed {
         let Self { term, key, value } = self;
-        Observed::Appended {
-            index,
-            term,
-            key,
-            value,
-        }
+        Observed::Appended { index, term, key, value }
     }
 
     /// Describes the entry's write: `key 3 = 7`.
@@ -89,18 +84,13 @@ impl LogObserver {
         durable_suffix: impl Iterator<Item = LogEntry>,
         run: &mut dyn Runtime,
     ) {
-        run.observe(Observed::Crashed {
-            after: unchanged_len,
-        });
+        run.observe(Observed::Crashed { after: unchanged_len });
         let mut length = unchanged_len;
         for entry in durable_suffix {
             length += 1;
             run.observe(entry.append_observation(length));
         }
-        *self = Self {
-            log_len: length,
-            ..Self::default()
-        };
+        *self = Self { log_len: length, ..Self::default() };
     }
 }
 
@@ -109,7 +99,5 @@ pub(super) fn common_prefix_len<E: PartialEq>(
     left: impl Iterator<Item = E>,
     right: impl Iterator<Item = E>,
 ) -> u32 {
-    left.zip(right)
-        .take_while(|(left_entry, right_entry)| left_entry == right_entry)
-        .count() as u32
+    left.zip(right).take_while(|(left_entry, right_entry)| left_entry == right_entry).count() as u32
 }

@@ -71,17 +71,10 @@ impl Protocol for MultiLeaderReplica {
     fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome> {
         let key = request.key;
         match request.verb {
-            Verb::Read => Ok(Input::Read {
-                request: task,
-                key,
-                seen,
-            }),
-            Verb::Write | Verb::Event => Ok(Input::Write {
-                request: task,
-                key,
-                value: request.written(),
-                seen,
-            }),
+            Verb::Read => Ok(Input::Read { request: task, key, seen }),
+            Verb::Write | Verb::Event => {
+                Ok(Input::Write { request: task, key, value: request.written(), seen })
+            }
             // Unreachable: validation rejects compare-and-set on a multi-leader store.
             Verb::CompareAndSet => Err(Outcome::Error),
         }
@@ -94,13 +87,10 @@ impl Protocol for MultiLeaderReplica {
     fn incoming(&mut self, message: Message, run: &dyn Runtime) -> Incoming<Message> {
         match message {
             Message::Writes(writes) if run.job_threads(Job::Apply) > 0 => {
-                let unseen_writes = writes
-                    .iter()
-                    .filter(|write| self.received_writes.insert(write.dot));
+                let unseen_writes =
+                    writes.iter().filter(|write| self.received_writes.insert(write.dot));
                 Incoming::Writes(
-                    unseen_writes
-                        .map(|write| Message::Writes([*write].into()))
-                        .collect(),
+                    unseen_writes.map(|write| Message::Writes([*write].into())).collect(),
                 )
             }
             Message::Writes(_) | Message::Digest(_) => Incoming::Free(message),
@@ -120,19 +110,10 @@ impl Protocol for MultiLeaderReplica {
         match timer {
             Timer::Exchange => {
                 self.anti_entropy_generation += 1;
-                TimerKey {
-                    timer: ANTI_ENTROPY_TIMER,
-                    setting: self.anti_entropy_generation,
-                }
+                TimerKey { timer: ANTI_ENTROPY_TIMER, setting: self.anti_entropy_generation }
             }
-            Timer::Release(number) => TimerKey {
-                timer: self.incarnation + 1,
-                setting: number,
-            },
-            Timer::Refuse => TimerKey {
-                timer: READ_TIMEOUT_TIMER,
-                setting: self.incarnation,
-            },
+            Timer::Release(number) => TimerKey { timer: self.incarnation + 1, setting: number },
+            Timer::Refuse => TimerKey { timer: READ_TIMEOUT_TIMER, setting: self.incarnation },
         }
     }
 
@@ -140,10 +121,7 @@ impl Protocol for MultiLeaderReplica {
         let (is_valid, timer) = match key.timer {
             ANTI_ENTROPY_TIMER => (key.setting == self.anti_entropy_generation, Timer::Exchange),
             READ_TIMEOUT_TIMER => (key.setting == self.incarnation, Timer::Refuse),
-            incarnation => (
-                incarnation == self.incarnation + 1,
-                Timer::Release(key.setting),
-            ),
+            incarnation => (incarnation == self.incarnation + 1, Timer::Release(key.setting)),
         };
         is_valid.then_some(Input::Timer(timer))
     }
@@ -221,11 +199,7 @@ fn to_observation(change: &Change) -> Observed {
             replica: write.dot.replica as u8,
             counts,
         },
-        Change::Updated(key, update, content) => Observed::Updated {
-            key,
-            update,
-            content,
-        },
+        Change::Updated(key, update, content) => Observed::Updated { key, update, content },
         Change::Replaced(write) => Observed::Replaced {
             key: write.key,
             value: write.value,
@@ -237,10 +211,7 @@ fn to_observation(change: &Change) -> Observed {
 
 impl MachineSettings for MultiLeaderSettings {
     fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(Replica::new(
-            replica_index,
-            MultiLeaderReplica::new(replica_index, *self),
-        ))
+        Box::new(Replica::new(replica_index, MultiLeaderReplica::new(replica_index, *self)))
     }
 
     /// Counts a local sync and a timer, and three events for each other replica: a message, an apply job and a sync.

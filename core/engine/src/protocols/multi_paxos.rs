@@ -46,11 +46,7 @@ impl MultiPaxosReplica {
 
     fn log_entry(&self, slot: &Slot<Command>) -> LogEntry {
         let (key, value) = written_key_value(&slot.value.payload);
-        LogEntry {
-            term: self.ballot_term(slot.value.proposed),
-            key,
-            value,
-        }
+        LogEntry { term: self.ballot_term(slot.value.proposed), key, value }
     }
 
     fn observed_role(&self) -> ReplicaRole {
@@ -62,10 +58,7 @@ impl MultiPaxosReplica {
     }
 
     fn observe_role(&mut self, run: &mut dyn Runtime) {
-        let (role, term) = (
-            self.observed_role(),
-            self.ballot_term(self.replica.promised()),
-        );
+        let (role, term) = (self.observed_role(), self.ballot_term(self.replica.promised()));
         self.observer.record_role(role, term, run);
     }
 
@@ -108,28 +101,20 @@ impl Protocol for MultiPaxosReplica {
         let unchanged_len = self.replica.crash(log) as usize;
         let durable_slots = self.replica.log()[unchanged_len..].iter();
         let durable_entries: Vec<_> = durable_slots.map(|slot| self.log_entry(slot)).collect();
-        let matching_len = common_prefix_len(
-            self.observed_log[unchanged_len..].iter(),
-            durable_entries.iter(),
-        );
+        let matching_len =
+            common_prefix_len(self.observed_log[unchanged_len..].iter(), durable_entries.iter());
         let differing_entries = durable_entries.iter().skip(matching_len as usize).copied();
-        self.observer
-            .record_crash(unchanged_len as u32 + matching_len, differing_entries, run);
+        self.observer.record_crash(unchanged_len as u32 + matching_len, differing_entries, run);
         self.observed_log.truncate(unchanged_len);
         self.observed_log.extend(durable_entries);
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
         Ok(match command_of(request) {
-            ClientCommand::Read(query) => Input::Read {
-                request: task,
-                query,
-                seen: request.payload().session().position(),
-            },
-            command @ ClientCommand::Execute { .. } => Input::Request {
-                request: task,
-                command,
-            },
+            ClientCommand::Read(query) => {
+                Input::Read { request: task, query, seen: request.payload().session().position() }
+            }
+            command @ ClientCommand::Execute { .. } => Input::Request { request: task, command },
         })
     }
 
@@ -153,9 +138,7 @@ impl Protocol for MultiPaxosReplica {
     }
 
     fn synced(&mut self, _: u64, new_records: u64) -> Self::Input {
-        Input::Persisted {
-            records: new_records,
-        }
+        Input::Persisted { records: new_records }
     }
 
     fn setting(&mut self, timer: Timer) -> TimerKey {
@@ -192,11 +175,7 @@ impl Protocol for MultiPaxosReplica {
 
     /// The applied index, which covers the value just read or written.
     fn seen(&self, _: &Self::Reply) -> u32 {
-        if self.parameters.follower_reads {
-            self.replica.chosen() as u32
-        } else {
-            0
-        }
+        if self.parameters.follower_reads { self.replica.chosen() as u32 } else { 0 }
     }
 
     /// Records a follower's or candidate's role. A new leader's role is recorded later, after the log entries that it adopts.
@@ -214,14 +193,10 @@ impl Protocol for MultiPaxosReplica {
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        self.observer
-            .record_applied(self.replica.chosen() as u32, run);
+        self.observer.record_applied(self.replica.chosen() as u32, run);
         run.report(&[
             (ReportName::Role, self.observed_role() as u64),
-            (
-                ReportName::Term,
-                self.ballot_term(self.replica.promised()).into(),
-            ),
+            (ReportName::Term, self.ballot_term(self.replica.promised()).into()),
             (ReportName::LogLength, self.replica.log().len() as u64),
             (ReportName::CommitIndex, self.replica.chosen()),
         ]);
@@ -230,10 +205,7 @@ impl Protocol for MultiPaxosReplica {
 
 impl MachineSettings for Parameters {
     fn driver(&self, replica_index: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(Replica::new(
-            replica_index,
-            MultiPaxosReplica::new(replica_index, *self),
-        ))
+        Box::new(Replica::new(replica_index, MultiPaxosReplica::new(replica_index, *self)))
     }
 
     /// Estimates three events per replica: a request, a disk sync and a response.
@@ -246,11 +218,7 @@ impl MachineSettings for Parameters {
     }
 
     fn read_promise(&self) -> ReadPromise {
-        if self.follower_reads {
-            ReadPromise::Causal
-        } else {
-            ReadPromise::Unsaid
-        }
+        if self.follower_reads { ReadPromise::Causal } else { ReadPromise::Unsaid }
     }
 
     fn term(&self) -> &'static str {

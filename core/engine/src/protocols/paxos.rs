@@ -58,10 +58,7 @@ impl Protocol for PaxosProcess {
         if let Some(input) = input {
             let first_undecided = self.paxos.next();
             self.paxos.step(input, outputs);
-            debug_assert!(
-                self.paxos.next() >= first_undecided,
-                "a chosen value was forgotten"
-            );
+            debug_assert!(self.paxos.next() >= first_undecided, "a chosen value was forgotten");
         }
     }
 
@@ -70,10 +67,7 @@ impl Protocol for PaxosProcess {
     }
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
-        Ok(Some(Input::Request {
-            request: task,
-            command: command_of(request),
-        }))
+        Ok(Some(Input::Request { request: task, command: command_of(request) }))
     }
 
     fn received(from: u32, message: Self::Message) -> Self::Input {
@@ -86,10 +80,7 @@ impl Protocol for PaxosProcess {
 
     fn setting(&mut self, _: Timer) -> TimerKey {
         self.timer_generation += 1;
-        TimerKey {
-            timer: 0,
-            setting: self.timer_generation,
-        }
+        TimerKey { timer: 0, setting: self.timer_generation }
     }
 
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
@@ -148,21 +139,15 @@ fn observation_of(me: u32, record: &Record<Command>) -> Observed {
             (decree, *ballot, DecreeChange::Begun)
         }
         Record::Promised { decree, ballot } => (decree, *ballot, DecreeChange::Promised),
-        Record::Accepted {
-            decree,
-            ballot,
-            value,
-        } => (decree, *ballot, DecreeChange::Accepted(value_of(value))),
+        Record::Accepted { decree, ballot, value } => {
+            (decree, *ballot, DecreeChange::Accepted(value_of(value)))
+        }
         Record::Chosen { decree, value } => {
             let change = DecreeChange::Learned(value_of(value));
             (decree, Ballot::default(), change)
         }
     };
-    Observed::Decree {
-        decree: *decree as u32,
-        ballot: ballot_id(ballot),
-        change,
-    }
+    Observed::Decree { decree: *decree as u32, ballot: ballot_id(ballot), change }
 }
 
 fn ballot_id(ballot: Ballot) -> BallotId {
@@ -170,25 +155,16 @@ fn ballot_id(ballot: Ballot) -> BallotId {
 }
 
 fn value_of(value: &Proposal<Command>) -> DecreeValue {
-    let written_values = value
-        .commands
-        .iter()
-        .map(|payload| written_key_value(payload).1);
+    let written_values = value.commands.iter().map(|payload| written_key_value(payload).1);
     DecreeValue {
         proposed: ballot_id(value.ballot),
-        writes: written_values
-            .into_iter()
-            .find(|value| *value > 0)
-            .unwrap_or(0),
+        writes: written_values.into_iter().find(|value| *value > 0).unwrap_or(0),
     }
 }
 
 impl MachineSettings for Parameters {
     fn driver(&self, process_index: u32, _: u32) -> Box<dyn Driver> {
-        Box::new(Replica::new(
-            process_index,
-            PaxosProcess::new(process_index, *self),
-        ))
+        Box::new(Replica::new(process_index, PaxosProcess::new(process_index, *self)))
     }
 
     /// Counts two round trips and two syncs per acceptor, plus a decision message and a sync per process.

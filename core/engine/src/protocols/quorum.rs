@@ -100,17 +100,10 @@ impl Protocol for QuorumReplica {
     fn requested(task: TaskId, request: &Request, seen: u64) -> Result<Self::Input, Outcome> {
         let key = request.key;
         match request.verb {
-            Verb::Read => Ok(Input::Read {
-                request: task,
-                key,
-                seen,
-            }),
-            Verb::Write | Verb::Event => Ok(Input::Write {
-                request: task,
-                key,
-                value: request.written(),
-                seen,
-            }),
+            Verb::Read => Ok(Input::Read { request: task, key, seen }),
+            Verb::Write | Verb::Event => {
+                Ok(Input::Write { request: task, key, value: request.written(), seen })
+            }
             // Unreachable: validation rejects compare-and-set on a quorum store.
             Verb::CompareAndSet => Err(Outcome::Error),
         }
@@ -149,39 +142,21 @@ impl Protocol for QuorumReplica {
             Timer::Silence { round, writes } => (1 + u32::from(writes), round),
             Timer::HandOver | Timer::Compare => {
                 let (incarnation, number) = (self.life, u32::from(timer == Timer::Compare));
-                let round = Round {
-                    incarnation,
-                    number,
-                };
+                let round = Round { incarnation, number };
                 (3, round)
             }
         };
-        debug_assert_eq!(
-            round.incarnation, self.life,
-            "a timer is set for a stale round"
-        );
-        TimerKey {
-            timer: round.incarnation * TIMER_KINDS + kind,
-            setting: round.number,
-        }
+        debug_assert_eq!(round.incarnation, self.life, "a timer is set for a stale round");
+        TimerKey { timer: round.incarnation * TIMER_KINDS + kind, setting: round.number }
     }
 
     /// Background timers from before a crash are dropped. The coordinator itself ignores timers of finished operations.
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
-        let round = Round {
-            incarnation: key.timer / TIMER_KINDS,
-            number: key.setting,
-        };
+        let round = Round { incarnation: key.timer / TIMER_KINDS, number: key.setting };
         let timer = match key.timer % TIMER_KINDS {
             0 => Timer::GiveUp(round),
-            1 => Timer::Silence {
-                round,
-                writes: false,
-            },
-            2 => Timer::Silence {
-                round,
-                writes: true,
-            },
+            1 => Timer::Silence { round, writes: false },
+            2 => Timer::Silence { round, writes: true },
             _ if round.incarnation != self.life => return None,
             _ if round.number == 0 => Timer::HandOver,
             _ => Timer::Compare,
@@ -268,10 +243,7 @@ fn observation_of(record: &Record) -> Observed {
             coordinator: copy.version.coordinator as u8,
             home: home as u8,
         },
-        Record::HandedOver { home, key } => Observed::HandedOver {
-            key,
-            home: home as u8,
-        },
+        Record::HandedOver { home, key } => Observed::HandedOver { key, home: home as u8 },
     }
 }
 
@@ -317,9 +289,7 @@ impl QuorumStore {
         let store_with_variants = (machine as &dyn Any).downcast_ref::<Self>();
         Some(Self {
             settings: *machine.as_any().downcast_ref()?,
-            variants: store_with_variants
-                .map(|store| store.variants)
-                .unwrap_or_default(),
+            variants: store_with_variants.map(|store| store.variants).unwrap_or_default(),
         })
     }
 

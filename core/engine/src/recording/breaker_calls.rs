@@ -51,9 +51,6 @@ pub struct Told {
 impl Guarded {
     /// Returns the record as it was just before `cutoff`, omitting any result that arrived later.
     pub(super) fn as_known_before(self, cutoff: Instant) -> Self {
-        Self {
-            told: self.told.filter(|result| result.at < cutoff),
-            ..self
-        }
+        Self { told: self.told.filter(|result| result.at < cutoff), ..self }
     }
 }

@@ -42,10 +42,7 @@ impl Recorder {
             usage.available = usage.available + time.scaled(capacity);
         };
         let series = self.recording.cpus.entry(node).or_default();
-        add_usage(
-            &mut series.window,
-            Span(overlap_nanos(self.window, from, to)),
-        );
+        add_usage(&mut series.window, Span(overlap_nanos(self.window, from, to)));
         for (index, from, to) in self.bin_cursor.split_by_bin(from, to) {
             add_usage(series.ensure_bin(index), to - from);
         }

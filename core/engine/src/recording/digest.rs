@@ -121,15 +121,8 @@ mod tests {
 
     #[test]
     fn lists_differ_by_value_order_and_length() {
-        let lists: [&[u64]; 7] = [
-            &[],
-            &[0],
-            &[0, 0],
-            &[1, 2],
-            &[2, 1],
-            &[1 << 63, 0],
-            &[0, 1 << 63],
-        ];
+        let lists: [&[u64]; 7] =
+            [&[], &[0], &[0, 0], &[1, 2], &[2, 1], &[1 << 63, 0], &[0, 1 << 63]];
         let digests = lists.map(|list| {
             let mut digest = Digest::default();
             digest.add_all(list);

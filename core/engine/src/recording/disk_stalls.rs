@@ -21,9 +21,5 @@ impl Recorder {
 
 /// The longest fsync of a node; zero if its disks never stalled.
 pub fn longest_disk_stall(recording: &Recording, node: usize) -> Span {
-    *recording
-        .unfinished
-        .disk_stalls
-        .get(node)
-        .unwrap_or(&Span::ZERO)
+    *recording.unfinished.disk_stalls.get(node).unwrap_or(&Span::ZERO)
 }

@@ -36,12 +36,7 @@ impl Recorder {
         outcome: Outcome,
     ) {
         if self.level == Level::Full {
-            let failure = TracedFailure {
-                at,
-                request,
-                source,
-                outcome,
-            };
+            let failure = TracedFailure { at, request, source, outcome };
             self.recording.unfinished.failures.push(failure);
         }
     }

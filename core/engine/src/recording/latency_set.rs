@@ -23,10 +23,7 @@ pub struct LatencySet {
 
 impl LatencySet {
     pub(super) fn new(is_histogram: bool) -> Self {
-        Self {
-            is_histogram,
-            ..Self::default()
-        }
+        Self { is_histogram, ..Self::default() }
     }
 
     /// Adds a latency.
@@ -88,9 +85,7 @@ impl LatencySet {
 
     /// The number of latencies above `limit`, and their sum in seconds.
     pub fn above(&self, limit: Span) -> (u64, f64) {
-        let slow_latencies = self
-            .weighted_latencies()
-            .filter(|(latency, _)| *latency > limit);
+        let slow_latencies = self.weighted_latencies().filter(|(latency, _)| *latency > limit);
         slow_latencies.fold((0, 0.0), |(slow_count, sum), (latency, count)| {
             (slow_count + count, sum + latency.as_secs() * count as f64)
         })
@@ -148,10 +143,7 @@ mod tests {
         let exact_quantiles = exact.quantiles(fractions).into_iter();
         for (exact, estimate) in exact_quantiles.zip(histogram.quantiles(fractions)) {
             let (exact, estimate) = (exact.unwrap().0, estimate.unwrap().0);
-            assert!(
-                (exact..=exact + exact / 64).contains(&estimate),
-                "{estimate}"
-            );
+            assert!((exact..=exact + exact / 64).contains(&estimate), "{estimate}");
         }
         assert_eq!(exact.mean(), histogram.mean());
         assert_eq!(exact.count(), histogram.count());

@@ -22,59 +22,19 @@ pub struct MessageNote {
 impl Recorder {
     /// Records that a message was sent, with its expected arrival time.
     pub fn sent(&mut self, now: Instant, note: MessageNote, arrives: Instant) {
-        let MessageNote {
-            link,
-            request,
-            kind,
-            attempt,
-        } = note;
-        self.trace(
-            now,
-            What::Sent {
-                link,
-                request,
-                arrives,
-                kind,
-                attempt,
-            },
-        );
+        let MessageNote { link, request, kind, attempt } = note;
+        self.trace(now, What::Sent { link, request, arrives, kind, attempt });
     }
 
     /// Records that a message arrived.
     pub fn received(&mut self, now: Instant, note: MessageNote) {
-        let MessageNote {
-            link,
-            request,
-            kind,
-            attempt,
-        } = note;
-        self.trace(
-            now,
-            What::Received {
-                link,
-                request,
-                kind,
-                attempt,
-            },
-        );
+        let MessageNote { link, request, kind, attempt } = note;
+        self.trace(now, What::Received { link, request, kind, attempt });
     }
 
     /// Records that a message was lost.
     pub fn lost(&mut self, now: Instant, note: MessageNote) {
-        let MessageNote {
-            link,
-            request,
-            kind,
-            attempt,
-        } = note;
-        self.trace(
-            now,
-            What::Lost {
-                link,
-                request,
-                kind,
-                attempt,
-            },
-        );
+        let MessageNote { link, request, kind, attempt } = note;
+        self.trace(now, What::Lost { link, request, kind, attempt });
     }
 }

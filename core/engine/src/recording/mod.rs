@@ -212,32 +212,19 @@ impl Recording {
     pub fn digest_before(&self, moment: Instant) -> Digest {
         let mut digest = Digest::default();
         digest.add_all(self.entries.iter().take_while(|entry| entry.at < moment));
-        let arrival_count = self
-            .operations
-            .partition_point(|operation| operation.arrived < moment);
+        let arrival_count = self.operations.partition_point(|operation| operation.arrived < moment);
         let operations = self.operations[..arrival_count].iter();
         digest.add_all(operations.map(|operation| operation.as_known_before(moment)));
         digest.add_all(self.kinds.iter().take(arrival_count));
-        let calls = self
-            .store_calls
-            .iter()
-            .take_while(|call| call.invoked < moment);
+        let calls = self.store_calls.iter().take_while(|call| call.invoked < moment);
         digest.add_all(calls.map(|call| call.as_known_before(moment)));
-        let observations = self
-            .observations
-            .iter()
-            .take_while(|observation| observation.at < moment);
+        let observations =
+            self.observations.iter().take_while(|observation| observation.at < moment);
         digest.add_all(observations.filter(|observation| !observation.what.is_derived()));
-        let breaker_calls = self
-            .guarded
-            .iter()
-            .take_while(|call| call.asked.at < moment);
+        let breaker_calls = self.guarded.iter().take_while(|call| call.asked.at < moment);
         digest.add_all(breaker_calls.map(|call| call.as_known_before(moment)));
-        let complete_bins = if moment > self.end {
-            usize::MAX
-        } else {
-            (moment.0 / self.bin.0.max(1)) as usize
-        };
+        let complete_bins =
+            if moment > self.end { usize::MAX } else { (moment.0 / self.bin.0.max(1)) as usize };
         for series in &self.processes {
             series.digest_bins(complete_bins, &mut digest);
         }
@@ -261,15 +248,9 @@ impl StoreCall {
 
     /// True if the call definitely had no effect: its only attempt was rejected or found an unexpected value.
     pub fn is_untouched(&self) -> bool {
-        let rejection_outcomes = [
-            Outcome::Rejected,
-            Outcome::NotLeader,
-            Outcome::BreakerOpen,
-            Outcome::Declined,
-        ];
-        let is_refused = self
-            .outcome
-            .is_some_and(|outcome| rejection_outcomes.contains(&outcome));
+        let rejection_outcomes =
+            [Outcome::Rejected, Outcome::NotLeader, Outcome::BreakerOpen, Outcome::Declined];
+        let is_refused = self.outcome.is_some_and(|outcome| rejection_outcomes.contains(&outcome));
         self.is_conflict() || self.attempts == 1 && is_refused
     }
 

@@ -17,9 +17,7 @@ pub fn with_second_keys<'a>(
     let second_keys: SortedMap<_, _> = second_keys.collect();
     let mut expanded_calls = Vec::new();
     for &&call in calls {
-        let second_key = second_keys
-            .get(&(call.request, call.key))
-            .filter(|_| call.kind.mutates());
+        let second_key = second_keys.get(&(call.request, call.key)).filter(|_| call.kind.mutates());
         expanded_calls.push(call);
         expanded_calls.extend(second_key.map(|&key| StoreCall { key, ..call }));
     }

@@ -93,10 +93,7 @@ impl NodeWindow {
     }
 
     pub(super) fn record_departure(&mut self, residence_time: Span) {
-        self.stays = (
-            self.stays.0 + 1,
-            self.stays.1 + u128::from(residence_time.0),
-        );
+        self.stays = (self.stays.0 + 1, self.stays.1 + u128::from(residence_time.0));
     }
 
     /// Counts a request that is still in the process when the run ends.
@@ -219,9 +216,7 @@ impl BinCursor {
 
 impl ProcessSeries {
     pub(super) fn new(bins: usize) -> Self {
-        Self {
-            bins: vec![ProcessBin::default(); bins],
-        }
+        Self { bins: vec![ProcessBin::default(); bins] }
     }
 
     /// Adds a period of constant load within one bin.
@@ -284,10 +279,7 @@ impl RouteSeries {
             let (base_counts, newer_counts) = self.outcomes.split_at(ALWAYS_HASHED_OUTCOMES);
             digest.add(&(self.originals, base_counts));
             // Newer outcomes are hashed only where they occurred, so that recordings without them keep their digests.
-            let nonzero_counts = newer_counts
-                .iter()
-                .enumerate()
-                .filter(|(_, count)| **count > 0);
+            let nonzero_counts = newer_counts.iter().enumerate().filter(|(_, count)| **count > 0);
             digest.add_all(nonzero_counts);
         }
     }
@@ -306,9 +298,7 @@ mod tests {
         let bins = BinCursor::new(Span(10), 3, (Instant(0), Instant(30)));
         let parts = |from, to| -> Vec<_> {
             let parts = bins.split_by_bin(Instant(from), Instant(to));
-            parts
-                .map(|(index, from, to)| (index, from.0, to.0))
-                .collect()
+            parts.map(|(index, from, to)| (index, from.0, to.0)).collect()
         };
         assert_eq!(parts(2, 5), [(0, 2, 5)]);
         assert_eq!(parts(5, 27), [(0, 5, 10), (1, 10, 20), (2, 20, 27)]);

@@ -115,9 +115,7 @@ impl RequestTotals {
             window,
             bin_width: plan.bin,
             first_fault: first_fault.unwrap_or(Instant::NEVER),
-            is_closed: loads
-                .map(|load| matches!(load, Some(Load::Closed { .. })))
-                .collect(),
+            is_closed: loads.map(|load| matches!(load, Some(Load::Closed { .. }))).collect(),
             types: vec![empty_totals; plan.request_types.len() + 1],
             offered: vec![0; bins],
             fallbacks: vec![0; bins],
@@ -149,25 +147,19 @@ impl RequestTotals {
         }
         match self.seconds.last_mut() {
             Some(second) if at < second.end => second.requests += 1,
-            Some(_) | None => self.seconds.push(Second {
-                end: at + Span(SECOND),
-                requests: 1,
-                successes: 0,
-            }),
+            Some(_) | None => {
+                self.seconds.push(Second { end: at + Span(SECOND), requests: 1, successes: 0 })
+            }
         }
     }
 
     /// Counts a completed request.
     pub(super) fn count_completion(&mut self, request: &ClientRequest, kind: RequestKind) {
         let (latency, is_success) = (request.completed - request.arrived, request.is_success());
-        let (bin, is_measured) = (
-            self.bin_of(request.completed),
-            self.is_measured(request.arrived),
-        );
-        let (type_totals, client) = (
-            &mut self.types[usize::from(kind.0)],
-            usize::from(request.client),
-        );
+        let (bin, is_measured) =
+            (self.bin_of(request.completed), self.is_measured(request.arrived));
+        let (type_totals, client) =
+            (&mut self.types[usize::from(kind.0)], usize::from(request.client));
         type_totals.ended[bin].0 += 1;
         type_totals.ended[bin].1 += u64::from(is_success);
         let is_fallback = request.outcome == Some(Outcome::Fallback);

@@ -52,8 +52,7 @@ impl SampledRequests {
             && (oldest_request.endings > 0 || self.recent.len() >= MAX_RECENT_REQUESTS)
         {
             if oldest_request.endings == 0 {
-                self.stragglers
-                    .insert(self.first_recent_id, *oldest_request);
+                self.stragglers.insert(self.first_recent_id, *oldest_request);
             }
             self.recent.pop_front();
             self.first_recent_id += 1;
@@ -114,9 +113,8 @@ impl SampledRequests {
         let stragglers = self.stragglers.iter().map(|(id, request)| (*id, request));
         let tracked_requests = stragglers.chain((self.first_recent_id..).zip(&self.recent));
         let in_flight = tracked_requests.filter(|(_, request)| request.endings == 0);
-        let in_flight: Vec<_> = in_flight
-            .map(|(id, request)| (*request, self.kind_of(id)))
-            .collect();
+        let in_flight: Vec<_> =
+            in_flight.map(|(id, request)| (*request, self.kind_of(id))).collect();
         let mut totals = self.totals;
         for (request, kind) in in_flight {
             totals.count_unfinished(&request, kind, recording.end);

@@ -115,26 +115,11 @@ mod tests {
         for (name, estimate, actual) in [
             ("task", TASK_BYTES, slot_bytes::<Task>() + task_id_bytes),
             ("call", CALL_BYTES, slot_bytes::<Call>()),
-            (
-                "event",
-                EVENT_BYTES,
-                size_of::<Event>() as u64 + queue_key_bytes,
-            ),
-            (
-                "held message",
-                HELD_PACKET_BYTES,
-                size_of::<Event>() as u64 + queue_key_bytes,
-            ),
-            (
-                "message",
-                MESSAGE_BYTES,
-                slot_bytes::<RaftMessage<Command, KeyValue>>(),
-            ),
+            ("event", EVENT_BYTES, size_of::<Event>() as u64 + queue_key_bytes),
+            ("held message", HELD_PACKET_BYTES, size_of::<Event>() as u64 + queue_key_bytes),
+            ("message", MESSAGE_BYTES, slot_bytes::<RaftMessage<Command, KeyValue>>()),
         ] {
-            assert!(
-                actual <= estimate,
-                "{name}: {actual}, counted as {estimate}"
-            );
+            assert!(actual <= estimate, "{name}: {actual}, counted as {estimate}");
         }
     }
 }

@@ -41,10 +41,8 @@ impl Simulation {
     /// Schedules the next request of an open loop.
     fn schedule_arrival(&mut self, client: u16, ordinal: u32) {
         let arrival_gap = self.clients.next_arrival_gap(client);
-        let Some(WorkloadSettings {
-            load: Load::Open { curve, poisson, .. },
-            ..
-        }) = self.workload(client)
+        let Some(WorkloadSettings { load: Load::Open { curve, poisson, .. }, .. }) =
+            self.workload(client)
         else {
             return;
         };
@@ -61,39 +59,23 @@ impl Simulation {
     /// Schedules a user's next request after the think time.
     fn schedule_after_think_time(&mut self, client: u16, user: u32, ordinal: u32) {
         let key = DrawKey::ordinal(u64::from(user) << 32 | u64::from(ordinal));
-        let draw = self
-            .rng
-            .draw(self.shape.entities[client as usize], Purpose::Think, key);
-        let Some(WorkloadSettings {
-            load: Load::Closed { think, .. },
-            ..
-        }) = self.workload(client)
+        let draw = self.rng.draw(self.shape.entities[client as usize], Purpose::Think, key);
+        let Some(WorkloadSettings { load: Load::Closed { think, .. }, .. }) = self.workload(client)
         else {
             return;
         };
         let send_time = self.now + think.sample(draw);
-        self.schedule(
-            send_time,
-            Event::Thought {
-                client,
-                user,
-                ordinal,
-            },
-        );
+        self.schedule(send_time, Event::Thought { client, user, ordinal });
     }
 
     /// Sends a client request.
     pub(super) fn send_client_request(&mut self, client: u16, user: u32, ordinal: u32) {
         let entity = self.shape.entities[client as usize];
         let stream_key = Fortune::of_request(entity, user, ordinal);
-        let draw = |purpose| {
-            self.rng
-                .draw(entity, purpose, DrawKey::leg(stream_key, 0, 0))
-        };
-        let (Some(workload), Some(route)) = (
-            self.workload(client),
-            self.shape.client_routes[client as usize],
-        ) else {
+        let draw = |purpose| self.rng.draw(entity, purpose, DrawKey::leg(stream_key, 0, 0));
+        let (Some(workload), Some(route)) =
+            (self.workload(client), self.shape.client_routes[client as usize])
+        else {
             return;
         };
         let (kind, verb, keys) = match &workload.mix {
@@ -115,9 +97,7 @@ impl Simulation {
             Load::Open { users, .. } => draw(Purpose::User).below(*users),
             Load::Closed { .. } => user,
         };
-        let request = self
-            .recorder
-            .invoke(self.now, (client, user), kind, verb, key);
+        let request = self.recorder.invoke(self.now, (client, user), kind, verb, key);
         let versions = self.clients.versions_of(request, (client, user), key);
         let payload = match verb {
             Verb::Read => {
@@ -161,22 +141,11 @@ impl Simulation {
         // A client sees all writes of one request as a single write, so their values map to the first write's value.
         let needs_first_value =
             self.calls.write_ordinals.has_multi_write_request() && outcome.is_success();
-        let value = if needs_first_value {
-            first_value(value)
-        } else {
-            value
-        };
+        let value = if needs_first_value { first_value(value) } else { value };
         let (client, user, arrived) = self.recorder.sender_of(context.request);
-        self.recorder
-            .complete(self.now, context.request, outcome, value);
+        self.recorder.complete(self.now, context.request, outcome, value);
         if context.traced {
-            self.recorder.trace(
-                self.now,
-                What::Completed {
-                    request: context.request,
-                    outcome,
-                },
-            );
+            self.recorder.trace(self.now, What::Completed { request: context.request, outcome });
         }
         if context.versions.is_some() && outcome.is_success() {
             let versions = &mut self.clients.versions;
@@ -185,9 +154,7 @@ impl Simulation {
         let process = self.shape.topology.nodes[client as usize].first;
         self.recorder.left(self.now, process, arrived);
         self.adjust_in_flight(client, -1);
-        if let Some(ordinal) = self
-            .clients
-            .complete_request((client, user), &context, outcome)
+        if let Some(ordinal) = self.clients.complete_request((client, user), &context, outcome)
             && self.has_more_requests(client, ordinal)
         {
             self.schedule_after_think_time(client, user, ordinal);

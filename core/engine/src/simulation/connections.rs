@@ -49,16 +49,10 @@ impl Simulation {
         let process = self.receiver(link);
         let node = self.processes[process].node;
         let max_connections = self.settings.nodes[node as usize].accepts;
-        let has_room = self.processes[process]
-            .connections
-            .accept(call, link, max_connections);
+        let has_room = self.processes[process].connections.accept(call, link, max_connections);
         self.record_connection_change(
             process,
-            if has_room {
-                ConnectionChange::Opened
-            } else {
-                ConnectionChange::Refused
-            },
+            if has_room { ConnectionChange::Opened } else { ConnectionChange::Refused },
         );
         has_room
     }

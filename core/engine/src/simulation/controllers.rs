@@ -18,41 +18,23 @@ use crate::vocabulary::{Observed, Outcome, ReportName};
 pub(super) fn start_autoscalers(run: &mut Simulation) {
     for index in 0..run.plan.deployments.len() {
         if let Some(settings) = run.plan.deployments[index].autoscale {
-            schedule_timer(
-                run,
-                index as u32,
-                settings.period,
-                ControllerTimer::Autoscale,
-            );
+            schedule_timer(run, index as u32, settings.period, ControllerTimer::Autoscale);
         }
     }
 }
 
 /// Converts a scaling or release fault to `(controller index, controller input)`; `None` for any other fault.
 pub(super) fn input_for_fault(plan: &Plan, fault: u32) -> Option<(u32, Input<'static>)> {
-    (0..)
-        .zip(&plan.deployments)
-        .find_map(|(index, deployment)| {
-            if let Some((_, replicas)) = deployment
-                .scales
-                .iter()
-                .find(|(trigger, _)| *trigger == fault)
-            {
-                return Some((index, Input::Scale(*replicas)));
-            }
-            let (version, release) = (1..)
-                .zip(&deployment.releases)
-                .find(|(_, release)| release.fault == fault)?;
-            let (settings, boot) = (release.settings, release.boot);
-            Some((
-                index,
-                Input::Release {
-                    version,
-                    settings,
-                    boot,
-                },
-            ))
-        })
+    (0..).zip(&plan.deployments).find_map(|(index, deployment)| {
+        if let Some((_, replicas)) = deployment.scales.iter().find(|(trigger, _)| *trigger == fault)
+        {
+            return Some((index, Input::Scale(*replicas)));
+        }
+        let (version, release) =
+            (1..).zip(&deployment.releases).find(|(_, release)| release.fault == fault)?;
+        let (settings, boot) = (release.settings, release.boot);
+        Some((index, Input::Release { version, settings, boot }))
+    })
 }
 
 /// Starts a controller for the rollout of a target that is not a whole service.
@@ -124,8 +106,7 @@ fn execute_effect(run: &mut Simulation, index: u32, effect: Effect) {
         Effect::Observe(change) => {
             let node = run.plan.deployments[index as usize].node;
             let first_process = run.shape.topology.nodes[node as usize].first;
-            run.recorder
-                .observe(run.now, first_process, Observed::Deployment(change));
+            run.recorder.observe(run.now, first_process, Observed::Deployment(change));
         }
         Effect::Retire => run.deployments.stop_notifying(index),
     }
@@ -144,10 +125,7 @@ fn sample_autoscaler_metric(run: &mut Simulation, index: u32) {
         return;
     };
     if let Some(target) = deployment.target_lag {
-        if let Some(lag) = run
-            .processes
-            .consumer_lag(deployment.node, &run.shape, &run.faults)
-        {
+        if let Some(lag) = run.processes.consumer_lag(deployment.node, &run.shape, &run.faults) {
             step(run, index, Input::Lag(lag as f64 / f64::from(target)));
         }
     } else {
@@ -156,14 +134,7 @@ fn sample_autoscaler_metric(run: &mut Simulation, index: u32) {
         let requested_cpu_secs = node.cpu.map_or(threads, |cpu| cpu.request) * period.as_secs();
         let processes = plan.shape.topology.nodes[deployment.node as usize].processes();
         let cpu_times: &Vec<_> = &processes.map(|process| run.cpu_time(process)).collect();
-        step(
-            run,
-            index,
-            Input::Usage {
-                totals: cpu_times,
-                requested: requested_cpu_secs,
-            },
-        );
+        step(run, index, Input::Usage { totals: cpu_times, requested: requested_cpu_secs });
     }
     schedule_timer(run, index, period, ControllerTimer::Autoscale);
 }

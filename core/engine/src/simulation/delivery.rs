@@ -28,11 +28,7 @@ impl Simulation {
     /// Decides whether trace sampling selects the request or message with this random key.
     pub(super) fn is_traced(&self, entity: Entity, key: DrawKey) -> bool {
         let sample_rate = self.plan.tracing.share;
-        sample_rate >= 1.0
-            || self
-                .rng
-                .draw(entity, Purpose::Sample, key)
-                .chance(sample_rate)
+        sample_rate >= 1.0 || self.rng.draw(entity, Purpose::Sample, key).chance(sample_rate)
     }
 
     /// Sends or retransmits a packet.
@@ -41,11 +37,8 @@ impl Simulation {
             return self.receive_probe_response(packet);
         }
         if !self.shape.topics.is_empty() && self.is_inside_batch(&packet) {
-            let path = LinkContext::new(
-                self.rng,
-                &self.settings,
-                self.faults.link_condition(packet.link),
-            );
+            let path =
+                LinkContext::new(self.rng, &self.settings, self.faults.link_condition(packet.link));
             let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
             return self.transport.send_batched(packet, path, out);
         }
@@ -76,11 +69,8 @@ impl Simulation {
     /// Sends a packet on an ordered stream, or else on a connection of its own.
     #[inline(always)]
     pub(super) fn send_on_stream(&mut self, stream: Option<StreamId>, packet: Packet) {
-        let path = LinkContext::new(
-            self.rng,
-            &self.settings,
-            self.faults.link_condition(packet.link),
-        );
+        let path =
+            LinkContext::new(self.rng, &self.settings, self.faults.link_condition(packet.link));
         let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         match stream {
             None => self.transport.send(packet, path, out),
@@ -128,11 +118,8 @@ impl Simulation {
     /// Handles an expired retransmission timer on an ordered stream.
     #[cold]
     pub(super) fn retransmit(&mut self, id: SegmentId) {
-        let path = LinkContext::new(
-            self.rng,
-            &self.settings,
-            self.faults.link_condition(id.stream.link),
-        );
+        let path =
+            LinkContext::new(self.rng, &self.settings, self.faults.link_condition(id.stream.link));
         let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         if id == SegmentId::placeholder(id.stream) || self.transport.retransmit(id, path, out) {
             self.abort_connection(id.stream);
@@ -151,9 +138,7 @@ impl Simulation {
     /// Drops a packet that has reached a host that is down.
     #[cold]
     fn lose_at_host(&mut self, packet: Packet) {
-        let stream = self
-            .stream_of(&packet)
-            .filter(|stream| stream.connection != 0);
+        let stream = self.stream_of(&packet).filter(|stream| stream.connection != 0);
         let give_up_at = self.now + RETRANSMISSION_LIMIT;
         if let Some(stream) = stream.filter(|_| give_up_at < Instant::ZERO + self.plan.duration) {
             let id = SegmentId::placeholder(stream);
@@ -169,12 +154,8 @@ impl Simulation {
         let stream = self.stream_of(&packet);
         let out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
         match stream {
-            None => self
-                .transport
-                .block_at_partition(packet, &self.settings, out),
-            Some(stream) => self
-                .transport
-                .block_ordered(stream, packet, &self.settings, out),
+            None => self.transport.block_at_partition(packet, &self.settings, out),
+            Some(stream) => self.transport.block_ordered(stream, packet, &self.settings, out),
         }
     }
 
@@ -193,16 +174,7 @@ impl Simulation {
                 self.receive_payload(process, &packet, letter);
             }
             _ if condition.host_down => self.lose_at_host(packet),
-            Body::Request {
-                call,
-                key,
-                value,
-                tag,
-                endpoint,
-                left,
-                verb,
-                original,
-            } => {
+            Body::Request { call, key, value, tag, endpoint, left, verb, original } => {
                 out.record_received(&packet);
                 let (tag, value, versions) = self.clients.versions.unpack(tag, value);
                 let request = Request {
@@ -236,13 +208,7 @@ impl Simulation {
                 out.record_received(&packet);
                 self.close_connection(process, packet.link, call);
             }
-            Body::Response {
-                call,
-                value,
-                outcome,
-                seen,
-                versions,
-            } => {
+            Body::Response { call, value, outcome, seen, versions } => {
                 out.record_received(&packet);
                 self.receive_session((call, packet.attempt), seen, versions);
                 self.finish_attempt(call, packet.attempt, outcome, value);

@@ -33,13 +33,7 @@ impl Simulation {
         let Some(mut driver) = self.processes.take_driver(process) else {
             return;
         };
-        action(
-            &mut *driver,
-            &mut DriverRuntime {
-                simulation: self,
-                process,
-            },
-        );
+        action(&mut *driver, &mut DriverRuntime { simulation: self, process });
         self.processes.put_driver(process, driver);
     }
 
@@ -54,10 +48,7 @@ impl Simulation {
 
     /// Restores a process's driver from its disk.
     pub(super) fn recover_driver(&mut self, process: u32) {
-        let incarnation = self
-            .processes
-            .driver_state(process)
-            .map_or(0, |machine| machine.life);
+        let incarnation = self.processes.driver_state(process).map_or(0, |machine| machine.life);
         self.with_driver(process, |driver, run| driver.recover(incarnation, run));
     }
 
@@ -72,11 +63,7 @@ impl Simulation {
     /// Completes a disk sync, unless the process has crashed since it began.
     pub(super) fn finish_sync(&mut self, process: u32, incarnation: u32) {
         // A stale completion would mark the records of the new incarnation as durable too early.
-        if self
-            .processes
-            .driver_state(process)
-            .is_some_and(|machine| machine.life == incarnation)
-        {
+        if self.processes.driver_state(process).is_some_and(|machine| machine.life == incarnation) {
             self.with_driver(process, |driver, run| driver.synced(run));
         }
     }
@@ -131,9 +118,7 @@ impl Simulation {
 
 impl Runtime for DriverRuntime<'_> {
     fn local_now(&self) -> Instant {
-        self.simulation.processes[self.process]
-            .wall_clock
-            .shows(self.simulation.now)
+        self.simulation.processes[self.process].wall_clock.shows(self.simulation.now)
     }
 
     fn monotonic_now(&self) -> Instant {
@@ -152,12 +137,8 @@ impl Runtime for DriverRuntime<'_> {
         let stream_key = Fortune::of_request(process_info.entity, to, ordinal);
         let link = self.simulation.shape.routes[route as usize].link(process_info.replica, to);
         let entity = self.simulation.shape.entities[0];
-        let traced = self
-            .simulation
-            .is_traced(entity, DrawKey::leg(stream_key, 1, 0));
-        self.simulation
-            .recorder
-            .attempt(self.simulation.now, route, true);
+        let traced = self.simulation.is_traced(entity, DrawKey::leg(stream_key, 1, 0));
+        self.simulation.recorder.attempt(self.simulation.now, route, true);
         self.simulation.send(Packet {
             fortune: stream_key,
             link,
@@ -200,17 +181,13 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn begin_conversation(&mut self, conversation: u64, fortune: Fortune, traced: bool) {
-        self.simulation
-            .transport
-            .begin_conversation(conversation, fortune, traced);
+        self.simulation.transport.begin_conversation(conversation, fortune, traced);
     }
 
     fn begin_own_conversation(&mut self, conversation: u64) {
         let entity = self.simulation.shape.processes[self.process as usize].entity;
         let stream_key = Fortune::of_request(entity, NO_REQUEST, 0);
-        let traced = self
-            .simulation
-            .is_traced(entity, DrawKey::leg(stream_key, 0, 0));
+        let traced = self.simulation.is_traced(entity, DrawKey::leg(stream_key, 0, 0));
         self.begin_conversation(conversation, stream_key, traced);
     }
 
@@ -219,13 +196,8 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn reply_with_instances(&mut self, task: TaskId, instances: InstanceSet) {
-        let handle = self
-            .simulation
-            .policies
-            .endpoint_lists
-            .intern(Rc::new(instances));
-        self.simulation
-            .on_driver_reply(task, Outcome::Success, handle);
+        let handle = self.simulation.policies.endpoint_lists.intern(Rc::new(instances));
+        self.simulation.on_driver_reply(task, Outcome::Success, handle);
     }
 
     fn note_seen(&mut self, task: TaskId, position: u32) {
@@ -249,13 +221,11 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn call(&mut self, errand: &Errand) {
-        self.simulation
-            .start_outbound_call(self.process, errand, None);
+        self.simulation.start_outbound_call(self.process, errand, None);
     }
 
     fn call_with(&mut self, errand: &Errand, payload: Payload, endpoint: u16) {
-        self.simulation
-            .start_outbound_call(self.process, errand, Some((payload, endpoint)));
+        self.simulation.start_outbound_call(self.process, errand, Some((payload, endpoint)));
     }
 
     fn call_step(&mut self, number: u32, call: &StepCall) {
@@ -275,8 +245,7 @@ impl Runtime for DriverRuntime<'_> {
         let run = &mut *self.simulation;
         let primary = (run.processes[self.process].node, timeline);
         let kind = run.recorder.kind_of(request.request);
-        run.saga_steps
-            .begin_transaction((request.call, task), primary, (&run.plan, kind))
+        run.saga_steps.begin_transaction((request.call, task), primary, (&run.plan, kind))
     }
 
     fn note_commit(&mut self, request: &Request, commit: u32, is_lost: bool) {
@@ -284,9 +253,7 @@ impl Runtime for DriverRuntime<'_> {
         if is_lost {
             self.simulation.saga_steps.lose_commit(request.call);
         } else {
-            self.simulation
-                .saga_steps
-                .record_commit(request.call, node, commit);
+            self.simulation.saga_steps.record_commit(request.call, node, commit);
         }
     }
 
@@ -300,12 +267,8 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn start_with(&mut self, program: u16, request: &Request, payload: Payload) {
-        let request = Request {
-            versions: SessionVersions::NONE,
-            ..request.with_payload(payload)
-        };
-        self.simulation
-            .start_background(self.process, program, request);
+        let request = Request { versions: SessionVersions::NONE, ..request.with_payload(payload) };
+        self.simulation.start_background(self.process, program, request);
     }
 
     fn job_threads(&self, job: Job) -> u32 {
@@ -318,13 +281,10 @@ impl Runtime for DriverRuntime<'_> {
 
     fn set_timer(&mut self, key: TimerKey, min: Span, max: Span) {
         let timer_ordinal = u64::from(key.timer) << 32 | u64::from(key.setting);
-        let fraction = self
-            .draw(Purpose::Timer, DrawKey::ordinal(timer_ordinal))
-            .uniform();
+        let fraction = self.draw(Purpose::Timer, DrawKey::ordinal(timer_ordinal)).uniform();
         let delay = min + (max - min).scaled(fraction);
         let process = self.process;
-        self.simulation
-            .schedule_on_local_clock(process, delay, Event::Timer { process, key });
+        self.simulation.schedule_on_local_clock(process, delay, Event::Timer { process, key });
     }
 
     fn wake_after(&mut self, span: Span, key: TimerKey) {
@@ -345,33 +305,24 @@ impl Runtime for DriverRuntime<'_> {
             let duration = fsync.sample(draw);
             self.simulation.recorder.record_if_stalled(node, duration);
             let completes_at = self.simulation.now + duration;
-            self.simulation
-                .schedule(completes_at, Event::Synced { process, life });
+            self.simulation.schedule(completes_at, Event::Synced { process, life });
         }
     }
 
     fn observe(&mut self, observation: Observed) {
-        self.simulation
-            .recorder
-            .observe(self.simulation.now, self.process, observation);
+        self.simulation.recorder.observe(self.simulation.now, self.process, observation);
     }
 
     fn report(&mut self, parts: &[(ReportName, u64)]) {
-        self.simulation
-            .recorder
-            .report(self.simulation.now, self.process, parts);
+        self.simulation.recorder.report(self.simulation.now, self.process, parts);
     }
 
     fn attempt(&mut self, route: u16, original: bool) {
-        self.simulation
-            .recorder
-            .attempt(self.simulation.now, route, original);
+        self.simulation.recorder.attempt(self.simulation.now, route, original);
     }
 
     fn attempt_ended(&mut self, route: u16, outcome: Outcome) {
-        self.simulation
-            .recorder
-            .attempt_ended(self.simulation.now, route, outcome);
+        self.simulation.recorder.attempt_ended(self.simulation.now, route, outcome);
     }
 
     fn entered(&mut self) {
@@ -385,9 +336,7 @@ impl Runtime for DriverRuntime<'_> {
         if let Some(machine) = self.simulation.processes.driver_state(self.process) {
             machine.active_work_items -= 1;
         }
-        self.simulation
-            .recorder
-            .left(self.simulation.now, self.process, arrived);
+        self.simulation.recorder.left(self.simulation.now, self.process, arrived);
     }
 
     fn note_load(&mut self) {
@@ -399,8 +348,7 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn work(&self, key: DrawKey, sampler: &Sampler) -> Span {
-        self.simulation
-            .sample_service_time(self.process, key, sampler)
+        self.simulation.sample_service_time(self.process, key, sampler)
     }
 
     fn note_work(&mut self, task: TaskId, request: u32, duration: Span) {
@@ -416,9 +364,7 @@ impl Runtime for DriverRuntime<'_> {
     fn note_deduplicated(&mut self, task: TaskId) {
         if self.simulation.recorder.has_detailed_traces() {
             let annotation = Annotation::Deduplicated(task);
-            self.simulation
-                .recorder
-                .annotate(self.simulation.now, annotation);
+            self.simulation.recorder.annotate(self.simulation.now, annotation);
         }
     }
 

@@ -163,11 +163,7 @@ impl Simulation {
     /// The recording ends at the planned end of the run, or at the current time if the run was truncated. To stop early, call
     /// [`Self::cut_short`] first.
     pub fn finish(mut self) -> Recording {
-        let end = if self.truncated_by.is_some() {
-            self.now
-        } else {
-            self.end
-        };
+        let end = if self.truncated_by.is_some() { self.now } else { self.end };
         let mut in_flight = 0;
         for call in self.calls.values() {
             if let Caller::Client = call.caller {
@@ -178,11 +174,9 @@ impl Simulation {
         }
         for task in self.tasks.values().filter(|task| !task.is_background()) {
             if task.is_health_check() {
-                self.recorder
-                    .discount_probe(end, task.process, task.arrived_at);
+                self.recorder.discount_probe(end, task.process, task.arrived_at);
             } else {
-                self.recorder
-                    .still_inside(end, task.process, task.arrived_at);
+                self.recorder.still_inside(end, task.process, task.arrived_at);
             }
         }
         self.record_final_cpu_usage(end);
@@ -194,17 +188,12 @@ impl Simulation {
         unfinished.saga_writes = self.saga_steps.into_writes();
         unfinished.retried_writes = self.tasks.executions.into_retried();
         unfinished.seed = self.seed;
-        let recording = self
-            .recorder
-            .close(end, self.event_count, in_flight, self.truncated_by);
+        let recording = self.recorder.close(end, self.event_count, in_flight, self.truncated_by);
         unfinished.annotations = recording.unfinished.annotations;
         unfinished.failures = recording.unfinished.failures;
         unfinished.disk_stalls = recording.unfinished.disk_stalls;
         unfinished.totals = recording.unfinished.totals;
-        Recording {
-            unfinished,
-            ..recording
-        }
+        Recording { unfinished, ..recording }
     }
 
     #[inline]
@@ -221,11 +210,9 @@ impl Simulation {
         }
         match event {
             Event::Arrival { client, ordinal } => self.on_open_loop_arrival(client, ordinal),
-            Event::Thought {
-                client,
-                user,
-                ordinal,
-            } => self.send_client_request(client, user, ordinal),
+            Event::Thought { client, user, ordinal } => {
+                self.send_client_request(client, user, ordinal)
+            }
             Event::Resend(packet) => self.send(packet),
             Event::Deliver(packet) => self.deliver(packet),
             Event::Worked(task) => self.finish_instruction(task),
@@ -240,21 +227,14 @@ impl Simulation {
             Event::WaitedEnough { call, attempt } => self.admission_timed_out(call, attempt),
             Event::Synced { process, life } => self.finish_sync(process, life),
             Event::Timer { process, key } => self.fire_driver_timer(process, key),
-            Event::Local {
-                process,
-                number,
-                version,
-            } => {
+            Event::Local { process, number, version } => {
                 if let Some(event) = self.expire_local_timer(process, number, version) {
                     self.handle_timer(event);
                 }
             }
-            Event::WakeGate {
-                process,
-                route,
-                gate,
-                number,
-            } => self.wake_gate((process, route), gate, number),
+            Event::WakeGate { process, route, gate, number } => {
+                self.wake_gate((process, route), gate, number)
+            }
             Event::HealthCheck(check, number) => self.send_health_check(check, number),
             Event::Booted { process, starts } => {
                 replicas::step(self, process, Input::Booted { starts });
@@ -264,11 +244,9 @@ impl Simulation {
             Event::Restart { process, starts } => {
                 replicas::step(self, process, Input::Restart { starts });
             }
-            Event::Crash {
-                process,
-                starts,
-                cause,
-            } => replicas::step(self, process, Input::Crash { starts, cause }),
+            Event::Crash { process, starts, cause } => {
+                replicas::step(self, process, Input::Crash { starts, cause })
+            }
             Event::Deployment(event) => controllers::on_timer(self, event),
             Event::FirstTimer(list) => self.handle_first_timer(list),
             Event::RollOn { .. } => {}
@@ -312,12 +290,9 @@ impl Simulation {
             Event::Admitted { call } => self.resume_admitted(call),
             Event::WaitedForAll { task, place } => self.gather_timed_out(task, place),
             Event::Timer { process, key } => self.fire_driver_timer(process, key),
-            Event::WakeGate {
-                process,
-                route,
-                gate,
-                number,
-            } => self.wake_gate((process, route), gate, number),
+            Event::WakeGate { process, route, gate, number } => {
+                self.wake_gate((process, route), gate, number)
+            }
             Event::HealthCheck(check, number) => self.send_health_check(check, number),
             _ => unreachable!("only timers use a host's clock"),
         }
@@ -388,13 +363,10 @@ impl Simulation {
     /// Records the load of a process after it changed.
     pub(super) fn record_load(&mut self, process: u32) {
         let state = &self.processes[process];
-        let driver_operations = state
-            .driver_state
-            .as_ref()
-            .map_or(0, |machine| machine.active_work_items);
+        let driver_operations =
+            state.driver_state.as_ref().map_or(0, |machine| machine.active_work_items);
         let (busy_threads, queued, parked) = self.tasks.load_counts(process);
         let busy = busy_threads + parked + driver_operations;
-        self.recorder
-            .record_thread_load(self.now, process, busy, queued, busy_threads);
+        self.recorder.record_thread_load(self.now, process, busy, queued, busy_threads);
     }
 }

@@ -16,8 +16,7 @@ impl Simulation {
     /// Schedules the plan's faults and settings changes.
     pub(super) fn schedule_changes(&mut self) {
         for (at, change) in &self.plan.changes {
-            self.queue
-                .schedule(*at, Class::Fault, Event::Change(*change));
+            self.queue.schedule(*at, Class::Fault, Event::Change(*change));
         }
     }
 
@@ -139,8 +138,7 @@ impl Simulation {
             self.apply_condition_change(process, old, new);
         }
         let mut out = DeliverySink::new(self.now, &mut self.queue, &mut self.recorder);
-        self.transport
-            .release_held(&healed_links, &self.settings, &mut out);
+        self.transport.release_held(&healed_links, &self.settings, &mut out);
     }
 
     fn apply_condition_change(
@@ -164,9 +162,7 @@ impl Simulation {
         }
         if (old.clock_offset, old.clock_rate) != (new.clock_offset, new.clock_rate) {
             let clock_step = new.clock_offset.saturating_sub(old.clock_offset);
-            self.processes[process]
-                .wall_clock
-                .adjust(self.now, clock_step, new.clock_rate);
+            self.processes[process].wall_clock.adjust(self.now, clock_step, new.clock_rate);
         }
         if old.clock_rate != new.clock_rate {
             self.change_clock_rate(process, new.clock_rate);

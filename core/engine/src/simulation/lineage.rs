@@ -106,10 +106,7 @@ impl Lineage {
         let events = self.events_between(activity.from, activity.to).iter().rev();
         events
             .filter(move |event| event.process == process)
-            .map(|event| ActivityChain {
-                events: &self.0,
-                next_event: Some(event),
-            })
+            .map(|event| ActivityChain { events: &self.0, next_event: Some(event) })
     }
 
     fn events_between(&self, from: Instant, to: Instant) -> &[HandledEvent] {
@@ -130,9 +127,7 @@ impl Iterator for ActivityChain<'_> {
 
     fn next(&mut self) -> Option<Activity> {
         let event = self.next_event?;
-        let after_parent = self
-            .events
-            .partition_point(|other| other.first_child <= event.sequence);
+        let after_parent = self.events.partition_point(|other| other.first_child <= event.sequence);
         self.next_event = self.events[..after_parent].last();
         Some(Activity {
             trigger: event.trigger,

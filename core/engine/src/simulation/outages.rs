@@ -19,11 +19,7 @@ impl Simulation {
     /// Schedules the first random outage of each target process.
     pub(super) fn begin_outages(&mut self, fault: u32, processes: &[u32]) {
         for process in processes {
-            self.schedule_outage(Outage {
-                fault,
-                process: *process,
-                number: 0,
-            });
+            self.schedule_outage(Outage { fault, process: *process, number: 0 });
         }
     }
 
@@ -33,10 +29,7 @@ impl Simulation {
             return;
         }
         self.recompute_conditions(&[outage.process], &[]);
-        self.schedule_outage(Outage {
-            number: outage.number + 1,
-            ..outage
-        });
+        self.schedule_outage(Outage { number: outage.number + 1, ..outage });
     }
 
     fn schedule_outage(&mut self, outage: Outage) {
@@ -61,17 +54,10 @@ pub fn measured_downtime(plan: &Plan, seed: Seed, fault: u32, outages: Outages) 
     for &process in &planned_fault.processes {
         let (mut now, mut number) = (planned_fault.from, 0);
         while now < end {
-            let outage = Outage {
-                fault,
-                process,
-                number,
-            };
+            let outage = Outage { fault, process, number };
             let next_transition = now + transition_delay(plan, rng, outage, outages);
             if !outage.is_failure() {
-                downtime_secs += next_transition
-                    .min(end)
-                    .since(now.max(plan.window.0))
-                    .as_secs();
+                downtime_secs += next_transition.min(end).since(now.max(plan.window.0)).as_secs();
             }
             (now, number) = (next_transition, number + 1);
         }

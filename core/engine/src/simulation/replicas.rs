@@ -58,10 +58,7 @@ pub(super) fn step(run: &mut Simulation, process: u32, input: Input) {
         condition: run.faults.process_condition(process),
         up_since: run.processes[process].up_since,
         active_requests: running + queued + parked,
-        must_hand_over: run
-            .processes
-            .driver(process)
-            .and_then(Driver::must_hand_over),
+        must_hand_over: run.processes.driver(process).and_then(Driver::must_hand_over),
         rng: run.rng,
         entity: process_plan.entity,
         effects: &mut run.replica_effects,
@@ -137,11 +134,7 @@ impl Simulation {
     /// Crashes a process at this instant, once the current event has been handled.
     pub(super) fn schedule_crash(&mut self, process: u32, cause: CrashCause) {
         let starts = self.processes.replica(process).start_stop_count();
-        let crash = Event::Crash {
-            process,
-            starts,
-            cause,
-        };
+        let crash = Event::Crash { process, starts, cause };
         self.queue.schedule(self.now, Class::Fault, crash);
     }
 

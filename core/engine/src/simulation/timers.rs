@@ -25,11 +25,7 @@ impl Simulation {
         let local_expiry = self.local_now(process) + span;
         if let Some(timers) = &mut self.processes[process].timers {
             let (number, version) = timers.start(local_expiry, event);
-            let event = Event::Local {
-                process,
-                number,
-                version,
-            };
+            let event = Event::Local { process, number, version };
             self.schedule(at, event);
         }
     }
@@ -54,15 +50,8 @@ impl Simulation {
         };
         let (version, running_timers) = timers.change_rate(local_now);
         for (number, local_remaining) in running_timers {
-            let remaining = self
-                .faults
-                .process_condition(process)
-                .true_span(local_remaining);
-            let event = Event::Local {
-                process,
-                number,
-                version,
-            };
+            let remaining = self.faults.process_condition(process).true_span(local_remaining);
+            let event = Event::Local { process, number, version };
             self.schedule(now + remaining, event);
         }
     }

@@ -74,16 +74,8 @@ impl DeploymentChange {
             }
             Self::Scaled { from, to } => format!("deployment scales from {from} to {to} replicas"),
             Self::Released { version } => format!("rollout of version {} starts", version + 1),
-            Self::Checked {
-                requests,
-                failures,
-                passed,
-            } => {
-                let result = if passed {
-                    "passes"
-                } else {
-                    "starts a rollback"
-                };
+            Self::Checked { requests, failures, passed } => {
+                let result = if passed { "passes" } else { "starts a rollback" };
                 format!("rollout analysis {result}: {failures} of {requests} requests failed")
             }
             Self::Completed { version } => format!("all replicas run version {}", version + 1),

@@ -19,27 +19,18 @@ impl GroupMembers {
             Some(others) => !others,
             None => u16::MAX,
         };
-        Self {
-            members,
-            outgoing: 0,
-            learners: 0,
-        }
+        Self { members, outgoing: 0, learners: 0 }
     }
 
     /// The membership without its learners.
     #[must_use]
     pub const fn voters(self) -> Self {
-        Self {
-            learners: 0,
-            ..self
-        }
+        Self { learners: 0, ..self }
     }
 
     /// True if `replicas`, a bit set of replica indices, is a quorum: a majority of the members and, during joint consensus, of the old members.
     pub const fn is_decided_by(self, replicas: u16) -> bool {
-        let Self {
-            members, outgoing, ..
-        } = self;
+        let Self { members, outgoing, .. } = self;
         let has_new_majority = 2 * (members & replicas).count_ones() > members.count_ones();
         let has_old_majority = 2 * (outgoing & replicas).count_ones() > outgoing.count_ones();
         has_new_majority && (has_old_majority || outgoing == 0)
@@ -67,11 +58,7 @@ impl GroupMembers {
         }
         if self.learners != 0 {
             let learners = format_replicas(self.learners);
-            let role = if learners.contains(' ') {
-                "are learners"
-            } else {
-                "is a learner"
-            };
+            let role = if learners.contains(' ') { "are learners" } else { "is a learner" };
             description = format!("{description}, {learners} {role}");
         }
         description
@@ -92,20 +79,10 @@ mod tests {
     #[test]
     fn members_are_described_by_their_numbers() {
         let three_members = GroupMembers::first(3);
-        let joint = GroupMembers {
-            members: 0b1011,
-            outgoing: 0b111,
-            ..three_members
-        };
-        let with_learners = GroupMembers {
-            learners: 0b1_1000,
-            ..three_members
-        };
+        let joint = GroupMembers { members: 0b1011, outgoing: 0b111, ..three_members };
+        let with_learners = GroupMembers { learners: 0b1_1000, ..three_members };
         let descriptions = [three_members, joint, with_learners].map(GroupMembers::says);
-        assert_eq!(
-            descriptions,
-            ["1 2 3", "1 2 3 and 1 2 4", "1 2 3, 4 5 are learners"]
-        );
+        assert_eq!(descriptions, ["1 2 3", "1 2 3 and 1 2 4", "1 2 3, 4 5 are learners"]);
         for members in [three_members, joint, with_learners] {
             assert_eq!(GroupMembers::unpacked(members.packed()), members);
         }
@@ -113,11 +90,7 @@ mod tests {
 
     #[test]
     fn a_joint_configuration_needs_two_majorities() {
-        let joint = GroupMembers {
-            members: 0b1_1111,
-            outgoing: 0b111,
-            learners: 0,
-        };
+        let joint = GroupMembers { members: 0b1_1111, outgoing: 0b111, learners: 0 };
         assert!(GroupMembers::first(5).is_decided_by(0b1_1100));
         assert!(!joint.is_decided_by(0b1_1100) && joint.is_decided_by(0b1_0110));
         assert!(!GroupMembers::first(4).is_decided_by(0b11));

@@ -25,20 +25,12 @@ impl Verb {
             Self::Read => ("reads", false, Method::Get, MessageKind::Read),
             Self::Write => ("writes", true, Method::Post, MessageKind::Write),
             // A successful compare-and-set changes the value, so a repeat has no effect.
-            Self::CompareAndSet => (
-                "compares and sets",
-                true,
-                Method::Put,
-                MessageKind::CompareAndSet,
-            ),
+            Self::CompareAndSet => {
+                ("compares and sets", true, Method::Put, MessageKind::CompareAndSet)
+            }
             Self::Event => ("publishes", true, Method::Post, MessageKind::Event),
         };
-        VerbTraits {
-            says,
-            mutates,
-            method,
-            message,
-        }
+        VerbTraits { says, mutates, method, message }
     }
 
     /// True if the verb modifies data.

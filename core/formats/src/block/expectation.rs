@@ -72,12 +72,7 @@ fn collect_statements<'a>(
         }
         Value::Array(items) => {
             for (index, item) in items.iter().enumerate() {
-                collect_statements(
-                    item,
-                    (design, path.child(&index.to_string())),
-                    variants,
-                    out,
-                );
+                collect_statements(item, (design, path.child(&index.to_string())), variants, out);
             }
         }
         Value::Object(entries) if design.is_none() && !variants.is_empty() => {
@@ -85,8 +80,7 @@ fn collect_statements<'a>(
                 if design_names().any(|known| known == name) {
                     collect_statements(nested, (Some(name), path.child(name)), variants, out);
                 } else {
-                    out.1
-                        .add(&path.child(name), unknown("design", name, design_names()));
+                    out.1.add(&path.child(name), unknown("design", name, design_names()));
                 }
             }
         }
@@ -109,31 +103,14 @@ impl Case {
         text: &SourceMap,
     ) -> Result<Vec<Self>, Issues> {
         let mut flattened = (Vec::new(), Issues::default());
-        collect_statements(
-            expect,
-            (None, path.child("expect")),
-            variants,
-            &mut flattened,
-        );
+        collect_statements(expect, (None, path.child("expect")), variants, &mut flattened);
         let statements = flattened.1.or(flattened.0)?;
         check_length(statements.len(), &path.child("expect"))?;
         if variants.is_empty() {
-            return Ok(vec![Self::new(
-                document.clone(),
-                None,
-                &statements,
-                path,
-                text,
-            )?]);
+            return Ok(vec![Self::new(document.clone(), None, &statements, path, text)?]);
         }
         let build_case = |variant: &Variant| {
-            Self::new(
-                variant.apply(document)?,
-                Some(&variant.name),
-                &statements,
-                path,
-                text,
-            )
+            Self::new(variant.apply(document)?, Some(&variant.name), &statements, path, text)
         };
         variants.iter().map(build_case).collect()
     }
@@ -188,10 +165,7 @@ impl Case {
     }
 
     fn record_run(&self, seed: u32, limits: RunLimits) -> (Arc<Plan>, Recording) {
-        let plan = Arc::new(Plan {
-            limits,
-            ..self.plan.clone()
-        });
+        let plan = Arc::new(Plan { limits, ..self.plan.clone() });
         let recording = runner::record(&plan, seed, Level::Totals);
         (plan, recording)
     }
@@ -208,26 +182,13 @@ pub fn run_case(
     skip_fault_free_run(&facts);
     let ((summary, run_caveats), slo_caveats) = (evaluate(&facts), Caveats::of_slos(&facts));
     let caveats = case.expectations.iter().map(|expectation| {
-        let index = plan
-            .goals
-            .iter()
-            .position(|(want, _)| *want == expectation.text);
-        index
-            .map(|index| slo_caveats[index].clone())
-            .unwrap_or_default()
+        let index = plan.goals.iter().position(|(want, _)| *want == expectation.text);
+        index.map(|index| slo_caveats[index].clone()).unwrap_or_default()
     });
     let caveats = caveats.collect();
     drop(facts);
     let recording = Arc::new(recording);
-    (
-        runner::Run {
-            plan,
-            recording,
-            summary,
-        },
-        run_caveats,
-        caveats,
-    )
+    (runner::Run { plan, recording, summary }, run_caveats, caveats)
 }
 
 /// Returns a caveat if a browser tab's limits would truncate `case`. `summary` comes from a complete run of the case.
@@ -237,10 +198,7 @@ pub fn page_truncation(case: &Case, seed: u32, summary: &Summary) -> Option<Cave
     if summary.truncated.is_some() || summary.events * 1000 < limits.memory.0 {
         return None;
     }
-    let plan = Arc::new(Plan {
-        limits,
-        ..case.plan.clone()
-    });
+    let plan = Arc::new(Plan { limits, ..case.plan.clone() });
     let recording = runner::record(&plan, seed, Level::Full);
     recording.truncated?;
     Some(CaveatCode::PageLimit.with(format!(

@@ -93,9 +93,8 @@ pub(super) fn split_block(value: Value) -> Result<(Keys, Source, Value), Issues>
     let has_any = |keys: &[&str]| keys.iter().any(|key| block_keys.contains_key(*key));
     let mut inline = Map::new();
     if has_any(&["v", "nodes", "workload"]) && !has_any(&["lab", "src"]) {
-        (block_keys, inline) = block_keys
-            .into_iter()
-            .partition(|(key, value)| is_block_key(key, value));
+        (block_keys, inline) =
+            block_keys.into_iter().partition(|(key, value)| is_block_key(key, value));
     }
     expand_short_forms(&mut block_keys);
     let keys: Keys = params::read(&block_keys.into())?;
@@ -111,10 +110,8 @@ pub(super) fn split_block(value: Value) -> Result<(Keys, Source, Value), Issues>
     let source = match (&keys.lab, &keys.src) {
         (Some(_), Some(_)) => return error_at("src", "expected `lab` or `src`, found both".into()),
         (Some(id), None) if id.is_empty() || !id.chars().all(is_id_char) => {
-            let problem = format!(
-                "expected a lab id such as raft-election, found \"{}\"",
-                shorten(id)
-            );
+            let problem =
+                format!("expected a lab id such as raft-election, found \"{}\"", shorten(id));
             return error_at("lab", problem);
         }
         (Some(id), None) => Source::Lab(id.clone()),
@@ -162,9 +159,7 @@ fn resembles_no_scenario_key(key: &str) -> bool {
     let mut probe = Value::Null;
     probe[key] = true.into();
     Scenario::read(&probe, &root, &mut Issues::default());
-    logged_keys(&root)
-        .iter()
-        .any(|unknown| nearest_key(key, &unknown.known_keys).is_none())
+    logged_keys(&root).iter().any(|unknown| nearest_key(key, &unknown.known_keys).is_none())
 }
 
 /// Expands the short forms used in HTML attributes: `a,b` for a list, and 0 or 1 for a boolean.
@@ -210,10 +205,7 @@ impl Keys {
 pub(super) fn check_length(length: usize, path: &Path) -> Result<(), Issues> {
     let mut issues = Issues::default();
     if length > MAX_ITEMS {
-        issues.add(
-            path,
-            format!("expected at most {MAX_ITEMS} items, found {length}"),
-        );
+        issues.add(path, format!("expected at most {MAX_ITEMS} items, found {length}"));
     }
     issues.or(())
 }

@@ -84,12 +84,7 @@ impl Block {
         let (text, value) = SourceMap::parse(text)?;
         let (keys, source, inline) =
             keys::split_block(value).map_err(|issues| text.locate_issues(&issues))?;
-        Ok(Self {
-            source_map: text,
-            keys,
-            source,
-            inline_scenario: inline,
-        })
+        Ok(Self { source_map: text, keys, source, inline_scenario: inline })
     }
 
     /// The source of the block's scenario. The caller loads it and passes its text to [`Self::resolve`].
@@ -99,8 +94,7 @@ impl Block {
 
     /// Builds the error to report if the block's scenario cannot be loaded. The error points at the key that names the lab or file.
     pub fn source_error(&self, problem: impl Into<String>) -> Vec<BlockError> {
-        self.source_map
-            .locate_issues(&self.source_issue(problem.into()))
+        self.source_map.locate_issues(&self.source_issue(problem.into()))
     }
 
     /// Applies the block's settings to `source`, the scenario text loaded from [`Self::source`]. A block with an inline scenario ignores `source`.

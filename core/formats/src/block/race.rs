@@ -34,14 +34,8 @@ impl Variant {
 
 /// Converts a `set` map to pairs of name and value text.
 pub(super) fn as_settings(set: &BTreeMap<String, Value>) -> Vec<(String, String)> {
-    let to_text = |value: &Value| {
-        value
-            .as_str()
-            .map_or_else(|| value.to_string(), str::to_owned)
-    };
-    set.iter()
-        .map(|(name, value)| (name.clone(), to_text(value)))
-        .collect()
+    let to_text = |value: &Value| value.as_str().map_or_else(|| value.to_string(), str::to_owned);
+    set.iter().map(|(name, value)| (name.clone(), to_text(value))).collect()
 }
 
 /// Returns the block's compared designs in source order. `document` is the scenario with the block's settings applied.
@@ -51,10 +45,7 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
     };
     let (path, mut issues) = (Path::root().child("compare"), Issues::default());
     if !(2..=4).contains(&compare.len()) {
-        issues.add(
-            &path,
-            format!("expected 2 to 4 designs, found {}", compare.len()),
-        );
+        issues.add(&path, format!("expected 2 to 4 designs, found {}", compare.len()));
         return Err(issues);
     }
     let mut variants = Vec::new();
@@ -77,9 +68,7 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
         }
         variants.push(variant);
     }
-    sort::by_key(&mut variants, |variant| {
-        block.source_map.key_position("compare", &variant.name)
-    });
+    sort::by_key(&mut variants, |variant| block.source_map.key_position("compare", &variant.name));
     issues.or(variants)
 }
 

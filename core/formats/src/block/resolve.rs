@@ -47,26 +47,16 @@ pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
     }
     let variants = race::variants(block, &document)?;
     check_options(keys, &document, &variants, &mut issues)?;
-    let initial_step = keys
-        .step
-        .and_then(|step| story_steps.get((step as usize).checked_sub(1)?));
+    let initial_step = keys.step.and_then(|step| story_steps.get((step as usize).checked_sub(1)?));
     let initial_document = initial_step.map_or_else(
         || Ok(document.clone()),
-        |step| {
-            with_settings(
-                &document,
-                &as_settings(&step.set),
-                &root.child("step").child("set"),
-            )
-        },
+        |step| with_settings(&document, &as_settings(&step.set), &root.child("step").child("set")),
     );
     let initial_cases = initial_document.and_then(|opened| {
         Case::for_each_design(&opened, &variants, &keys.expect, &root, &block.source_map)
     });
     let cases_per_step = steps.iter().enumerate().map(|(index, step)| {
-        let expect = listed_steps
-            .as_ref()
-            .map_or(&Value::Null, |steps| &steps[index].expect);
+        let expect = listed_steps.as_ref().map_or(&Value::Null, |steps| &steps[index].expect);
         step_cases(block, &document, &variants, (index, step), expect)
     });
     let mut cases = Vec::new();
@@ -106,23 +96,17 @@ fn with_key_metric(keys: &Keys, document: &Document, cases: &[Case]) -> Result<D
 /// Returns the metric of the first SLO that the block expects to fail. With `allow_passing`, falls back to the metric of the block's first SLO.
 fn expected_metric(cases: &[Case], allow_passing: bool) -> Option<&str> {
     let catalogue = runner::catalogue();
-    let expectations = cases
-        .iter()
-        .flat_map(|case| &case.expectations)
-        .map(|expectation| expectation.text.trim());
-    let failing_slos = expectations
-        .clone()
-        .filter_map(|text| text.strip_prefix("not "));
+    let expectations =
+        cases.iter().flat_map(|case| &case.expectations).map(|expectation| expectation.text.trim());
+    let failing_slos = expectations.clone().filter_map(|text| text.strip_prefix("not "));
     let mut ids = failing_slos
         .chain(expectations.filter(|_| allow_passing))
         .filter_map(|bound| bound.split(COMPARISON_SIGNS).next())
         .map(str::trim);
-    ids.find_map(
-        |id| match evaluation::verdicts().find(|verdict| names_verdict(id, verdict.id)) {
-            Some(verdict) => Harm::metric_of_verdict(verdict.id),
-            None => catalogue.unit_of(id).map(|_| id),
-        },
-    )
+    ids.find_map(|id| match evaluation::verdicts().find(|verdict| names_verdict(id, verdict.id)) {
+        Some(verdict) => Harm::metric_of_verdict(verdict.id),
+        None => catalogue.unit_of(id).map(|_| id),
+    })
 }
 
 /// Loads and validates the scenario, without applying the block's settings.
@@ -136,11 +120,7 @@ fn load_scenario(block: &Block, source: &str) -> Result<Document, Issues> {
     let json = input::scenario_json(source).map_err(|refusal| source_error(refusal.problem))?;
     Document::parse(&json).and_then(validate).map_err(|issues| {
         let issues = located(&json, issues).0.into_iter();
-        Issues(
-            issues
-                .flat_map(|issue| source_error(issue.to_string()).0)
-                .collect(),
-        )
+        Issues(issues.flat_map(|issue| source_error(issue.to_string()).0).collect())
     })
 }
 
@@ -188,11 +168,7 @@ fn step_cases(
     (index, step): (usize, &Try),
     expect: &Value,
 ) -> Result<Vec<Case>, Issues> {
-    let steps_key = if block.keys.steps.is_null() {
-        "story.tries"
-    } else {
-        "steps"
-    };
+    let steps_key = if block.keys.steps.is_null() { "story.tries" } else { "steps" };
     let path = Path::root().child(steps_key).child(&index.to_string());
     let document = with_settings(document, &as_settings(&step.set), &path.child("set"))?;
     let (scenario, mut issues) = (document.scenario()?, Issues::default());
@@ -238,37 +214,22 @@ fn check_options(
         check_metric(id, &scenario, &root.child("tiles"), issues);
     }
     let global_states = global_controls(document, document);
-    let declared_names = scenario
-        .controls
-        .iter()
-        .map(|control| control.name.as_str());
-    let control_names: Vec<_> = declared_names
-        .chain(global_states.iter().map(|state| state.name.as_str()))
-        .collect();
+    let declared_names = scenario.controls.iter().map(|control| control.name.as_str());
+    let control_names: Vec<_> =
+        declared_names.chain(global_states.iter().map(|state| state.name.as_str())).collect();
     let (key, names) = keys.listed_controls().unwrap_or_default();
     for name in names {
         if !control_names.contains(&name.as_str())
             && path_control(document, document, name).is_none()
         {
-            issues.add(
-                &root.child(key),
-                unknown("control", name, control_names.iter().copied()),
-            );
+            issues.add(&root.child(key), unknown("control", name, control_names.iter().copied()));
         }
         check_not_overridden(variants, name, &root.child(key), issues);
     }
-    for part in keys
-        .hide
-        .iter()
-        .filter(|part| !HIDEABLE_PARTS.contains(&part.as_str()))
-    {
+    for part in keys.hide.iter().filter(|part| !HIDEABLE_PARTS.contains(&part.as_str())) {
         issues.add(&root.child("hide"), unknown("part", part, HIDEABLE_PARTS));
     }
-    if let Some((min, max)) = keys
-        .height
-        .zip(keys.max_height)
-        .filter(|(min, max)| min > max)
-    {
+    if let Some((min, max)) = keys.height.zip(keys.max_height).filter(|(min, max)| min > max) {
         issues.add(
             &root.child("max_height"),
             format!("expected at least `height` ({min}), found {max}"),
@@ -280,10 +241,7 @@ fn check_options(
 fn check_time(time: Option<Span>, scenario: &Scenario, path: &Path, issues: &mut Issues) {
     let end = scenario.duration;
     if let Some(time) = time.filter(|time| *time > end) {
-        issues.add(
-            path,
-            format!("expected a time up to the end of the run ({end}), found {time}"),
-        );
+        issues.add(path, format!("expected a time up to the end of the run ({end}), found {time}"));
     }
 }
 
@@ -343,10 +301,7 @@ fn build_link(
     link.seed = keys.seed.unwrap_or(DEFAULT_SEED);
     link.at = keys.t.map(Span::as_secs);
     let options = [
-        (
-            "controls",
-            keys.listed_controls().map(|(_, names)| names.join(",")),
-        ),
+        ("controls", keys.listed_controls().map(|(_, names)| names.join(","))),
         ("tiles", keys.tiles.as_ref().map(|names| names.join(","))),
         ("from", keys.from.map(|time| time.to_string())),
         ("to", keys.to.map(|time| time.to_string())),

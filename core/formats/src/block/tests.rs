@@ -5,10 +5,7 @@ use netsplit_model::presets;
 use super::*;
 
 fn resolve(text: &str) -> Resolved {
-    Block::parse(text)
-        .unwrap()
-        .resolve(presets::first().text)
-        .unwrap()
+    Block::parse(text).unwrap().resolve(presets::first().text).unwrap()
 }
 
 #[test]
@@ -29,11 +26,7 @@ fn steps_start_from_the_block_settings() {
     for keys in ["steps: [{ says: Look., t: 3s }]", "steps: true", "step: 2"] {
         let block = resolve(&format!("lab: start\nset: {{ replicas: 5 }}\n{keys}"));
         let original = Link::follow(&block.link.address()).unwrap().original;
-        assert_eq!(
-            original.get("nodes.app.replicas"),
-            Some(&5.into()),
-            "{keys}"
-        );
+        assert_eq!(original.get("nodes.app.replicas"), Some(&5.into()), "{keys}");
         assert_eq!(original.get("story.cues"), None);
         let first_step = &original.scenario().unwrap().story.tries.0[0];
         assert_eq!(first_step.says == "Look.", keys.contains("Look."));
@@ -54,15 +47,8 @@ expect:
   - 'v1.0: not availability >= 99%'",
     );
     let actual = block.cases.iter().map(|case| {
-        let texts = case
-            .expectations
-            .iter()
-            .map(|expectation| expectation.text.as_str());
-        format!(
-            "{}: {}",
-            case.design.as_ref().unwrap(),
-            texts.collect::<Vec<_>>().join(", ")
-        )
+        let texts = case.expectations.iter().map(|expectation| expectation.text.as_str());
+        format!("{}: {}", case.design.as_ref().unwrap(), texts.collect::<Vec<_>>().join(", "))
     });
     assert_eq!(
         actual.collect::<Vec<_>>(),
@@ -81,10 +67,7 @@ fn a_poster_name_ignores_only_layout() {
     let base_name = name("lab: start\nset:\n  attempts: 2", "a");
     assert_eq!(
         base_name,
-        name(
-            "\u{feff}\r\n\tlab: start \r\n\r\n\tset:\r\n\t  attempts: 2\r\n",
-            "a\n"
-        )
+        name("\u{feff}\r\n\tlab: start \r\n\r\n\tset:\r\n\t  attempts: 2\r\n", "a\n")
     );
     assert_ne!(base_name, name("lab: start\nset:\nattempts: 2", "a"));
     assert_ne!(base_name, name("lab: start\nset:\n  attempts: 2", "b"));
@@ -94,37 +77,22 @@ fn a_poster_name_ignores_only_layout() {
 fn a_written_block_runs_the_design_of_its_link() {
     let lab = Link::follow("?lab=start&attempts=2&rate=200/s&seed=7&controls=rate").unwrap();
     let text = write::block_text(&lab);
-    assert_eq!(
-        text,
-        "lab: start\nset:\n  rate: 200/s\n  attempts: 2\nseed: 7\ncontrols: [rate]\n"
-    );
+    assert_eq!(text, "lab: start\nset:\n  rate: 200/s\n  attempts: 2\nseed: 7\ncontrols: [rate]\n");
     let mut link_with_crash = lab.clone();
     link_with_crash
         .document
         .intervene(serde_json::json!({ "fault": "crash", "at": "2s", "target": "db" }));
     let inline_link = Link::to(lab.document.clone());
-    for (link, steps) in [
-        (&lab, false),
-        (&link_with_crash, false),
-        (&inline_link, true),
-    ] {
+    for (link, steps) in [(&lab, false), (&link_with_crash, false), (&inline_link, true)] {
         let block = resolve(&write::block_text(link));
         for path in ["nodes", "calls", "workload", "faults"] {
-            assert_eq!(
-                block.link.document.get(path),
-                link.document.get(path),
-                "{path}"
-            );
+            assert_eq!(block.link.document.get(path), link.document.get(path), "{path}");
         }
         assert_eq!((block.link.seed, block.steps > 0), (link.seed, steps));
     }
-    let comparison = resolve(&write::block_text(
-        &lab.clone().compared_with(&lab.original, 7),
-    ));
-    let setting_counts = comparison
-        .variants
-        .iter()
-        .map(|variant| (variant.name.as_str(), variant.settings.len()));
+    let comparison = resolve(&write::block_text(&lab.clone().compared_with(&lab.original, 7)));
+    let setting_counts =
+        comparison.variants.iter().map(|variant| (variant.name.as_str(), variant.settings.len()));
     assert_eq!(setting_counts.collect::<Vec<_>>(), [("A", 0), ("B", 2)]);
 }
 
@@ -159,8 +127,5 @@ nodes: { users: { kind: client }, db: { kind: store, replication: { mode: quorum
 workload: { users: { loop: open, to: db, rate: 10/s } }
 expect: [not linearizable]",
     );
-    assert_eq!(
-        block.link.document.scenario().unwrap().story.tiles,
-        ["stale_reads"]
-    );
+    assert_eq!(block.link.document.scenario().unwrap().story.tiles, ["stale_reads"]);
 }

@@ -67,9 +67,7 @@ impl SourceMap {
 
     /// The position of an issue. The keys of `set` and of a compared design may contain dots.
     fn issue_position(&self, path: &str) -> (usize, usize) {
-        let design_name_len = path
-            .strip_prefix("compare.")
-            .and_then(|rest| rest.find('.'));
+        let design_name_len = path.strip_prefix("compare.").and_then(|rest| rest.find('.'));
         let parent_end = design_name_len.map(|at| at + "compare.".len());
         match parent_end.or(path.find("set.").map(|at| at + "set".len())) {
             Some(end) => self.key_position(&path[..end], &path[end + 1..]),
@@ -80,11 +78,7 @@ impl SourceMap {
     pub(super) fn locate_issues(&self, issues: &Issues) -> Vec<BlockError> {
         let locate = |issue: &Issue| {
             let (line, column) = self.issue_position(&issue.path);
-            BlockError {
-                line,
-                column,
-                message: issue.to_string(),
-            }
+            BlockError { line, column, message: issue.to_string() }
         };
         issues.0.iter().map(locate).collect()
     }
@@ -112,12 +106,6 @@ pub(super) fn dedent(text: &str) -> String {
     let non_blank_lines = text.lines().filter(|line| !is_blank(line));
     let common_indent = non_blank_lines.map(indentation).min().unwrap_or(0);
     let lines = text.lines();
-    let lines = lines.map(|line| {
-        if is_blank(line) {
-            ""
-        } else {
-            &line[common_indent..]
-        }
-    });
+    let lines = lines.map(|line| if is_blank(line) { "" } else { &line[common_indent..] });
     lines.flat_map(|line| [line, "\n"]).collect()
 }

@@ -23,16 +23,10 @@ const WINDOWS_1252: [char; 32] = [
 const SIGNATURES: [(&[u8], &str); 9] = [
     (b"\x1f\x8b", "a gzip archive; decompress it first"),
     (b"\x28\xb5\x2f\xfd", "a zstd archive; decompress it first"),
-    (
-        b"PK\x03\x04",
-        "a ZIP archive or a workbook; extract it, or save it as CSV",
-    ),
+    (b"PK\x03\x04", "a ZIP archive or a workbook; extract it, or save it as CSV"),
     (b"\xfd7zXZ\0", "an xz archive; decompress it first"),
     (b"BZh9", "a bzip2 archive; decompress it first"),
-    (
-        b"JEPSEN\0",
-        "a binary Jepsen test file; use its history.edn",
-    ),
+    (b"JEPSEN\0", "a binary Jepsen test file; use its history.edn"),
     (b"\xd0\xcf\x11\xe0", "an Office document; save it as CSV"),
     (b"\xff\xfe\0\0", "UTF-32; save the file as UTF-8"),
     (b"\0\0\xfe\xff", "UTF-32; save the file as UTF-8"),
@@ -151,19 +145,13 @@ pub fn decode(bytes: &[u8]) -> Result<String, Refusal> {
 
 /// Detects the encoding from the first bytes of a file.
 fn detect_encoding(start: &[u8]) -> Result<Encoding, String> {
-    if let Some((_, kind)) = SIGNATURES
-        .iter()
-        .find(|(magic, _)| start.starts_with(magic))
-    {
+    if let Some((_, kind)) = SIGNATURES.iter().find(|(magic, _)| start.starts_with(magic)) {
         return Err((*kind).to_owned());
     }
     // In UTF-16, every ASCII character has a zero byte on the same side.
     let units = || start[..start.len().min(DETECTION_BYTES)].chunks_exact(2);
-    let count_ascii = |high: usize| {
-        units()
-            .filter(|unit| unit[high] == 0 && unit[1 - high] != 0)
-            .count()
-    };
+    let count_ascii =
+        |high: usize| units().filter(|unit| unit[high] == 0 && unit[1 - high] != 0).count();
     // Text in a non-Latin script has fewer ASCII characters. It is accepted if nearly all zero bytes are on one side.
     let is_utf16 = |high: usize| {
         let (this_side, other_side, total) =
@@ -204,8 +192,7 @@ impl DecodedText {
             }
             _ => {
                 let mut buffer = [0; 4];
-                self.text
-                    .extend_from_slice(character.encode_utf8(&mut buffer).as_bytes());
+                self.text.extend_from_slice(character.encode_utf8(&mut buffer).as_bytes());
                 self.column += 1;
             }
         }
@@ -234,13 +221,10 @@ impl DecodedText {
         let chunk = bytes[..bytes.len().min(4)].utf8_chunks().next();
         let invalid_byte_error =
             |cause: &str| format!("the byte 0x{byte:02X}{cause}; save the file as UTF-8");
-        match (
-            chunk.and_then(|chunk| chunk.valid().chars().next()),
-            *encoding,
-        ) {
-            (Some(_), Encoding::Windows1252) | (None, Encoding::Utf8) => Err(invalid_byte_error(
-                " in a mix of UTF-8 and another encoding",
-            )),
+        match (chunk.and_then(|chunk| chunk.valid().chars().next()), *encoding) {
+            (Some(_), Encoding::Windows1252) | (None, Encoding::Utf8) => {
+                Err(invalid_byte_error(" in a mix of UTF-8 and another encoding"))
+            }
             (Some(character), _) => {
                 *encoding = Encoding::Utf8;
                 self.push(character).map(|()| character.len_utf8())
@@ -259,14 +243,8 @@ impl DecodedText {
     }
 
     fn push_utf16(&mut self, bytes: &[u8], big_endian: bool) -> Result<usize, String> {
-        let to_code_unit = if big_endian {
-            u16::from_be_bytes
-        } else {
-            u16::from_le_bytes
-        };
-        let units = bytes
-            .chunks_exact(2)
-            .map(|pair| to_code_unit([pair[0], pair[1]]));
+        let to_code_unit = if big_endian { u16::from_be_bytes } else { u16::from_le_bytes };
+        let units = bytes.chunks_exact(2).map(|pair| to_code_unit([pair[0], pair[1]]));
         match char::decode_utf16(units).next() {
             Some(Ok(character)) => self.push(character).map(|()| 2 * character.len_utf16()),
             Some(Err(_)) => Err("an unpaired UTF-16 surrogate".to_owned()),
@@ -310,18 +288,9 @@ mod tests {
     #[test]
     fn invalid_bytes_are_rejected_with_position_and_cause() {
         let cases: [(&[u8], &str); 8] = [
-            (
-                b"\xc2\xb5s\r\nab\xb5s",
-                "line 2, column 3, found the byte 0xB5 in a mix",
-            ),
-            (
-                b"\xb5s \xc2\xb5s",
-                "line 1, column 4, found the byte 0xC2 in a mix",
-            ),
-            (
-                b"\xe2\xf0\xe5\xec\xff",
-                "the byte 0xEC of an unknown encoding",
-            ),
+            (b"\xc2\xb5s\r\nab\xb5s", "line 2, column 3, found the byte 0xB5 in a mix"),
+            (b"\xb5s \xc2\xb5s", "line 1, column 4, found the byte 0xC2 in a mix"),
+            (b"\xe2\xf0\xe5\xec\xff", "the byte 0xEC of an unknown encoding"),
             (b"abcdef\0", "line 1, column 7, found a NUL byte"),
             (b"\x1f\x8b\x08", "gzip"),
             (b"\xff\xfe\0\0a\0\0\0", "UTF-32"),

@@ -26,10 +26,7 @@ pub struct Choice {
 
 impl From<String> for Refusal {
     fn from(problem: String) -> Self {
-        Self {
-            problem,
-            choice: None,
-        }
+        Self { problem, choice: None }
     }
 }
 

@@ -142,12 +142,7 @@ faults:
     fn every_lab_reads_the_same_through_the_yaml_parser() {
         for preset in presets::all() {
             let json = scenario_json(&format!("---\n{}", preset.text)).unwrap();
-            assert_eq!(
-                Document::parse(&json).unwrap(),
-                preset.document(),
-                "{}",
-                preset.id
-            );
+            assert_eq!(Document::parse(&json).unwrap(), preset.document(), "{}", preset.id);
         }
     }
 
@@ -159,19 +154,12 @@ faults:
             (YAML, "at: 1s", "at: soon", "(line 13, column 5)"),
             (YAML, "    target: db\n", "", "(line 12, column 5)"),
             (YAML, "    read", "\tread", "at line 7"),
-            (
-                YAML,
-                "---\n",
-                "---\nv: 1",
-                "a second document starts at line 16, column 1",
-            ),
+            (YAML, "---\n", "---\nv: 1", "a second document starts at line 16, column 1"),
             (YAML, YAML, "hello", "expected a scenario in JSON or YAML"),
             (JSON, "\"nodes\"", "\"knots\"", "(line 2, column 24)"),
             (JSON, "3ms", "fast", "(line 5, column 30)"),
         ] {
-            let issues = scenario(&text.replace(valid_text, invalid_text))
-                .unwrap_err()
-                .to_string();
+            let issues = scenario(&text.replace(valid_text, invalid_text)).unwrap_err().to_string();
             assert!(issues.contains(expected), "{invalid_text}: {issues}");
         }
     }

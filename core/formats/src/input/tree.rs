@@ -128,11 +128,7 @@ impl Node {
                 .map(|entry| (entry.key.clone(), entry.value.merge_tag_mask()))
                 .filter(|(_, child_mask)| !child_mask.is_null()),
         );
-        if mask.is_empty() {
-            Value::Null
-        } else {
-            Value::Object(mask)
-        }
+        if mask.is_empty() { Value::Null } else { Value::Object(mask) }
     }
 }
 
@@ -185,9 +181,8 @@ pub(super) fn parse(text: &str) -> Result<Vec<Node>, String> {
     let mut parser = Parser::new_from_str(text.trim_start_matches('\u{feff}'));
     let mut builder = Builder::default();
     loop {
-        let (mut event, marker) = parser
-            .next_token()
-            .map_err(|error| syntax_error(text, &error))?;
+        let (mut event, marker) =
+            parser.next_token().map_err(|error| syntax_error(text, &error))?;
         match &mut event {
             Event::StreamEnd => return Ok(builder.documents),
             Event::Scalar(text, ..) if is_padded => {
@@ -205,34 +200,19 @@ fn syntax_error(text: &str, error: &ScanError) -> String {
     let find_cause = |(index, line): (usize, &str)| {
         let rest = line.trim_start_matches(' ');
         let (offset, cause) = if rest.starts_with("```") {
-            (
-                line.len() - rest.len(),
-                "expected a key or a value, found a Markdown code fence",
-            )
+            (line.len() - rest.len(), "expected a key or a value, found a Markdown code fence")
         } else if rest.starts_with('\t') && error.info().contains("tab") {
-            (
-                line.len() - rest.len(),
-                "expected spaces as indentation, found a tab",
-            )
+            (line.len() - rest.len(), "expected spaces as indentation, found a tab")
         } else if error.info().starts_with("':' must be followed") {
-            (
-                line.find(COLON_TAB)? + 1,
-                "expected a space after the colon, found a tab",
-            )
+            (line.find(COLON_TAB)? + 1, "expected a space after the colon, found a tab")
         } else {
-            (
-                line.find(":\u{a0}")? + 1,
-                "expected a space after the colon, found a no-break space",
-            )
+            (line.find(":\u{a0}")? + 1, "expected a space after the colon, found a no-break space")
         };
         let (line, column) = (index + 1, line[..offset].chars().count() + 1);
         Some((cause, Position { line, column }))
     };
-    let mut nearby_lines = text
-        .lines()
-        .enumerate()
-        .skip(reported_position.line.saturating_sub(2))
-        .take(3);
+    let mut nearby_lines =
+        text.lines().enumerate().skip(reported_position.line.saturating_sub(2)).take(3);
     let (cause, position) = nearby_lines
         .find_map(find_cause)
         .or_else(|| find_unquoted_text(text, reported_position.line))
@@ -244,13 +224,9 @@ fn syntax_error(text: &str, error: &ScanError) -> String {
 /// Detects unquoted prose on `line` that YAML misreads as syntax, such as leading Markdown markup or a colon in a step's `text`.
 fn find_unquoted_text(text: &str, line: usize) -> Option<(&'static str, Position)> {
     let line_text = text.lines().nth(line.checked_sub(1)?)?;
-    let (key, value) = line_text
-        .split_once(": ")
-        .or_else(|| line_text.split_once("- "))?;
+    let (key, value) = line_text.split_once(": ").or_else(|| line_text.split_once("- "))?;
     let value = value.trim_start();
-    let is_prose = ["text", "title", "caption"]
-        .iter()
-        .any(|name| key.ends_with(name));
+    let is_prose = ["text", "title", "caption"].iter().any(|name| key.ends_with(name));
     let starts_with_markup = value.starts_with("**")
         || value.starts_with('`')
         || value.starts_with('[') && value.contains("](");
@@ -267,14 +243,10 @@ fn find_missing_colon(text: &str, error: &ScanError) -> Option<(&'static str, Po
     if !error.info().starts_with("simple key") {
         return None;
     }
-    let code_lines = text
-        .lines()
-        .map(|line| line.split('#').next().unwrap_or_default().trim_end());
+    let code_lines = text.lines().map(|line| line.split('#').next().unwrap_or_default().trim_end());
     let lacks_colon = |line: &str| !(line.is_empty() || line.contains(": ") || line.ends_with(':'));
     let preceding_lines = (1..=error.marker().line()).zip(code_lines);
-    let (line, key) = preceding_lines
-        .filter(|(_, line)| lacks_colon(line))
-        .last()?;
+    let (line, key) = preceding_lines.filter(|(_, line)| lacks_colon(line)).last()?;
     let column = key.chars().count() + 1;
     let cause = "expected a colon and a space after the key, found the end of the line";
     Some((cause, Position { line, column }))
@@ -287,19 +259,10 @@ impl Builder {
             Event::Scalar(text, style, anchor, tag) => {
                 let is_string = |tag: &Tag| tag.suffix == "str";
                 let is_plain = style == TScalarStyle::Plain && !tag.as_ref().is_some_and(is_string);
-                let size = ExpandedSize {
-                    values: 1,
-                    bytes: text.len(),
-                    depth: 0,
-                };
+                let size = ExpandedSize { values: 1, bytes: text.len(), depth: 0 };
                 let content = Rc::new(Content::Scalar(text, is_plain));
                 self.add_node(
-                    Node {
-                        position,
-                        content,
-                        size,
-                        tag: MergeTag::of(tag.as_ref()),
-                    },
+                    Node { position, content, size, tag: MergeTag::of(tag.as_ref()) },
                     anchor,
                 );
             }
@@ -358,30 +321,17 @@ impl Builder {
         let Some(collection) = self.open_collections.pop() else {
             return Ok(());
         };
-        let mut size = ExpandedSize {
-            values: 1,
-            ..ExpandedSize::default()
-        };
+        let mut size = ExpandedSize { values: 1, ..ExpandedSize::default() };
         for child in &collection.children {
             size.add(child.size);
         }
         size.depth += 1;
         // The parser marks a block map at its first colon, which follows its first key.
-        let first_child_position = collection
-            .children
-            .first()
-            .map_or(collection.position, |child| child.position);
+        let first_child_position =
+            collection.children.first().map_or(collection.position, |child| child.position);
         let position = collection.position.min(first_child_position);
         let content = Rc::new(build_content(collection.children)?);
-        self.add_node(
-            Node {
-                position,
-                content,
-                size,
-                tag: collection.tag,
-            },
-            collection.anchor,
-        );
+        self.add_node(Node { position, content, size, tag: collection.tag }, collection.anchor);
         Ok(())
     }
 
@@ -418,11 +368,7 @@ fn build_entries(children: &[Node]) -> Result<Vec<Entry>, String> {
             }
         } else if keys.insert(key.as_str()) {
             let (key, value) = (key.clone(), value.clone());
-            entries.push(Entry {
-                key,
-                position,
-                value,
-            });
+            entries.push(Entry { key, position, value });
         } else {
             let key = shorten(key);
             return Err(format!("duplicate key `{key}` at {position}"));
@@ -435,9 +381,7 @@ fn build_entries(children: &[Node]) -> Result<Vec<Entry>, String> {
                 map.position
             ));
         };
-        let new_entries = inherited
-            .iter()
-            .filter(|entry| keys.insert(entry.key.as_str()));
+        let new_entries = inherited.iter().filter(|entry| keys.insert(entry.key.as_str()));
         entries.extend(new_entries.cloned());
     }
     Ok(entries)

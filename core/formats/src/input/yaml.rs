@@ -48,10 +48,7 @@ pub fn read_with_tags(text: &str) -> Result<Vec<(Value, Value)>, String> {
 
 pub(super) fn check_size(text: &str) -> Result<(), String> {
     if text.len() > MAX_BYTES {
-        return Err(format!(
-            "expected at most {MAX_BYTES} bytes, found {}",
-            text.len()
-        ));
+        return Err(format!("expected at most {MAX_BYTES} bytes, found {}", text.len()));
     }
     Ok(())
 }
@@ -63,9 +60,7 @@ fn read_json(json: &str) -> Result<Value, String> {
         .map_err(|error| {
             let (line, column) = (error.line(), error.column());
             let message = error.to_string();
-            let cause = message
-                .rsplit_once(" at line ")
-                .map_or(&*message, |(cause, _)| cause);
+            let cause = message.rsplit_once(" at line ").map_or(&*message, |(cause, _)| cause);
             format!("invalid JSON: {cause} at line {line}, column {column}")
         })
 }
@@ -81,9 +76,7 @@ impl JsonValidator {
         if self.depth == MAX_DEPTH {
             return Err(E::custom(tree::too_deep_message()));
         }
-        Ok(Self {
-            depth: self.depth + 1,
-        })
+        Ok(Self { depth: self.depth + 1 })
     }
 }
 
@@ -183,19 +176,13 @@ mod tests {
     fn parse_errors_give_the_cause_and_position() {
         let alias_level =
             |n: usize| format!("a{n}: &a{n} [{}]\n", format!("*a{},", n - 1).repeat(9));
-        let alias_bomb = format!(
-            "a0: &a0 x\n{}",
-            (1..12).map(alias_level).collect::<String>()
-        );
+        let alias_bomb = format!("a0: &a0 x\n{}", (1..12).map(alias_level).collect::<String>());
         let (open, close) = ("[".repeat(40), "]".repeat(40));
         let deep_alias = format!("a: &a {open}{close}\nb: {open}*a{close}");
         for (text, expected) in [
             ("a: 1\nb: 2\na: 3", "duplicate key `a` at line 3, column 1"),
             ("{\"a\": 1,\n\"a\": 2}", "duplicate key `a` at line 2"),
-            (
-                "{\"a\": 1 // c\n \"b\": 2}",
-                "invalid JSON: expected `,` or `}` at line 2, column 2",
-            ),
+            ("{\"a\": 1 // c\n \"b\": 2}", "invalid JSON: expected `,` or `}` at line 2, column 2"),
             ("a: &a [*a]", "alias at line 1, column 8 is recursive"),
             ("a:\n  <<: 1", "merge key (<<) needs a map"),
             ("```yaml\na: 1\n```", "code fence at line 1, column 1"),

@@ -15,18 +15,11 @@ pub fn account(summary: &Summary) -> Vec<(f64, String)> {
     let violations = summary.verdicts.iter().filter_map(|verdict| {
         let evidence = verdict.evidence.as_ref()?;
         let description = evidence.says.trim_end_matches('.');
-        Some((
-            evidence.at,
-            format!("Failed: {}. {description}.", verdict.name),
-        ))
+        Some((evidence.at, format!("Failed: {}. {description}.", verdict.name)))
     });
     let worst_values =
         ["availability", "p99"].map(|id| describe_worst_value(summary, summary.metric(id)?));
-    let mut events: Vec<_> = fault_events
-        .chain(worst_values)
-        .flatten()
-        .chain(violations)
-        .collect();
+    let mut events: Vec<_> = fault_events.chain(worst_values).flatten().chain(violations).collect();
     sort::by(&mut events, |(left, _), (right, _)| left.total_cmp(right));
     events
 }
@@ -34,23 +27,13 @@ pub fn account(summary: &Summary) -> Vec<(f64, String)> {
 /// The time and description of a metric's worst value; `None` if the metric is constant.
 fn describe_worst_value(summary: &Summary, metric: &Metric) -> Option<(f64, String)> {
     let (chart, line) = summary.line_of(metric)?;
-    let sign = if metric.better == Better::Higher {
-        -1.0
-    } else {
-        1.0
-    };
-    let values = line
-        .values
-        .iter()
-        .enumerate()
-        .filter(|(_, value)| !value.is_nan());
-    let (index, value) = values
-        .clone()
-        .max_by(|(left_index, left), (right_index, right)| {
-            let order = (sign * *left).total_cmp(&(sign * *right));
-            // Ties go to the earliest value.
-            order.then(right_index.cmp(left_index))
-        })?;
+    let sign = if metric.better == Better::Higher { -1.0 } else { 1.0 };
+    let values = line.values.iter().enumerate().filter(|(_, value)| !value.is_nan());
+    let (index, value) = values.clone().max_by(|(left_index, left), (right_index, right)| {
+        let order = (sign * *left).total_cmp(&(sign * *right));
+        // Ties go to the earliest value.
+        order.then(right_index.cmp(left_index))
+    })?;
     let has_variation = values.clone().any(|(_, other)| other != value);
     let (name, value) = (&metric.name, chart.unit.print(*value));
     let seconds = (index as f64 * chart.bin).min(summary.duration);

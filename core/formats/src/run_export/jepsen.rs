@@ -64,26 +64,14 @@ pub(super) fn export_history(
     if let Some(first_event) = history.first_mut() {
         first_event.declares_order = true;
     }
-    let client_view = |call: &StoreCall| StoreCall {
-        store: 0,
-        attempts: 0,
-        ..*call
-    };
-    if let Some(requests) = requests.filter(|requests| {
-        requests
-            .iter()
-            .map(client_view)
-            .ne(calls.iter().map(client_view))
-    }) {
+    let client_view = |call: &StoreCall| StoreCall { store: 0, attempts: 0, ..*call };
+    if let Some(requests) = requests
+        .filter(|requests| requests.iter().map(client_view).ne(calls.iter().map(client_view)))
+    {
         history.extend(history_events(run, &requests, true));
     }
     sort::by_key(&mut history, |event| (event.at, event.kind != "invoke"));
-    Ok(history
-        .iter()
-        .map(format_event)
-        .collect::<Vec<_>>()
-        .join("\n")
-        + "\n")
+    Ok(history.iter().map(format_event).collect::<Vec<_>>().join("\n") + "\n")
 }
 
 fn history_events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
@@ -100,11 +88,7 @@ fn history_events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Ev
             call.completed + Span(1)
         };
         let next_process = user_count + extra_processes.len() as u32;
-        let process = match lanes
-            .entry(user)
-            .or_default()
-            .give(0, call.invoked, busy_until)
-        {
+        let process = match lanes.entry(user).or_default().give(0, call.invoked, busy_until) {
             0 => user,
             lane => *extra_processes.entry((user, lane)).or_insert(next_process),
         };
@@ -127,14 +111,8 @@ fn history_events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Ev
         events.push(event(call.invoked, "invoke", argument.clone()));
         if call.completed < Instant::NEVER {
             let is_successful_read = (completion_kind, call.kind) == ("ok", Verb::Read);
-            let value = if is_successful_read {
-                value_or_null(call.value)
-            } else {
-                argument
-            };
-            let outcome = call
-                .outcome
-                .filter(|_| completion_kind == "fail" && !call.is_conflict());
+            let value = if is_successful_read { value_or_null(call.value) } else { argument };
+            let outcome = call.outcome.filter(|_| completion_kind == "fail" && !call.is_conflict());
             events.push(Event {
                 error: outcome.map(Outcome::word),
                 ..event(call.completed, completion_kind, value)
@@ -164,31 +142,17 @@ fn completion_type(call: &StoreCall) -> &'static str {
 
 /// A stored value as JSON; 0 means absent and becomes null.
 fn value_or_null(value: u32) -> Value {
-    if value == 0 {
-        Value::Null
-    } else {
-        value.into()
-    }
+    if value == 0 { Value::Null } else { value.into() }
 }
 
 /// Formats an event as EDN.
 pub(super) fn format_edn(event: &Event) -> String {
-    let Event {
-        at,
-        kind,
-        function,
-        process,
-        ..
-    } = event;
+    let Event { at, kind, function, process, .. } = event;
     let value = edn_value(&event.value);
     let error = event.error.map(|reason| format!(", :error \"{reason}\""));
     let error = error.unwrap_or_default();
     let session = event.session.map(|id| format!(", :session {id}"));
-    let order = if event.declares_order {
-        ", :write-order :real-time"
-    } else {
-        ""
-    };
+    let order = if event.declares_order { ", :write-order :real-time" } else { "" };
     let (session, time) = (session.unwrap_or_default(), at.0);
     let line = format!(
         "{{:type :{kind}, :f :{function}, :value {value}, :process {process}{session}, :time {time}{error}{order}}}"
@@ -206,10 +170,7 @@ fn edn_value(value: &Value) -> String {
     match value {
         Value::Null => "nil".to_owned(),
         Value::Array(items) => {
-            format!(
-                "[{}]",
-                items.iter().map(edn_value).collect::<Vec<_>>().join(" ")
-            )
+            format!("[{}]", items.iter().map(edn_value).collect::<Vec<_>>().join(" "))
         }
         other => other.to_string(),
     }

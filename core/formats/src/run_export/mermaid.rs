@@ -9,11 +9,7 @@ pub(super) fn flowchart(topology: &Topology) -> String {
     let mut text = "flowchart LR\n".to_owned();
     for (index, node) in topology.nodes.iter().enumerate() {
         let (open, close) = shape_brackets(node);
-        let label = format!(
-            "{}<br/>{}",
-            escape_label(&node.label),
-            escape_label(&node.detail)
-        );
+        let label = format!("{}<br/>{}", escape_label(&node.label), escape_label(&node.detail));
         // Writing to a `String` never fails.
         let _ = writeln!(text, "  n{index}{open}\"{label}\"{close}");
     }
@@ -56,9 +52,6 @@ mod tests {
             super::escape_label("`a` #7; <b>\n\"%%{"),
             "#96;a#96; #35;7; #60;b#62; #34;#37;%{"
         );
-        assert_eq!(
-            super::escape_label("3 replicas, 50% (east)"),
-            "3 replicas, 50% (east)"
-        );
+        assert_eq!(super::escape_label("3 replicas, 50% (east)"), "3 replicas, 50% (east)");
     }
 }

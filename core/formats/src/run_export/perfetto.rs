@@ -49,9 +49,7 @@ fn span_events(
 fn request_spans(run: &Run) -> impl Iterator<Item = [Value; 2]> {
     let requests = run.recording.operations.iter().enumerate();
     requests.map(|(number, request)| {
-        let outcome = request
-            .outcome
-            .map_or("in flight", |outcome| outcome.word());
+        let outcome = request.outcome.map_or("in flight", |outcome| outcome.word());
         let name = format!("{} {} {outcome}", request.kind.word(), request.key);
         span_events(
             request.client.into(),
@@ -67,12 +65,7 @@ fn request_spans(run: &Run) -> impl Iterator<Item = [Value; 2]> {
 fn store_call_spans(run: &Run) -> impl Iterator<Item = [Value; 2]> {
     let calls = run.recording.store_calls.iter().enumerate();
     calls.map(|(number, call)| {
-        let name = format!(
-            "{} {} for request {}",
-            call.kind.word(),
-            call.key,
-            call.request
-        );
+        let name = format!("{} {} for request {}", call.kind.word(), call.key, call.request);
         span_events(
             call.store.into(),
             "call",
@@ -99,10 +92,6 @@ fn load_counters(run: &Run) -> impl Iterator<Item = Value> {
 }
 
 fn fault_events(run: &Run) -> impl Iterator<Item = Value> {
-    let faults = run
-        .summary
-        .faults
-        .iter()
-        .filter(|fault| fault.is_ever_active());
+    let faults = run.summary.faults.iter().filter(|fault| fault.is_ever_active());
     faults.map(|fault| json!({ "ph": "X", "pid": 0, "tid": fault.origin, "name": fault.label, "ts": fault.from * 1e6, "dur": (fault.to - fault.from) * 1e6 }))
 }

@@ -49,12 +49,7 @@ fn write_report(
 ) -> String {
     let mut text = format!("## {}\n\n", markdown_text(title));
     if let Some(reason) = &summary.truncated {
-        let _ = writeln!(
-            text,
-            "{} ({})\n",
-            markdown_text(reason),
-            CaveatCode::Truncated
-        );
+        let _ = writeln!(text, "{} ({})\n", markdown_text(reason), CaveatCode::Truncated);
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for slo in &summary.objectives {
@@ -77,10 +72,7 @@ fn write_report(
         let value = value.unwrap_or_else(|| "no data".to_owned());
         let _ = writeln!(text, "| {} | {value} |", markdown_text(&metric.name));
     }
-    if let Some(note) = summary
-        .metric("incident_cost")
-        .and_then(|metric| metric.note.as_ref())
-    {
+    if let Some(note) = summary.metric("incident_cost").and_then(|metric| metric.note.as_ref()) {
         let _ = writeln!(text, "\n{}", markdown_text(note));
     }
     for (index, (seconds, description)) in account(summary).into_iter().enumerate() {
@@ -107,9 +99,7 @@ fn status_label(holds: Holds) -> &'static str {
 
 /// Escapes text for use inside a Markdown heading, table cell or link label.
 pub fn markdown_text(text: &str) -> String {
-    let one_line = text
-        .replace(['\n', '\r', '\t'], " ")
-        .replace(char::is_control, "\u{fffd}");
+    let one_line = text.replace(['\n', '\r', '\t'], " ").replace(char::is_control, "\u{fffd}");
     let escaped = one_line.chars().flat_map(|character| {
         let escape = MARKUP_CHARACTERS.contains(&character).then_some('\\');
         escape.into_iter().chain([character])
@@ -138,10 +128,7 @@ mod tests {
             ..Summary::default()
         };
         let text = report("Shop", 1, &summary);
-        let rows: Vec<_> = text
-            .lines()
-            .filter(|line| line.contains("Few requests"))
-            .collect();
+        let rows: Vec<_> = text.lines().filter(|line| line.contains("Few requests")).collect();
         assert!(
             matches!(rows[..], [row] if row.contains("**warning**") && row.contains("10")),
             "{text}"

@@ -33,10 +33,7 @@ fn an_exported_history_gets_the_same_verdict_as_its_run() {
         assert_eq!(check_result.holds, verdict, "{id} on seed {seed}");
         verdicts.push(verdict);
     }
-    assert!(
-        verdicts.contains(&Holds::Yes) && verdicts.contains(&Holds::No),
-        "{verdicts:?}"
-    );
+    assert!(verdicts.contains(&Holds::Yes) && verdicts.contains(&Holds::No), "{verdicts:?}");
 }
 
 #[test]
@@ -56,10 +53,7 @@ fn every_perfetto_span_has_an_end_event() {
         serde_json::from_str(&Format::Perfetto.write(&run).unwrap()).unwrap();
     let events = trace["traceEvents"].as_array().unwrap();
     let count = |phase: &str| events.iter().filter(|event| event["ph"] == phase).count();
-    assert_eq!(
-        count("b"),
-        run.recording.operations.len() + run.recording.store_calls.len()
-    );
+    assert_eq!(count("b"), run.recording.operations.len() + run.recording.store_calls.len());
     assert_eq!(count("b"), count("e"));
     assert!(count("C") > 0 && count("X") > 0);
 }

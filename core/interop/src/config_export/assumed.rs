@@ -13,18 +13,10 @@ pub(super) fn remove_policies(
     is_selected: &dyn Fn(&str) -> bool,
 ) -> Result<(Document, Vec<String>), Issues> {
     let mut exportable_document = document.clone();
-    let mut remarks = Vec::from_iter(
-        document
-            .has_provenance()
-            .then(|| ASSUMED_DEFAULTS_NOTE.to_owned()),
-    );
-    let keys_at = |path: &str| {
-        document
-            .get(path)
-            .and_then(Value::as_object)
-            .into_iter()
-            .flat_map(Map::keys)
-    };
+    let mut remarks =
+        Vec::from_iter(document.has_provenance().then(|| ASSUMED_DEFAULTS_NOTE.to_owned()));
+    let keys_at =
+        |path: &str| document.get(path).and_then(Value::as_object).into_iter().flat_map(Map::keys);
     for call in keys_at("calls").filter(|call| is_selected(call)) {
         let path = format!("calls.{call}");
         for policy in keys_at(&path) {
@@ -33,9 +25,7 @@ pub(super) fn remove_policies(
             if !assumed_values.is_empty() {
                 exportable_document.set(&policy_path, Value::Null)?;
                 let names = listed(
-                    assumed_values
-                        .iter()
-                        .map(|(assumed_path, _)| &assumed_path[path.len() + 1..]),
+                    assumed_values.iter().map(|(assumed_path, _)| &assumed_path[path.len() + 1..]),
                 );
                 remarks.push(format!(
                     "- {policy}: not exported until you set the assumed {names} ({call})"

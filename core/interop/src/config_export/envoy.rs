@@ -24,12 +24,7 @@ pub(super) const PRODUCT: Product = Product {
         "This configuration is for Envoy 1.36 and later (API v3). Omitted settings use Envoy's defaults.",
         "Each calling service has an Envoy listener that routes requests to upstream services by host name. Addresses and ports are placeholders.",
     ],
-    differences: &[
-        PROXY_DIFFERENCES,
-        EJECTION_DIFFERENCES,
-        DIFFERENCES,
-        BREAKER_DIFFERENCES,
-    ],
+    differences: &[PROXY_DIFFERENCES, EJECTION_DIFFERENCES, DIFFERENCES, BREAKER_DIFFERENCES],
     has_extension,
     write,
 };
@@ -48,10 +43,7 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
         |call| call.propagate,
         "propagate: Envoy sends the timeout in x-envoy-expected-rq-timeout-ms, and the callee must enforce it",
     ),
-    (
-        |call| call.cancel,
-        "cancel: Envoy always resets abandoned requests",
-    ),
+    (|call| call.cancel, "cancel: Envoy always resets abandoned requests"),
     (
         |call| call.breaker.is_some() && call.eject.is_some(),
         "breaker: no equivalent while eject is set, because both map to outlier detection; only eject is exported",
@@ -108,10 +100,7 @@ pub(super) const PROXY_DIFFERENCES: &[Difference] = &[
         |call| call.retry.tokens.is_some(),
         "retry.tokens: no equivalent; the proxy's own retry limit applies",
     ),
-    (
-        retries_local_rejections,
-        "retry.on: requests that the proxy itself rejects are not retried",
-    ),
+    (retries_local_rejections, "retry.on: requests that the proxy itself rejects are not retried"),
     (
         |call| retries_on(call, Failed::Timeout) && !retries_on(call, Failed::Refused),
         "retry.on: timeouts are retried with the reset condition, which also retries refused connections",
@@ -160,11 +149,7 @@ pub(super) fn connect_timeout(
 
 const DIFFERENCES: &[Difference] = &[
     (
-        |call| {
-            call.health_check
-                .as_ref()
-                .is_some_and(|check| check.endpoint.is_some())
-        },
+        |call| call.health_check.as_ref().is_some_and(|check| check.endpoint.is_some()),
         "health_check.endpoint: not exported; set the path of the health check",
     ),
     (
@@ -179,10 +164,7 @@ const DIFFERENCES: &[Difference] = &[
     ),
     (
         |call| {
-            let rate = call
-                .breaker
-                .as_ref()
-                .and_then(|breaker| breaker.rate.as_ref());
+            let rate = call.breaker.as_ref().and_then(|breaker| breaker.rate.as_ref());
             rate.is_some_and(|rate| rate.calls.is_some())
         },
         "breaker.rate.calls: no equivalent; failures are counted over the time window breaker.rate.window instead",
@@ -204,14 +186,8 @@ const DIFFERENCES: &[Difference] = &[
         has_adaptive_limit,
         "limit: no equivalent; the closest options are the adaptive_concurrency and admission_control filters",
     ),
-    (
-        has_sliding_window,
-        "limit: exported as a fixed window instead of a sliding window",
-    ),
-    (
-        has_rate_limit_queue,
-        "limit: calls over the rate limit are rejected instead of queued",
-    ),
+    (has_sliding_window, "limit: exported as a fixed window instead of a sliding window"),
+    (has_rate_limit_queue, "limit: calls over the rate limit are rejected instead of queued"),
     (
         |call| rate_limit_bucket(call).is_some() && is_retried(call),
         "limit: retries do not count against the rate limit",
@@ -239,55 +215,31 @@ fn write(calls: &[CallPolicies]) -> Export {
     let callers = calls.chunk_by(|previous, next| previous.caller == next.caller);
     let listeners: Yaml = callers.enumerate().map(listener).collect();
     let clusters: Yaml = calls.iter().map(cluster).collect();
-    let resources = Map::default()
-        .with("clusters", clusters)
-        .with("listeners", listeners);
+    let resources = Map::default().with("clusters", clusters).with("listeners", listeners);
     Export {
-        text: Map::default()
-            .with("static_resources", resources)
-            .yaml_text(),
+        text: Map::default().with("static_resources", resources).yaml_text(),
         notes: Vec::new(),
     }
 }
 
 fn cluster(policies: &CallPolicies) -> Map {
-    let CallPolicies {
-        export_name: name,
-        call,
-        ..
-    } = policies;
-    let (call_timeout, _) = if call.hedge.is_some() {
-        total_timeout(call)
-    } else {
-        single_attempt_timeout(call)
-    };
+    let CallPolicies { export_name: name, call, .. } = policies;
+    let (call_timeout, _) =
+        if call.hedge.is_some() { total_timeout(call) } else { single_attempt_timeout(call) };
     let (timeout, comment) = connect_timeout(policies, call_timeout);
     Map::default()
         .with("name", name.as_str())
         .with("type", "STRICT_DNS")
         .with("load_assignment", load_assignment(policies))
-        .with_comment(
-            "lb_policy",
-            policies.is_known("balance").then(|| lb_policy(call)),
-            "balance",
-        )
+        .with_comment("lb_policy", policies.is_known("balance").then(|| lb_policy(call)), "balance")
         .with_comment("connect_timeout", timeout.map(protobuf_duration), comment)
-        .with(
-            "circuit_breakers",
-            breaker_thresholds(call, policies.is_known("bulkhead")),
-        )
+        .with("circuit_breakers", breaker_thresholds(call, policies.is_known("bulkhead")))
         .with("health_checks", health_checks(call))
         .with("outlier_detection", outlier_detection(call))
         .with("common_lb_config", common_lb_config(call))
 }
 
-fn load_assignment(
-    CallPolicies {
-        export_name: name,
-        callee,
-        ..
-    }: &CallPolicies,
-) -> Value {
+fn load_assignment(CallPolicies { export_name: name, callee, .. }: &CallPolicies) -> Value {
     let address = json!({ "socket_address": { "address": callee, "port_value": 80 } });
     let endpoint = json!({ "endpoint": { "address": address } });
     json!({ "cluster_name": name, "endpoints": [{ "lb_endpoints": [endpoint] }] })
@@ -307,15 +259,9 @@ pub(super) fn lb_policy(call: &Call) -> &'static str {
 fn breaker_thresholds(call: &Call, overrides_defaults: bool) -> Map {
     let bulkhead = call.bulkhead.as_ref();
     let limits = [
-        (
-            "max_requests",
-            bulkhead.map(|bulkhead| (bulkhead.permits, "bulkhead.permits")),
-        ),
+        ("max_requests", bulkhead.map(|bulkhead| (bulkhead.permits, "bulkhead.permits"))),
         ("max_connections", max_connections(call)),
-        (
-            "max_pending_requests",
-            bulkhead.map(|bulkhead| (bulkhead.queue.max(1), QUEUE_COMMENT)),
-        ),
+        ("max_pending_requests", bulkhead.map(|bulkhead| (bulkhead.queue.max(1), QUEUE_COMMENT))),
     ];
     let thresholds = limits
         .into_iter()
@@ -326,17 +272,12 @@ fn breaker_thresholds(call: &Call, overrides_defaults: bool) -> Map {
         });
     let budget = retry_budget(call);
     let (max_retries, comment) = match call.retry.tokens {
-        Some(_) => (
-            3,
-            "Envoy's default limit, used because `retry.tokens` is not exported",
-        ),
+        Some(_) => (3, "Envoy's default limit, used because `retry.tokens` is not exported"),
         None => (u32::MAX, "no limit; Envoy's default is 3"),
     };
     let max_retries = (retry_count(call).is_some() && budget.is_empty()).then_some(max_retries);
     let thresholds =
-        thresholds
-            .with("retry_budget", budget)
-            .with_comment("max_retries", max_retries, comment);
+        thresholds.with("retry_budget", budget).with_comment("max_retries", max_retries, comment);
     singleton_list("thresholds", thresholds)
 }
 
@@ -346,17 +287,13 @@ pub(super) fn max_connections(call: &Call) -> Option<(u32, &'static str)> {
     let pool = pool.map(|pool| (pool.size, "connections.size"));
     let permits = call.bulkhead.as_ref().map(|bulkhead| bulkhead.permits);
     let permits = permits.map(|permits| (permits, "the same concurrency limit, for HTTP/1.1"));
-    pool.into_iter()
-        .chain(permits)
-        .min_by_key(|(limit, _)| *limit)
+    pool.into_iter().chain(permits).min_by_key(|(limit, _)| *limit)
 }
 
 /// The number of concurrent retries that a retry budget always allows, and its source.
 pub(super) fn min_retry_concurrency(call: &Call) -> (u32, &'static str) {
     let active = call.retry.active.as_ref();
-    active.map_or((3, "the default"), |active| {
-        (active.minimum, "retry.active.minimum")
-    })
+    active.map_or((3, "the default"), |active| (active.minimum, "retry.active.minimum"))
 }
 
 /// Builds `{ key: [map] }`, or an empty map if `map` is empty.
@@ -375,19 +312,14 @@ fn retry_budget(call: &Call) -> Map {
     let (ratio, comment) = match (&retry.active, &retry.budget, &call.hedge) {
         (Some(active), _, _) => (active.share, "retry.active.share"),
         (None, Some(budget), _) => (budget.ratio, "retry.budget.ratio"),
-        (None, None, Some(hedge)) if retry.tokens.is_none() => (
-            hedge.budget,
-            "hedge.budget: hedged requests count as retries",
-        ),
+        (None, None, Some(hedge)) if retry.tokens.is_none() => {
+            (hedge.budget, "hedge.budget: hedged requests count as retries")
+        }
         _ => return Map::default(),
     };
     let (minimum, source) = min_retry_concurrency(call);
     Map::default()
-        .with_comment(
-            "budget_percent",
-            json!({ "value": percent(ratio) }),
-            comment,
-        )
+        .with_comment("budget_percent", json!({ "value": percent(ratio) }), comment)
         .with_comment("min_retry_concurrency", minimum, source)
 }
 
@@ -411,10 +343,7 @@ fn listener((index, calls): (usize, &[CallPolicies])) -> Map {
     Map::default()
         .with("name", caller)
         .with("address", json!({ "socket_address": address }))
-        .with(
-            "filter_chains",
-            Yaml::List(vec![singleton_list("filters", filter)]),
-        )
+        .with("filter_chains", Yaml::List(vec![singleton_list("filters", filter)]))
 }
 
 /// A listener's HTTP filters: the rate limiter, if needed, and the router.
@@ -425,14 +354,8 @@ fn http_filters(calls: &[CallPolicies]) -> Value {
         "name": "envoy.filters.http.local_ratelimit",
         "typed_config": { "@type": RATE_LIMIT_FILTER, "stat_prefix": "limit" }
     });
-    let has_rate_limit = calls
-        .iter()
-        .any(|policies| rate_limit_bucket(&policies.call).is_some());
-    has_rate_limit
-        .then_some(limiter)
-        .into_iter()
-        .chain([router])
-        .collect()
+    let has_rate_limit = calls.iter().any(|policies| rate_limit_bucket(&policies.call).is_some());
+    has_rate_limit.then_some(limiter).into_iter().chain([router]).collect()
 }
 
 fn virtual_host(policies: &CallPolicies) -> Map {
@@ -447,11 +370,7 @@ fn virtual_host(policies: &CallPolicies) -> Map {
 }
 
 fn route(policies: &CallPolicies) -> Map {
-    let CallPolicies {
-        export_name: name,
-        call,
-        ..
-    } = policies;
+    let CallPolicies { export_name: name, call, .. } = policies;
     let (timeout, comment) = match total_timeout(call) {
         (None, _) => (
             policies.is_known("deadline").then_some(Span::ZERO),
@@ -488,27 +407,16 @@ fn retry_policy(call: &Call) -> Map {
         .with_comment("num_retries", retries, comment)
         .with_comment("retry_on", retry_on, "retry.on")
         .with("retriable_status_codes", statuses)
-        .with_comment(
-            "per_try_timeout",
-            per_try_timeout.map(protobuf_duration),
-            timeout_source,
-        )
+        .with_comment("per_try_timeout", per_try_timeout.map(protobuf_duration), timeout_source)
         .with_comment(
             "retry_host_predicate",
             avoids_tried_hosts.then_some(previous_hosts),
             "retry.host: each new attempt avoids the instances already tried",
         )
-        .with(
-            "host_selection_retry_max_attempts",
-            avoids_tried_hosts.then_some(10),
-        )
+        .with("host_selection_retry_max_attempts", avoids_tried_hosts.then_some(10))
         .with("retry_back_off", backoff_config(call))
         .with("rate_limited_retry_back_off", retry_after_config(call))
-        .with_comment(
-            "retriable_request_headers",
-            read_only_headers(call),
-            "retry.idempotent_only",
-        )
+        .with_comment("retriable_request_headers", read_only_headers(call), "retry.idempotent_only")
 }
 
 pub(super) fn avoids_failed_host(call: &Call) -> bool {
@@ -543,11 +451,9 @@ fn backoff_config(call: &Call) -> Map {
     let (base, cap) = (call.retry.base.min(call.retry.cap), call.retry.cap);
     let (base, cap, comment) = match (is_retried(call), has_exponential_backoff(call)) {
         (false, _) => return Map::default(),
-        (true, true) if call.retry.factor == 1.0 => (
-            base,
-            base,
-            "retry.base, retry.backoff, retry.factor: a constant backoff",
-        ),
+        (true, true) if call.retry.factor == 1.0 => {
+            (base, base, "retry.base, retry.backoff, retry.factor: a constant backoff")
+        }
         (true, true) => (base, cap, "retry.base, retry.backoff"),
         (true, false) => (
             MIN_RETRY_DELAY,
@@ -555,9 +461,11 @@ fn backoff_config(call: &Call) -> Map {
             "retry.backoff: the shortest backoff that Envoy allows",
         ),
     };
-    Map::default()
-        .with_comment("base_interval", protobuf_duration(base), comment)
-        .with_comment("max_interval", protobuf_duration(cap), "retry.cap")
+    Map::default().with_comment("base_interval", protobuf_duration(base), comment).with_comment(
+        "max_interval",
+        protobuf_duration(cap),
+        "retry.cap",
+    )
 }
 
 fn retry_after_config(call: &Call) -> Map {

@@ -30,28 +30,15 @@ const DIFFERENCES: &[Difference] = &[
         "timeout: gRPC has no per-attempt timeout; the exported timeout is the call's deadline, or else the total time of all attempts",
     ),
     (
-        |call| {
-            total_timeout(call)
-                .0
-                .is_some_and(|timeout| timeout <= Span::from_millis(1000))
-        },
+        |call| total_timeout(call).0.is_some_and(|timeout| timeout <= Span::from_millis(1000)),
         "timeout, deadline: Python's grpcio fails every call if the service config's timeout is 1 s or less (grpc/grpc#34547); pass the timeout to each call instead",
     ),
     (
-        |call| {
-            total_timeout(call)
-                .0
-                .is_some_and(|timeout| timeout > Span::from_millis(1000))
-        },
+        |call| total_timeout(call).0.is_some_and(|timeout| timeout > Span::from_millis(1000)),
         "timeout, deadline: Python's grpcio ends calls up to 1 s before the service config's timeout (grpc/grpc#34547)",
     ),
     (
-        |call| {
-            matches!(
-                call.balance,
-                Balance::TwoChoices | Balance::LeastOutstanding
-            )
-        },
+        |call| matches!(call.balance, Balance::TwoChoices | Balance::LeastOutstanding),
         "balance: clients without least_request_experimental, such as Python's grpcio, fall back to round robin",
     ),
     (
@@ -62,14 +49,8 @@ const DIFFERENCES: &[Difference] = &[
         super::policies::may_back_off_past_deadline,
         "retry.wait_for_deadline: always on; gRPC starts a backoff even if it outlasts the deadline",
     ),
-    (
-        |call| call.propagate,
-        "propagate: gRPC always propagates the deadline",
-    ),
-    (
-        |call| call.cancel,
-        "cancel: gRPC always propagates cancellation to the callee",
-    ),
+    (|call| call.propagate, "propagate: gRPC always propagates the deadline"),
+    (|call| call.cancel, "cancel: gRPC always propagates cancellation to the callee"),
     (
         |call| call.retry.attempts > MAX_ATTEMPTS,
         "retry.attempts: capped at 5 unless the channel raises the limit",
@@ -111,14 +92,8 @@ const DIFFERENCES: &[Difference] = &[
         "reconnect: a channel always skips broken connections and reconnects with backoff; set reconnect to simulate that",
     ),
     TIED_HEDGING,
-    (
-        |call| call.hedge.is_some(),
-        "hedge: not all gRPC implementations support hedging",
-    ),
-    (
-        |call| call.hedge.is_some(),
-        "hedge.quantile, hedge.budget: no equivalent",
-    ),
+    (|call| call.hedge.is_some(), "hedge: not all gRPC implementations support hedging"),
+    (|call| call.hedge.is_some(), "hedge.quantile, hedge.budget: no equivalent"),
     (
         |call| call.hedge.is_some() && is_retried(call),
         "retry: no equivalent; gRPC cannot combine retries with hedging",
@@ -133,10 +108,7 @@ const DIFFERENCES: &[Difference] = &[
         |call| call.fallback != Fallback::None,
         "fallback: no equivalent; implement the fallback in the caller's code",
     ),
-    (
-        |call| call.balance == Balance::Random,
-        "balance: exported as round robin instead of random",
-    ),
+    (|call| call.balance == Balance::Random, "balance: exported as round robin instead of random"),
     (
         |call| call.balance == Balance::Nearest,
         "balance: exported as round robin instead of nearest instance first",
@@ -154,10 +126,7 @@ fn write(calls: &[CallPolicies]) -> Export {
     let channels = calls.iter().fold(Map::default(), |channels, policies| {
         channels.with(&policies.call_name, service_config(policies))
     });
-    Export {
-        text: format!("{:#}\n", channels.json_value()),
-        notes: channels.comments(""),
-    }
+    Export { text: format!("{:#}\n", channels.json_value()), notes: channels.comments("") }
 }
 
 fn service_config(policies: &CallPolicies) -> Map {
@@ -176,9 +145,11 @@ fn retry_throttling(call: &Call) -> Map {
     let Some(tokens) = &call.retry.tokens else {
         return Map::default();
     };
-    Map::default()
-        .with_comment("maxTokens", tokens.most, "retry.tokens.most")
-        .with_comment("tokenRatio", tokens.ratio, "retry.tokens.ratio")
+    Map::default().with_comment("maxTokens", tokens.most, "retry.tokens.most").with_comment(
+        "tokenRatio",
+        tokens.ratio,
+        "retry.tokens.ratio",
+    )
 }
 
 /// Load-balancing policies in order of preference. A client uses the first that it supports.
@@ -214,23 +185,20 @@ fn method_config(call: &Call) -> Map {
 fn total_timeout(call: &Call) -> (Option<Span>, &'static str) {
     let multiply_by_attempts = |timeout| timeout * u64::from(call.retry.attempts);
     match call.deadline {
-        None if is_retried(call) => (
-            call.timeout.map(multiply_by_attempts),
-            "total timeout for all retry.attempts",
-        ),
+        None if is_retried(call) => {
+            (call.timeout.map(multiply_by_attempts), "total timeout for all retry.attempts")
+        }
         Some(deadline) if is_retried(call) => (Some(deadline), "deadline"),
         _ => single_attempt_timeout(call),
     }
 }
 
 fn hedging_policy(hedge: &Hedge) -> Map {
-    Map::default()
-        .with_comment("maxAttempts", 2, "hedge")
-        .with_comment(
-            "hedgingDelay",
-            protobuf_duration(hedge.after),
-            "hedge.after",
-        )
+    Map::default().with_comment("maxAttempts", 2, "hedge").with_comment(
+        "hedgingDelay",
+        protobuf_duration(hedge.after),
+        "hedge.after",
+    )
 }
 
 fn retry_policy(call: &Call) -> Map {
@@ -263,13 +231,7 @@ fn backoff_config(call: &Call) -> Map {
 
 /// The retryable status codes.
 fn retryable_codes(call: &Call) -> Vec<&'static str> {
-    let codes: BTreeSet<_> = call
-        .retry
-        .on
-        .iter()
-        .copied()
-        .filter_map(status_code)
-        .collect();
+    let codes: BTreeSet<_> = call.retry.on.iter().copied().filter_map(status_code).collect();
     codes.into_iter().collect()
 }
 

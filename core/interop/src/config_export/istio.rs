@@ -27,12 +27,7 @@ pub(super) const PRODUCT: Product = Product {
         "This configuration is for Istio 1.27 and later (networking.istio.io/v1). Omitted settings use Istio's defaults.",
         "The resources select workloads by their `app` label, and assume that all services are in the same namespace.",
     ],
-    differences: &[
-        PROXY_DIFFERENCES,
-        EJECTION_DIFFERENCES,
-        DIFFERENCES,
-        BREAKER_DIFFERENCES,
-    ],
+    differences: &[PROXY_DIFFERENCES, EJECTION_DIFFERENCES, DIFFERENCES, BREAKER_DIFFERENCES],
     has_extension,
     write,
 };
@@ -63,10 +58,7 @@ const DIFFERENCES: &[Difference] = &[
         "health_check: no equivalent; use a Kubernetes readiness probe",
     ),
     (|call| call.hedge.is_some(), "hedge: no equivalent"),
-    (
-        |call| call.limit.is_some(),
-        "limit: no equivalent in these resources; use an EnvoyFilter",
-    ),
+    (|call| call.limit.is_some(), "limit: no equivalent in these resources; use an EnvoyFilter"),
     (
         has_exponential_backoff,
         "retry.cap: no equivalent; the maximum backoff is ten times retry.base",
@@ -79,31 +71,18 @@ const DIFFERENCES: &[Difference] = &[
 ];
 
 fn trips_on_failure_rate(call: &Call) -> bool {
-    call.breaker
-        .as_ref()
-        .is_some_and(|breaker| breaker.rate.is_some())
+    call.breaker.as_ref().is_some_and(|breaker| breaker.rate.is_some())
 }
 
 fn write(all_calls: &[CallPolicies]) -> Export {
     let mut calls_by_callee: BTreeMap<&str, Vec<&CallPolicies>> = BTreeMap::new();
     for policies in all_calls {
-        calls_by_callee
-            .entry(&policies.callee)
-            .or_default()
-            .push(policies);
+        calls_by_callee.entry(&policies.callee).or_default().push(policies);
     }
-    let services = calls_by_callee
-        .iter()
-        .map(|(callee, calls)| virtual_service(callee, calls));
-    let resources = all_calls
-        .iter()
-        .filter_map(destination_rule)
-        .chain(services);
+    let services = calls_by_callee.iter().map(|(callee, calls)| virtual_service(callee, calls));
+    let resources = all_calls.iter().filter_map(destination_rule).chain(services);
     let texts: Vec<_> = resources.map(|resource| resource.yaml_text()).collect();
-    Export {
-        text: texts.join("---\n"),
-        notes: Vec::new(),
-    }
+    Export { text: texts.join("---\n"), notes: Vec::new() }
 }
 
 fn resource(kind: &str, name: &str, spec: Map) -> Map {
@@ -153,11 +132,7 @@ fn connection_pool(policies: &CallPolicies) -> Map {
     };
     let (timeout, timeout_comment) = connect_timeout(policies, single_attempt_timeout(call).0);
     let tcp = Map::default()
-        .with_comment(
-            "connectTimeout",
-            timeout.map(format_duration),
-            timeout_comment,
-        )
+        .with_comment("connectTimeout", timeout.map(format_duration), timeout_comment)
         .with_comment("maxConnections", connections, source.unwrap_or_default());
     let http = Map::default()
         .with_comment("http2MaxRequests", permits, "bulkhead.permits")
@@ -173,21 +148,14 @@ fn max_ejection_percent(eject: &Eject, replicas: Option<u64>) -> (u64, &'static 
         .filter(|count| *count > 1 && eject.always_one)
         .map(|count| 100_u64.div_ceil(count))
     {
-        Some(per_instance) if per_instance > configured_percent => (
-            per_instance,
-            "eject.most, raised so that one instance can be ejected",
-        ),
+        Some(per_instance) if per_instance > configured_percent => {
+            (per_instance, "eject.most, raised so that one instance can be ejected")
+        }
         _ => (configured_percent, "eject.most"),
     }
 }
 
-fn outlier_detection(
-    CallPolicies {
-        call,
-        callee_replicas: replicas,
-        ..
-    }: &CallPolicies,
-) -> Map {
+fn outlier_detection(CallPolicies { call, callee_replicas: replicas, .. }: &CallPolicies) -> Map {
     if let Some(eject) = &call.eject {
         let (max_percent, comment) = max_ejection_percent(eject, *replicas);
         let (interval, interval_source) = sweep_interval(eject);
@@ -200,34 +168,18 @@ fn outlier_detection(
                 .with_comment("consecutive5xxErrors", 0, "eject.on")
         };
         return threshold
-            .with_comment(
-                "baseEjectionTime",
-                format_duration(eject.lasts),
-                "eject.lasts",
-            )
+            .with_comment("baseEjectionTime", format_duration(eject.lasts), "eject.lasts")
             .with_comment("interval", format_duration(interval), interval_source)
             .with_comment("minHealthPercent", panic_percent as u32, panic_source)
             .with_comment("maxEjectionPercent", max_percent, comment);
     }
-    let Some(breaker) = call
-        .breaker
-        .as_ref()
-        .filter(|breaker| breaker.rate.is_none())
-    else {
+    let Some(breaker) = call.breaker.as_ref().filter(|breaker| breaker.rate.is_none()) else {
         return Map::default();
     };
     Map::default()
         .with_comment("consecutive5xxErrors", breaker.failures, "breaker.failures")
-        .with_comment(
-            "interval",
-            format_duration(expiry_interval(breaker.open)),
-            EXPIRY_COMMENT,
-        )
-        .with_comment(
-            "baseEjectionTime",
-            format_duration(breaker.open),
-            "breaker.open",
-        )
+        .with_comment("interval", format_duration(expiry_interval(breaker.open)), EXPIRY_COMMENT)
+        .with_comment("baseEjectionTime", format_duration(breaker.open), "breaker.open")
         .with("maxEjectionPercent", 100)
 }
 
@@ -239,15 +191,14 @@ fn retry_budget(call: &Call) -> Map {
         (None, None) => return Map::default(),
     };
     let (minimum, source) = match min_retry_concurrency(call) {
-        (0, _) => (
-            1,
-            "retry.active.minimum; must be at least 1, because Istio reads 0 as 3",
-        ),
+        (0, _) => (1, "retry.active.minimum; must be at least 1, because Istio reads 0 as 3"),
         other => other,
     };
-    Map::default()
-        .with_comment("percent", percent(ratio), comment)
-        .with_comment("minRetryConcurrency", minimum, source)
+    Map::default().with_comment("percent", percent(ratio), comment).with_comment(
+        "minRetryConcurrency",
+        minimum,
+        source,
+    )
 }
 
 fn virtual_service(callee: &str, calls: &[&CallPolicies]) -> Map {
@@ -256,15 +207,11 @@ fn virtual_service(callee: &str, calls: &[&CallPolicies]) -> Map {
         destination(callee),
         "default route for callers without policies",
     );
-    let is_imported = calls
-        .iter()
-        .any(|policies| policies.assumed_defaults.is_some());
+    let is_imported = calls.iter().any(|policies| policies.assumed_defaults.is_some());
     let default_route = default_route.with("retries", retry_policy(&Call::default(), !is_imported));
     let routes = calls.iter().map(|policies| route(policies));
     let routes: Yaml = routes.chain([default_route]).collect();
-    let spec = Map::default()
-        .with("hosts", json!([callee]))
-        .with("http", routes);
+    let spec = Map::default().with("hosts", json!([callee])).with("http", routes);
     resource("VirtualService", callee, spec)
 }
 
@@ -296,17 +243,9 @@ fn retry_policy(call: &Call, overrides_default: bool) -> Map {
     let base = Some(retry.base).filter(|_| has_exponential_backoff(call));
     let base = format_duration(base.unwrap_or(Span::ZERO));
     Map::default()
-        .with_comment(
-            "attempts",
-            retry.attempts - 1,
-            "retry.attempts, excluding the first attempt",
-        )
+        .with_comment("attempts", retry.attempts - 1, "retry.attempts, excluding the first attempt")
         .with_comment("retryOn", conditions_and_statuses(call), "retry.on")
-        .with_comment(
-            "perTryTimeout",
-            call.timeout.map(format_duration),
-            "timeout",
-        )
+        .with_comment("perTryTimeout", call.timeout.map(format_duration), "timeout")
         .with_comment("backoff", base, "retry.base, retry.backoff")
         .with_comment(
             "retryIgnorePreviousHosts",
@@ -316,9 +255,7 @@ fn retry_policy(call: &Call, overrides_default: bool) -> Map {
 }
 
 fn conditions_and_statuses(call: &Call) -> String {
-    let statuses = retryable_statuses(call)
-        .into_iter()
-        .map(|status| status.to_string());
+    let statuses = retryable_statuses(call).into_iter().map(|status| status.to_string());
     let conditions = retry_conditions(call).into_iter().map(str::to_owned);
     conditions.chain(statuses).collect::<Vec<_>>().join(",")
 }

@@ -24,10 +24,7 @@ fn a_constant_backoff_stays_constant() {
     let call = json!({ "retry": { "attempts": 3, "backoff": "exponential", "base": "40ms", "factor": 1 } });
     for format in [Format::Resilience4j, Format::Polly] {
         let retry = &round_trip(&call, format)["retry"];
-        assert_eq!(
-            (&retry["base"], &retry["factor"]),
-            (&json!("40ms"), &json!(1.0))
-        );
+        assert_eq!((&retry["base"], &retry["factor"]), (&json!("40ms"), &json!(1.0)));
     }
 }
 
@@ -47,10 +44,9 @@ fn a_count_window_is_kept_or_reported() {
 fn exported_labs_import_without_notes() {
     let mut import_count = 0;
     for preset in presets::all() {
-        for (format, marker) in [
-            (Format::Resilience4j, "instances:"),
-            (Format::Polly, "TryAddBuilder"),
-        ] {
+        for (format, marker) in
+            [(Format::Resilience4j, "instances:"), (Format::Polly, "TryAddBuilder")]
+        {
             let text = export(&preset.document(), format).unwrap().text;
             if text.contains(marker) {
                 let notes = import(&text, format).unwrap().notes;

@@ -56,19 +56,11 @@ type Difference = (fn(&Call) -> bool, &'static str);
 /// Circuit breaker settings that no product supports.
 const BREAKER_DIFFERENCES: &[Difference] = &[
     (
-        |call| {
-            call.breaker
-                .as_ref()
-                .is_some_and(|breaker| breaker.growth > 1.0)
-        },
+        |call| call.breaker.as_ref().is_some_and(|breaker| breaker.growth > 1.0),
         "breaker.growth, breaker.longest: not exported; the breaker always stays open for the same duration",
     ),
     (
-        |call| {
-            call.breaker
-                .as_ref()
-                .is_some_and(|breaker| breaker.failed_probes > 1)
-        },
+        |call| call.breaker.as_ref().is_some_and(|breaker| breaker.failed_probes > 1),
         "breaker.failed_probes: not exported",
     ),
 ];
@@ -92,10 +84,7 @@ const COMMON_DIFFERENCES: &[Difference] = &[
         |call| call.discovery.is_some(),
         "discovery: no equivalent; configure service discovery separately",
     ),
-    (
-        |call| call.dns.is_some(),
-        "dns: no equivalent; set the TTL on the DNS record",
-    ),
+    (|call| call.dns.is_some(), "dns: no equivalent; set the TTL on the DNS record"),
     (
         |call| call.reconnect.is_some(),
         "reconnect: no equivalent in this file; gRPC channels reconnect with backoff by default",
@@ -116,10 +105,7 @@ const COMMON_DIFFERENCES: &[Difference] = &[
 
 /// Differences of in-process libraries, which see neither connections nor the callee's instances.
 const IN_PROCESS_DIFFERENCES: &[Difference] = &[
-    (
-        |call| call.eject.is_some(),
-        "eject: no equivalent; configure outlier detection in a proxy",
-    ),
+    (|call| call.eject.is_some(), "eject: no equivalent; configure outlier detection in a proxy"),
     (
         |call| call.health_check.is_some(),
         "health_check: no equivalent; configure active health checks in a proxy",
@@ -177,29 +163,20 @@ pub fn export_selected(
     let (exportable_document, omission_remarks) = assumed::remove_policies(document, is_selected)?;
     let mut calls = policies::of_scenario(&*exportable_document.scenario()?);
     calls.retain(|policies| is_selected(&policies.call_name));
-    for policies in calls
-        .iter_mut()
-        .filter(|_| exportable_document.has_provenance())
-    {
+    for policies in calls.iter_mut().filter(|_| exportable_document.has_provenance()) {
         let is_unknown = |key: &&str| {
             let path = format!("calls.{}.{key}", policies.call_name);
             exportable_document.get(&path).is_none() && exportable_document.is_assumed(&path)
         };
-        policies.assumed_defaults = Some(
-            ALWAYS_EXPORTED_POLICIES
-                .into_iter()
-                .filter(is_unknown)
-                .collect(),
-        );
+        policies.assumed_defaults =
+            Some(ALWAYS_EXPORTED_POLICIES.into_iter().filter(is_unknown).collect());
     }
     Ok(format.product().export(&calls, omission_remarks))
 }
 
 /// Exports the policies (timeouts, retries and so on) of one call in `format`.
 pub fn export_call(call_name: &str, call: &Call, format: Format) -> Export {
-    format
-        .product()
-        .export(&policies::of_call(call_name, call), Vec::new())
+    format.product().export(&policies::of_call(call_name, call), Vec::new())
 }
 
 impl Format {
@@ -250,10 +227,7 @@ impl Product {
         let Export { text, notes } = (self.write)(calls);
         let Some(comment_prefix) = self.comment_prefix else {
             remarks.extend(notes);
-            return Export {
-                text,
-                notes: remarks,
-            };
+            return Export { text, notes: remarks };
         };
         let to_comment = |line: &String| format!("{comment_prefix} {line}\n");
         let text = remarks.iter().map(to_comment).collect::<String>() + &text;
@@ -265,23 +239,14 @@ impl Product {
         if calls.is_empty() {
             return vec![NO_POLICIES_NOTE.to_owned()];
         }
-        let mut remarks: Vec<_> = self
-            .header_lines
-            .iter()
-            .map(|line| (*line).to_owned())
-            .collect();
+        let mut remarks: Vec<_> = self.header_lines.iter().map(|line| (*line).to_owned()).collect();
         let differences = self.differences.iter().copied().flatten();
         let differences = differences.chain(COMMON_DIFFERENCES);
         let extension_remarks = calls.iter().filter_map(|policies| {
             let mut paths = policies.extension_paths.clone();
             paths.retain(|path| !(self.has_extension)(&policies.call, path));
-            (!paths.is_empty()).then(|| {
-                format!(
-                    "- {}: not exported ({})",
-                    paths.join(", "),
-                    policies.call_name
-                )
-            })
+            (!paths.is_empty())
+                .then(|| format!("- {}: not exported ({})", paths.join(", "), policies.call_name))
         });
         let mut sentences = differences
             .filter_map(|difference| describe_difference(difference, calls))

@@ -42,9 +42,7 @@ fn counts_other_failures(eject: &Eject) -> bool {
     let is_supported =
         |failure: &Failed| GATEWAY_FAILURES.contains(failure) || *failure == Failed::Error;
     !eject.on.iter().all(is_supported)
-        || !GATEWAY_FAILURES
-            .iter()
-            .all(|failure| eject.on.contains(failure))
+        || !GATEWAY_FAILURES.iter().all(|failure| eject.on.contains(failure))
 }
 
 /// Whether outlier detection counts HTTP 500 as a failure, in addition to gateway errors.
@@ -64,10 +62,7 @@ pub(super) fn panic_threshold(eject: &Eject) -> (f64, &'static str) {
 pub(super) fn sweep_interval(eject: &Eject) -> (Span, &'static str) {
     match eject.interval {
         Some(interval) => (interval, "eject.interval"),
-        None => (
-            expiry_interval(eject.lasts.min(eject.longest)),
-            EXPIRY_COMMENT,
-        ),
+        None => (expiry_interval(eject.lasts.min(eject.longest)), EXPIRY_COMMENT),
     }
 }
 
@@ -75,24 +70,15 @@ pub(super) fn sweep_interval(eject: &Eject) -> (Span, &'static str) {
 pub(super) fn common_lb_config(call: &Call) -> Map {
     let (panic_percent, comment) = match (&call.eject, &call.breaker, &call.health_check) {
         (Some(eject), ..) => panic_threshold(eject),
-        (None, Some(_), _) => (
-            0.0,
-            "breaker: disables panic mode, so calls fail fast when all instances are ejected",
-        ),
+        (None, Some(_), _) => {
+            (0.0, "breaker: disables panic mode, so calls fail fast when all instances are ejected")
+        }
         (None, None, Some(check)) => (percent(check.panic), "health_check.panic"),
         (None, None, None) => return Map::default(),
     };
     Map::default()
-        .with_comment(
-            "healthy_panic_threshold",
-            json!({ "value": panic_percent }),
-            comment,
-        )
-        .with_comment(
-            "update_merge_window",
-            "0s",
-            "ejections take effect immediately",
-        )
+        .with_comment("healthy_panic_threshold", json!({ "value": panic_percent }), comment)
+        .with_comment("update_merge_window", "0s", "ejections take effect immediately")
 }
 
 /// Whether the health check and outlier detection have different panic thresholds.
@@ -112,11 +98,7 @@ pub(super) fn health_checks(call: &Call) -> Yaml {
         };
         let timeout = protobuf_duration(check.check_timeout.unwrap_or(check.interval));
         Map::default()
-            .with_comment(
-                "interval",
-                protobuf_duration(check.interval),
-                "health_check.interval",
-            )
+            .with_comment("interval", protobuf_duration(check.interval), "health_check.interval")
             .with("no_traffic_interval", protobuf_duration(check.interval))
             .with_comment("timeout", timeout, "health_check.check_timeout")
             .with_comment("healthy_threshold", check.rise, "health_check.rise")
@@ -131,11 +113,7 @@ fn ejection_config(eject: &Eject) -> Map {
         Map::default().with_comment("consecutive_5xx", eject.failures, "eject.failures")
     } else {
         Map::default()
-            .with_comment(
-                "consecutive_gateway_failure",
-                eject.failures,
-                "eject.failures",
-            )
+            .with_comment("consecutive_gateway_failure", eject.failures, "eject.failures")
             .with_comment("enforcing_consecutive_gateway_failure", 100, "eject.on")
             .with("enforcing_consecutive_5xx", 0)
     };
@@ -143,35 +121,16 @@ fn ejection_config(eject: &Eject) -> Map {
     let base_ejection_time = eject.lasts.min(eject.longest);
     let (interval, comment) = sweep_interval(eject);
     threshold
-        .with_comment(
-            "base_ejection_time",
-            protobuf_duration(base_ejection_time),
-            "eject.lasts",
-        )
-        .with_comment(
-            "max_ejection_time",
-            protobuf_duration(eject.longest),
-            "eject.longest",
-        )
-        .with_comment(
-            "max_ejection_percent",
-            percent(eject.most) as u32,
-            "eject.most",
-        )
-        .with_comment(
-            "always_eject_one_host",
-            eject.always_one,
-            "eject.always_one",
-        )
+        .with_comment("base_ejection_time", protobuf_duration(base_ejection_time), "eject.lasts")
+        .with_comment("max_ejection_time", protobuf_duration(eject.longest), "eject.longest")
+        .with_comment("max_ejection_percent", percent(eject.most) as u32, "eject.most")
+        .with_comment("always_eject_one_host", eject.always_one, "eject.always_one")
         .with_comment("interval", protobuf_duration(interval), comment)
 }
 
 pub(super) fn outlier_detection(call: &Call) -> Map {
-    let no_success_rate = Map::default().with_comment(
-        "enforcing_success_rate",
-        0,
-        "disables success rate ejection",
-    );
+    let no_success_rate =
+        Map::default().with_comment("enforcing_success_rate", 0, "disables success rate ejection");
     if let Some(eject) = &call.eject {
         return ejection_config(eject).with_entries(no_success_rate);
     }
@@ -203,21 +162,9 @@ fn trip_condition(call: &Call) -> Map {
         .with("enforcing_consecutive_5xx", 0)
         .with("enforcing_failure_percentage", 100)
         .with("failure_percentage_minimum_hosts", 1)
-        .with_comment(
-            "failure_percentage_threshold",
-            failure_percent,
-            "breaker.rate.failures",
-        )
-        .with_comment(
-            "failure_percentage_request_volume",
-            min_requests,
-            "breaker.rate.minimum",
-        )
-        .with_comment(
-            "interval",
-            protobuf_duration(rate.window),
-            "breaker.rate.window",
-        )
+        .with_comment("failure_percentage_threshold", failure_percent, "breaker.rate.failures")
+        .with_comment("failure_percentage_request_volume", min_requests, "breaker.rate.minimum")
+        .with_comment("interval", protobuf_duration(rate.window), "breaker.rate.window")
 }
 
 /// The comment exported next to an [`expiry_interval`].

@@ -33,9 +33,7 @@ pub(super) struct CallPolicies {
 impl CallPolicies {
     /// False if the policy's default is only assumed, and so must not override the product's.
     pub(super) fn is_known(&self, policy: &str) -> bool {
-        self.assumed_defaults
-            .as_ref()
-            .is_none_or(|unknown| !unknown.contains(&policy))
+        self.assumed_defaults.as_ref().is_none_or(|unknown| !unknown.contains(&policy))
     }
 }
 
@@ -89,18 +87,12 @@ fn named_policies<'a>(
 
 /// The call without disabled policies and without message sizes, which are not policies.
 fn effective_policies(call: &Call) -> Call {
-    let Call {
-        request_size,
-        response_size,
-        ..
-    } = Call::default();
+    let Call { request_size, response_size, .. } = Call::default();
     let is_retried = call.retry.attempts > 1 && !call.retry.on.is_empty();
     let call = call.clone();
     Call {
         breaker: call.breaker.filter(|breaker| breaker.enabled),
-        retry: Some(call.retry)
-            .filter(|_| is_retried)
-            .unwrap_or_else(Retry::none),
+        retry: Some(call.retry).filter(|_| is_retried).unwrap_or_else(Retry::none),
         request_size,
         response_size,
         ..call
@@ -113,14 +105,7 @@ fn assign_host_names<'a>(names: &[&'a str]) -> BTreeMap<&'a str, String> {
     let to_host_name = |name: &str| {
         let host_name = name.replace('_', "-");
         let host_name = host_name.trim_matches('-');
-        unique_name(
-            if host_name.is_empty() {
-                "node"
-            } else {
-                host_name
-            },
-            &mut used_names,
-        )
+        unique_name(if host_name.is_empty() { "node" } else { host_name }, &mut used_names)
     };
     let hosts: Vec<_> = names.iter().copied().map(to_host_name).collect();
     names.iter().copied().zip(hosts).collect()
@@ -146,15 +131,8 @@ pub(super) fn has_exponential_backoff(call: &Call) -> bool {
 
 /// True if rejections by the caller's own breaker, bulkhead or pool are retried.
 pub(super) fn retries_local_rejections(call: &Call) -> bool {
-    let local_rejections = [
-        Failed::BreakerOpen,
-        Failed::BulkheadFull,
-        Failed::NoConnection,
-    ];
-    is_retried(call)
-        && local_rejections
-            .iter()
-            .any(|failure| call.retry.on.contains(failure))
+    let local_rejections = [Failed::BreakerOpen, Failed::BulkheadFull, Failed::NoConnection];
+    is_retried(call) && local_rejections.iter().any(|failure| call.retry.on.contains(failure))
 }
 
 /// True if a retry honours the `Retry-After` of a rate-limited response.
@@ -164,9 +142,7 @@ pub(super) fn honours_retry_after(call: &Call) -> bool {
 
 /// True if the circuit breaker counts slow calls.
 pub(super) fn counts_slow_calls(call: &Call) -> bool {
-    call.breaker
-        .as_ref()
-        .is_some_and(|breaker| breaker.slow.is_some())
+    call.breaker.as_ref().is_some_and(|breaker| breaker.slow.is_some())
 }
 
 /// True if a half-open breaker needs several successful probes, or allows concurrent probes.
@@ -177,18 +153,15 @@ pub(super) fn has_multiple_probes(call: &Call) -> bool {
 
 /// True if attempts may wait for a permit.
 pub(super) fn has_bulkhead_queue(call: &Call) -> bool {
-    call.bulkhead
-        .as_ref()
-        .is_some_and(|bulkhead| bulkhead.queue > 0)
+    call.bulkhead.as_ref().is_some_and(|bulkhead| bulkhead.queue > 0)
 }
 
 /// The timeout of a call without retries, and the policies that it comes from.
 pub(super) fn single_attempt_timeout(call: &Call) -> (Option<Span>, &'static str) {
     match (call.timeout, call.deadline) {
-        (Some(timeout), Some(deadline)) => (
-            Some(timeout.min(deadline)),
-            "the shorter of timeout and deadline",
-        ),
+        (Some(timeout), Some(deadline)) => {
+            (Some(timeout.min(deadline)), "the shorter of timeout and deadline")
+        }
         (None, Some(deadline)) => (Some(deadline), "deadline"),
         (timeout, None) => (timeout, "timeout"),
     }
@@ -196,31 +169,17 @@ pub(super) fn single_attempt_timeout(call: &Call) -> (Option<Span>, &'static str
 
 /// The timeout for all attempts together, and the policies that it comes from.
 pub(super) fn total_timeout(call: &Call) -> (Option<Span>, &'static str) {
-    if is_retried(call) {
-        (call.deadline, "deadline")
-    } else {
-        single_attempt_timeout(call)
-    }
+    if is_retried(call) { (call.deadline, "deadline") } else { single_attempt_timeout(call) }
 }
 
 /// The per-attempt timeout, and the policies that it comes from.
 pub(super) fn per_attempt_timeout(call: &Call) -> (Option<Span>, &'static str) {
-    if is_retried(call) {
-        (call.timeout, "timeout")
-    } else {
-        single_attempt_timeout(call)
-    }
+    if is_retried(call) { (call.timeout, "timeout") } else { single_attempt_timeout(call) }
 }
 
 /// The retryable HTTP statuses, in ascending order.
 pub(super) fn retryable_statuses(call: &Call) -> Vec<u16> {
-    let statuses: BTreeSet<_> = call
-        .retry
-        .on
-        .iter()
-        .copied()
-        .filter_map(http_status)
-        .collect();
+    let statuses: BTreeSet<_> = call.retry.on.iter().copied().filter_map(http_status).collect();
     statuses.into_iter().collect()
 }
 
@@ -273,9 +232,9 @@ pub(super) fn rate_limit_bucket(call: &Call) -> Option<Bucket> {
             Some(token_bucket(limit.burst, 1, 1.0 / limit.rate.0, queue))
         }
         Limit::LeakyBucket(limit) => Some(token_bucket(1, 1, 1.0 / limit.rate.0, limit.queue)),
-        Limit::FixedWindow(limit) | Limit::SlidingLog(limit) | Limit::SlidingWindow(limit) => Some(
-            token_bucket(limit.limit, limit.limit, limit.window.as_secs(), 0),
-        ),
+        Limit::FixedWindow(limit) | Limit::SlidingLog(limit) | Limit::SlidingWindow(limit) => {
+            Some(token_bucket(limit.limit, limit.limit, limit.window.as_secs(), 0))
+        }
         Limit::Aimd(_) | Limit::Gradient(_) | Limit::Throttle(_) => None,
     }
 }
@@ -285,9 +244,7 @@ fn token_bucket(capacity: u32, tokens: u32, seconds: f64, queue: u32) -> Bucket 
     let min_multiple = (MIN_REFILL_SECONDS / seconds).ceil().max(1.0) as u32;
     let interval = |multiple: u32| Span::from_secs(seconds * f64::from(multiple));
     let is_whole_millis = |multiple: &u32| interval(*multiple).0.is_multiple_of(1_000_000);
-    let multiple = (min_multiple..min_multiple * 4)
-        .find(is_whole_millis)
-        .unwrap_or(min_multiple);
+    let multiple = (min_multiple..min_multiple * 4).find(is_whole_millis).unwrap_or(min_multiple);
     let tokens = tokens.saturating_mul(multiple);
     Bucket {
         capacity: capacity.max(tokens),
@@ -309,10 +266,7 @@ pub(super) fn has_adaptive_limit(call: &Call) -> bool {
 
 /// True for a sliding-window rate limit.
 pub(super) fn has_sliding_window(call: &Call) -> bool {
-    matches!(
-        call.limit,
-        Some(Limit::SlidingLog(_) | Limit::SlidingWindow(_))
-    )
+    matches!(call.limit, Some(Limit::SlidingLog(_) | Limit::SlidingWindow(_)))
 }
 
 /// Formats a Protocol Buffers duration, such as `0.25s`.

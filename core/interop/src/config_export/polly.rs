@@ -21,12 +21,7 @@ pub(super) const PRODUCT: Product = Product {
         "This code is for Polly 8.7. Install the NuGet packages Polly.Core and Polly.RateLimiting to compile it.",
         "Run a call with await pipelines.GetPipeline<HttpResponseMessage>(\"shop->db\").ExecuteAsync(...), and create a new request for each attempt.",
     ],
-    differences: &[
-        DIFFERENCES,
-        BREAKER_DIFFERENCES,
-        IN_PROCESS_DIFFERENCES,
-        LIBRARY_DIFFERENCES,
-    ],
+    differences: &[DIFFERENCES, BREAKER_DIFFERENCES, IN_PROCESS_DIFFERENCES, LIBRARY_DIFFERENCES],
     has_extension: |_, path| path == "retry.wait_for_deadline",
     write,
 };
@@ -51,18 +46,9 @@ const DIFFERENCES: &[Difference] = &[
         |call| is_retried(call) && call.retry.idempotent_only,
         "retry.idempotent_only: no equivalent; use a separate pipeline for non-idempotent requests",
     ),
-    (
-        |call| call.retry.budget.is_some(),
-        "retry.budget: no equivalent",
-    ),
-    (
-        |call| call.retry.tokens.is_some(),
-        "retry.tokens: no equivalent",
-    ),
-    (
-        |call| call.retry.active.is_some(),
-        "retry.active: no equivalent",
-    ),
+    (|call| call.retry.budget.is_some(), "retry.budget: no equivalent"),
+    (|call| call.retry.tokens.is_some(), "retry.tokens: no equivalent"),
+    (|call| call.retry.active.is_some(), "retry.active: no equivalent"),
     TIED_HEDGING,
     (
         |call| {
@@ -93,24 +79,11 @@ const DIFFERENCES: &[Difference] = &[
         |call| call.hedge.is_some(),
         "hedge.quantile, hedge.budget: no equivalent; the fixed delay hedge.after is used",
     ),
+    (has_adaptive_limit, "limit: no equivalent for adaptive limits"),
+    (has_sliding_window, "limit: exported as a fixed window instead of a sliding window"),
+    (has_bulkhead_queue, "bulkhead.wait: no equivalent; a queued call can wait until it times out"),
     (
-        has_adaptive_limit,
-        "limit: no equivalent for adaptive limits",
-    ),
-    (
-        has_sliding_window,
-        "limit: exported as a fixed window instead of a sliding window",
-    ),
-    (
-        has_bulkhead_queue,
-        "bulkhead.wait: no equivalent; a queued call can wait until it times out",
-    ),
-    (
-        |call| {
-            call.breaker
-                .as_ref()
-                .is_some_and(|breaker| breaker.rate.is_none())
-        },
+        |call| call.breaker.as_ref().is_some_and(|breaker| breaker.rate.is_none()),
         "breaker.failures: Polly does not count consecutive failures; the breaker opens when a 30-second window has at least breaker.failures calls (minimum 2) and all of them fail",
     ),
     (
@@ -121,10 +94,7 @@ const DIFFERENCES: &[Difference] = &[
         counts_slow_calls,
         "breaker.slow, breaker.rate.slow: no equivalent; slow responses do not count as failures",
     ),
-    (
-        |call| call.balance != Balance::RoundRobin,
-        "balance: no equivalent",
-    ),
+    (|call| call.balance != Balance::RoundRobin, "balance: no equivalent"),
 ];
 
 /// Whether any timeout or circuit breaker setting of the call is below Polly's minimum.
@@ -198,23 +168,11 @@ const STRATEGIES: [fn(&Call) -> Option<String>; 8] = [
 fn write(calls: &[CallPolicies]) -> Export {
     let pipelines: String = calls.iter().filter_map(pipeline).collect();
     let preamble = if pipelines.is_empty() { "" } else { PREAMBLE };
-    Export {
-        text: format!("{preamble}{pipelines}"),
-        notes: Vec::new(),
-    }
+    Export { text: format!("{preamble}{pipelines}"), notes: Vec::new() }
 }
 
-fn pipeline(
-    CallPolicies {
-        call_name: called,
-        call,
-        ..
-    }: &CallPolicies,
-) -> Option<String> {
-    let strategies: String = STRATEGIES
-        .iter()
-        .filter_map(|strategy| strategy(call))
-        .collect();
+fn pipeline(CallPolicies { call_name: called, call, .. }: &CallPolicies) -> Option<String> {
+    let strategies: String = STRATEGIES.iter().filter_map(|strategy| strategy(call)).collect();
     let registration = format!(
         "\npipelines.TryAddBuilder<HttpResponseMessage>(\"{called}\", (builder, _) => builder\n"
     );
@@ -242,13 +200,11 @@ fn attempt_timeout_strategy(call: &Call) -> Option<String> {
 fn fallback_strategy(call: &Call) -> Option<String> {
     let fallback_action =
         "_ => Outcome.FromResultAsValueTask(new HttpResponseMessage(HttpStatusCode.OK))";
-    let options = Properties::default()
-        .with("ShouldHandle", "failed", "any failure")
-        .with(
-            "FallbackAction",
-            fallback_action,
-            "fallback: replace with your own response",
-        );
+    let options = Properties::default().with("ShouldHandle", "failed", "any failure").with(
+        "FallbackAction",
+        fallback_action,
+        "fallback: replace with your own response",
+    );
     (call.fallback != Fallback::None).then(|| options.builder_call("Fallback"))
 }
 
@@ -256,11 +212,7 @@ fn retry_strategy(call: &Call) -> Option<String> {
     let retries = call.retry.attempts - 1;
     let options = Properties::default()
         .with("ShouldHandle", retry_predicate(call), "retry.on")
-        .with(
-            "MaxRetryAttempts",
-            retries,
-            "retry.attempts, excluding the first attempt",
-        );
+        .with("MaxRetryAttempts", retries, "retry.attempts, excluding the first attempt");
     let options = with_backoff(options, call);
     is_retried(call).then(|| options.builder_call("Retry"))
 }
@@ -269,11 +221,7 @@ fn with_backoff(options: Properties, call: &Call) -> Properties {
     let retry = &call.retry;
     let options = if has_exponential_backoff(call) {
         let has_jitter = retry.jitter != Jitter::None;
-        let backoff_type = if retry.factor == 1.0 {
-            "Constant"
-        } else {
-            "Exponential"
-        };
+        let backoff_type = if retry.factor == 1.0 { "Constant" } else { "Exponential" };
         options
             .with(
                 "BackoffType",
@@ -303,15 +251,10 @@ const EXCEPTIONS: [(Failed, &str); 4] = [
 
 /// The C# predicate that selects the retryable failures.
 fn retry_predicate(call: &Call) -> String {
-    let exceptions = EXCEPTIONS
-        .iter()
-        .filter(|(failure, _)| call.retry.on.contains(failure));
+    let exceptions = EXCEPTIONS.iter().filter(|(failure, _)| call.retry.on.contains(failure));
     let handle_clause = |(_, name): &(Failed, &str)| format!(".Handle<{name}>()");
     let exception_clauses: String = exceptions.map(handle_clause).collect();
-    let statuses: Vec<_> = retryable_statuses(call)
-        .iter()
-        .map(u16::to_string)
-        .collect();
+    let statuses: Vec<_> = retryable_statuses(call).iter().map(u16::to_string).collect();
     let status_clause = match statuses.join(" or ") {
         empty if empty.is_empty() => empty,
         pattern => format!(".HandleResult(answer => (int)answer.StatusCode is {pattern})"),
@@ -321,9 +264,11 @@ fn retry_predicate(call: &Call) -> String {
 
 fn hedging_strategy(call: &Call) -> Option<String> {
     let hedge = call.hedge.as_ref()?;
-    let options = Properties::default()
-        .with("MaxHedgedAttempts", 1, "hedge")
-        .with("Delay", format_timespan(hedge.after), "hedge.after");
+    let options = Properties::default().with("MaxHedgedAttempts", 1, "hedge").with(
+        "Delay",
+        format_timespan(hedge.after),
+        "hedge.after",
+    );
     Some(options.builder_call("Hedging"))
 }
 
@@ -332,24 +277,15 @@ fn rate_limit_strategy(call: &Call) -> Option<String> {
     let Properties(options) = Properties::default()
         .with("TokenLimit", bucket.capacity, "limit")
         .with("TokensPerPeriod", bucket.tokens_per_refill, "limit")
-        .with(
-            "ReplenishmentPeriod",
-            format_timespan(bucket.refill_interval),
-            "limit",
-        )
+        .with("ReplenishmentPeriod", format_timespan(bucket.refill_interval), "limit")
         .with("QueueLimit", bucket.queue_limit, "limit");
     let limiter = "new TokenBucketRateLimiter(new TokenBucketRateLimiterOptions";
-    Some(format!(
-        "    .AddRateLimiter({limiter}\n    {{\n{options}    }}))\n"
-    ))
+    Some(format!("    .AddRateLimiter({limiter}\n    {{\n{options}    }}))\n"))
 }
 
 fn bulkhead_strategy(call: &Call) -> Option<String> {
     let bulkhead = call.bulkhead.as_ref()?;
-    let limiter = format!(
-        "    .AddConcurrencyLimiter({}, {})",
-        bulkhead.permits, bulkhead.queue
-    );
+    let limiter = format!("    .AddConcurrencyLimiter({}, {})", bulkhead.permits, bulkhead.queue);
     Some(limiter + " // bulkhead.permits, bulkhead.queue\n")
 }
 
@@ -357,37 +293,19 @@ fn breaker_strategy(call: &Call) -> Option<String> {
     let breaker = call.breaker.as_ref()?;
     // Polly rejects durations below 500 ms, and a minimum throughput of one call.
     let clamped_timespan = |span: Span| format_timespan(span.max(MIN_BREAKER_DURATION));
-    let options = Properties::default()
-        .with("ShouldHandle", "failed", "any failure")
-        .with(
-            "BreakDuration",
-            clamped_timespan(breaker.open),
-            "breaker.open",
-        );
+    let options = Properties::default().with("ShouldHandle", "failed", "any failure").with(
+        "BreakDuration",
+        clamped_timespan(breaker.open),
+        "breaker.open",
+    );
     let options = match &breaker.rate {
         None => options
-            .with(
-                "FailureRatio",
-                1,
-                "the breaker opens only if every call in the window fails",
-            )
-            .with(
-                "MinimumThroughput",
-                breaker.failures.max(2),
-                "breaker.failures",
-            ),
+            .with("FailureRatio", 1, "the breaker opens only if every call in the window fails")
+            .with("MinimumThroughput", breaker.failures.max(2), "breaker.failures"),
         Some(rate) => options
             .with("FailureRatio", rate.failures.0, "breaker.rate.failures")
-            .with(
-                "MinimumThroughput",
-                rate.minimum.max(2),
-                "breaker.rate.minimum",
-            )
-            .with(
-                "SamplingDuration",
-                clamped_timespan(rate.window),
-                "breaker.rate.window",
-            ),
+            .with("MinimumThroughput", rate.minimum.max(2), "breaker.rate.minimum")
+            .with("SamplingDuration", clamped_timespan(rate.window), "breaker.rate.window"),
     };
     Some(options.builder_call("CircuitBreaker"))
 }

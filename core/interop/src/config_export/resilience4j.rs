@@ -39,18 +39,9 @@ const DIFFERENCES: &[Difference] = &[
         "retry.idempotent_only: no equivalent; annotate only idempotent methods",
     ),
     (honours_retry_after, "retry.retry_after: no equivalent"),
-    (
-        |call| call.retry.budget.is_some(),
-        "retry.budget: no equivalent",
-    ),
-    (
-        |call| call.retry.tokens.is_some(),
-        "retry.tokens: no equivalent",
-    ),
-    (
-        |call| call.retry.active.is_some(),
-        "retry.active: no equivalent",
-    ),
+    (|call| call.retry.budget.is_some(), "retry.budget: no equivalent"),
+    (|call| call.retry.tokens.is_some(), "retry.tokens: no equivalent"),
+    (|call| call.retry.active.is_some(), "retry.active: no equivalent"),
     (
         |call| has_exponential_backoff(call) && call.retry.jitter == Jitter::Decorrelated,
         "retry.jitter: no equivalent for decorrelated jitter; exported as full jitter",
@@ -59,25 +50,13 @@ const DIFFERENCES: &[Difference] = &[
         |call| call.hedge.is_some(),
         "hedge: no equivalent in configuration; use the resilience4j-hedge module in code",
     ),
-    (
-        has_adaptive_limit,
-        "limit: no equivalent for adaptive limits",
-    ),
-    (
-        has_sliding_window,
-        "limit: exported as a fixed window instead of a sliding window",
-    ),
-    (
-        has_bulkhead_queue,
-        "bulkhead.queue: no equivalent; the number of waiting calls is unbounded",
-    ),
+    (has_adaptive_limit, "limit: no equivalent for adaptive limits"),
+    (has_sliding_window, "limit: exported as a fixed window instead of a sliding window"),
+    (has_bulkhead_queue, "bulkhead.queue: no equivalent; the number of waiting calls is unbounded"),
     (
         |call| {
             has_multiple_probes(call)
-                || call
-                    .breaker
-                    .as_ref()
-                    .is_some_and(|breaker| breaker.failed_probes > 1)
+                || call.breaker.as_ref().is_some_and(|breaker| breaker.failed_probes > 1)
         },
         "breaker.probes, breaker.successes, breaker.failed_probes: all half-open probes can be in flight at the same time, and the breaker reopens if their failure rate reaches failureRateThreshold",
     ),
@@ -104,26 +83,15 @@ const DIFFERENCES: &[Difference] = &[
         "retry.cap: limits the delay after jitter is applied, not before",
     ),
     (
-        |call| {
-            matches!(
-                call.limit,
-                Some(Limit::TokenBucket(_) | Limit::LeakyBucket(_))
-            )
-        },
+        |call| matches!(call.limit, Some(Limit::TokenBucket(_) | Limit::LeakyBucket(_))),
         "limit: exported as a fixed window with the same average rate",
     ),
-    (
-        counts_slow_calls,
-        "breaker.slow: slow calls are counted separately from failed calls",
-    ),
+    (counts_slow_calls, "breaker.slow: slow calls are counted separately from failed calls"),
     (
         |call| call.fallback != Fallback::None,
         "fallback: no equivalent in configuration; set fallbackMethod on the annotation",
     ),
-    (
-        |call| call.balance != Balance::RoundRobin,
-        "balance: no equivalent",
-    ),
+    (|call| call.balance != Balance::RoundRobin, "balance: no equivalent"),
 ];
 
 /// The time window (`None` if the window is count-based) and the lowest threshold of a breaker that trips on a failure rate.
@@ -151,15 +119,10 @@ fn export_policies(calls: &[CallPolicies]) -> Export {
         };
         Map::default().with("instances", calls.iter().fold(Map::default(), add_instance))
     };
-    let modules = MODULES
-        .iter()
-        .fold(Map::default(), |modules, (name, module)| {
-            modules.with(name, module_instances(*module))
-        });
-    Export {
-        text: Map::default().with("resilience4j", modules).yaml_text(),
-        notes: Vec::new(),
-    }
+    let modules = MODULES.iter().fold(Map::default(), |modules, (name, module)| {
+        modules.with(name, module_instances(*module))
+    });
+    Export { text: Map::default().with("resilience4j", modules).yaml_text(), notes: Vec::new() }
 }
 
 /// Formats a Spring duration: a whole number and a unit.
@@ -192,26 +155,14 @@ fn breaker_settings(call: &Call) -> Map {
     let growth = Some(breaker.growth).filter(|growth| *growth > 1.0);
     trip_condition(call)
         .with_comment("slowCallDurationThreshold", slow_duration, "breaker.slow")
-        .with_comment(
-            "slowCallRateThreshold",
-            slow_percent,
-            "breaker.rate.slow, or 100 % if unset",
-        )
-        .with_comment(
-            "waitDurationInOpenState",
-            format_millis(breaker.open),
-            "breaker.open",
-        )
+        .with_comment("slowCallRateThreshold", slow_percent, "breaker.rate.slow, or 100 % if unset")
+        .with_comment("waitDurationInOpenState", format_millis(breaker.open), "breaker.open")
         .with_comment(
             "permittedNumberOfCallsInHalfOpenState",
             probes,
             "breaker.successes + breaker.failed_probes - 1",
         )
-        .with_comment(
-            "enableExponentialBackoff",
-            growth.map(|_| true),
-            "breaker.growth",
-        )
+        .with_comment("enableExponentialBackoff", growth.map(|_| true), "breaker.growth")
         .with_comment("exponentialBackoffMultiplier", growth, "breaker.growth")
         .with_comment(
             "exponentialMaxWaitDurationInOpenState",
@@ -230,21 +181,13 @@ fn trip_condition(call: &Call) -> Map {
     let window_seconds = rate.window.as_secs().ceil() as u32;
     let (window_type, size, comment) = match rate.calls {
         Some(calls) => ("COUNT_BASED", calls, "breaker.rate.calls"),
-        None => (
-            "TIME_BASED",
-            window_seconds,
-            "breaker.rate.window, in seconds",
-        ),
+        None => ("TIME_BASED", window_seconds, "breaker.rate.window, in seconds"),
     };
     Map::default()
         .with("slidingWindowType", window_type)
         .with_comment("slidingWindowSize", size, comment)
         .with_comment("minimumNumberOfCalls", rate.minimum, "breaker.rate.minimum")
-        .with_comment(
-            "failureRateThreshold",
-            failure_percent,
-            "breaker.rate.failures",
-        )
+        .with_comment("failureRateThreshold", failure_percent, "breaker.rate.failures")
 }
 
 /// Expresses consecutive failures as a count-based window of that size in which every call must fail.
@@ -285,19 +228,11 @@ fn backoff_settings(retry: &Retry) -> Map {
             first_delay,
             "the mean first backoff, from retry.base and retry.jitter",
         )
-        .with_comment(
-            "enableExponentialBackoff",
-            factor.is_some(),
-            "retry.backoff, retry.factor",
-        )
+        .with_comment("enableExponentialBackoff", factor.is_some(), "retry.backoff, retry.factor")
         .with_comment("exponentialBackoffMultiplier", factor, "retry.factor")
         .with_comment("exponentialMaxWaitDuration", cap, "retry.cap")
         .with_comment("enableRandomizedWait", spread.is_some(), "retry.jitter")
-        .with_comment(
-            "randomizedWaitFactor",
-            spread,
-            "jitter range around the midpoint",
-        )
+        .with_comment("randomizedWaitFactor", spread, "jitter range around the midpoint")
 }
 
 /// The mean delay as a ratio of the delay without jitter, and the largest deviation as a ratio of that mean.
@@ -320,16 +255,8 @@ fn rate_limiter_settings(call: &Call) -> Map {
     let refill_time = |calls: u32| Span::from_secs(seconds_per_token * f64::from(calls));
     Map::default()
         .with_comment("limitForPeriod", bucket.capacity, "limit")
-        .with_comment(
-            "limitRefreshPeriod",
-            format_millis(refill_time(bucket.capacity)),
-            "limit",
-        )
-        .with_comment(
-            "timeoutDuration",
-            spring_duration(refill_time(bucket.queue_limit)),
-            "limit",
-        )
+        .with_comment("limitRefreshPeriod", format_millis(refill_time(bucket.capacity)), "limit")
+        .with_comment("timeoutDuration", spring_duration(refill_time(bucket.queue_limit)), "limit")
 }
 
 fn time_limiter_settings(call: &Call) -> Map {
@@ -344,16 +271,8 @@ fn bulkhead_settings(call: &Call) -> Map {
     let Some(bulkhead) = &call.bulkhead else {
         return Map::default();
     };
-    let max_wait = if bulkhead.queue > 0 {
-        bulkhead.wait
-    } else {
-        Span::ZERO
-    };
+    let max_wait = if bulkhead.queue > 0 { bulkhead.wait } else { Span::ZERO };
     Map::default()
         .with_comment("maxConcurrentCalls", bulkhead.permits, "bulkhead.permits")
-        .with_comment(
-            "maxWaitDuration",
-            spring_duration(max_wait),
-            "bulkhead.wait",
-        )
+        .with_comment("maxWaitDuration", spring_duration(max_wait), "bulkhead.wait")
 }

@@ -91,11 +91,7 @@ fn yaml_to_json(yaml: &Yaml) -> Value {
 /// Asserts the value at each JSON pointer.
 fn assert_values(actual: &Value, expected: &[(&str, Value)]) {
     for (pointer, value) in expected {
-        assert_eq!(
-            actual.pointer(pointer),
-            Some(value),
-            "{pointer} of {actual:#}"
-        );
+        assert_eq!(actual.pointer(pointer), Some(value), "{pointer} of {actual:#}");
     }
 }
 
@@ -118,20 +114,13 @@ fn every_lab_exports_with_valid_syntax() {
             assert!(text.starts_with("# "), "{text}");
         }
         let grpc = export_as(Format::Grpc);
-        assert!(
-            serde_json::from_str::<Value>(&grpc.text)
-                .unwrap()
-                .is_object()
-        );
+        assert!(serde_json::from_str::<Value>(&grpc.text).unwrap().is_object());
         assert!(!grpc.notes.is_empty());
         let polly = export_as(Format::Polly).text;
         for (opening, closing) in [('(', ')'), ('{', '}')] {
             let code = polly.lines().filter_map(|line| line.split("//").next());
             let count = |bracket| {
-                code.clone()
-                    .flat_map(str::chars)
-                    .filter(|character| *character == bracket)
-                    .count()
+                code.clone().flat_map(str::chars).filter(|character| *character == bracket).count()
             };
             assert_eq!(count(opening), count(closing), "{polly}");
         }
@@ -148,14 +137,8 @@ fn envoy_has_clusters() {
             ("/lb_policy", json!("RANDOM")),
             ("/connect_timeout", json!("0.25s")),
             ("/circuit_breakers/thresholds/0/max_requests", json!(20)),
-            (
-                "/circuit_breakers/thresholds/0/max_pending_requests",
-                json!(5),
-            ),
-            (
-                "/circuit_breakers/thresholds/0/retry_budget/budget_percent/value",
-                json!(10.0),
-            ),
+            ("/circuit_breakers/thresholds/0/max_pending_requests", json!(5)),
+            ("/circuit_breakers/thresholds/0/retry_budget/budget_percent/value", json!(10.0)),
             ("/outlier_detection/consecutive_5xx", json!(7)),
             ("/outlier_detection/base_ejection_time", json!("10s")),
             ("/outlier_detection/interval", json!("1s")),
@@ -164,15 +147,9 @@ fn envoy_has_clusters() {
     assert_values(
         find_by_name(clusters, "web-to-mail-box"),
         &[
-            (
-                "/circuit_breakers/thresholds/0/retry_budget/budget_percent/value",
-                json!(5.0),
-            ),
+            ("/circuit_breakers/thresholds/0/retry_budget/budget_percent/value", json!(5.0)),
             ("/outlier_detection/failure_percentage_threshold", json!(40)),
-            (
-                "/outlier_detection/failure_percentage_request_volume",
-                json!(12),
-            ),
+            ("/outlier_detection/failure_percentage_request_volume", json!(12)),
             ("/outlier_detection/interval", json!("15s")),
         ],
     );
@@ -191,20 +168,11 @@ fn envoy_has_routes() {
         &[
             ("/route/timeout", json!("2s")),
             ("/route/retry_policy/retry_on", json!(retry_on)),
-            (
-                "/route/retry_policy/retriable_status_codes",
-                json!([429, 503]),
-            ),
+            ("/route/retry_policy/retriable_status_codes", json!([429, 503])),
             ("/route/retry_policy/num_retries", json!(3)),
             ("/route/retry_policy/per_try_timeout", json!("0.25s")),
-            (
-                "/route/retry_policy/retry_back_off/base_interval",
-                json!("0.05s"),
-            ),
-            (
-                "/route/retry_policy/retry_back_off/max_interval",
-                json!("0.4s"),
-            ),
+            ("/route/retry_policy/retry_back_off/base_interval", json!("0.05s")),
+            ("/route/retry_policy/retry_back_off/max_interval", json!("0.4s")),
             (
                 bucket_pointer,
                 json!({ "max_tokens": 400, "tokens_per_fill": 9, "fill_interval": "0.1s" }),
@@ -242,22 +210,10 @@ fn istio_has_a_rule_for_each_call_and_a_service_for_each_callee() {
             ("/apiVersion", json!("networking.istio.io/v1")),
             ("/spec/workloadSelector/matchLabels/app", json!("web")),
             ("/spec/trafficPolicy/loadBalancer/simple", json!("RANDOM")),
-            (
-                "/spec/trafficPolicy/connectionPool/tcp/connectTimeout",
-                json!("0.25s"),
-            ),
-            (
-                "/spec/trafficPolicy/connectionPool/http/http2MaxRequests",
-                json!(20),
-            ),
-            (
-                "/spec/trafficPolicy/outlierDetection/consecutive5xxErrors",
-                json!(7),
-            ),
-            (
-                "/spec/trafficPolicy/outlierDetection/baseEjectionTime",
-                json!("10s"),
-            ),
+            ("/spec/trafficPolicy/connectionPool/tcp/connectTimeout", json!("0.25s")),
+            ("/spec/trafficPolicy/connectionPool/http/http2MaxRequests", json!(20)),
+            ("/spec/trafficPolicy/outlierDetection/consecutive5xxErrors", json!(7)),
+            ("/spec/trafficPolicy/outlierDetection/baseEjectionTime", json!("10s")),
             ("/spec/trafficPolicy/retryBudget/percent", json!(10.0)),
         ],
     );
@@ -293,10 +249,7 @@ fn grpc_has_a_service_config_for_each_channel() {
             ("/web->shop/methodConfig/0/retryPolicy", retry_policy),
             ("/web->tips/methodConfig/0/timeout", json!("0.2s")),
             ("/web->ads/methodConfig/0/retryPolicy/maxAttempts", json!(5)),
-            (
-                "/web->ads/retryThrottling",
-                json!({ "maxTokens": 20, "tokenRatio": 0.2 }),
-            ),
+            ("/web->ads/retryThrottling", json!({ "maxTokens": 20, "tokenRatio": 0.2 })),
             (
                 "/web->mail_box/methodConfig/0/hedgingPolicy",
                 json!({ "maxAttempts": 2, "hedgingDelay": "0.02s" }),
@@ -304,11 +257,7 @@ fn grpc_has_a_service_config_for_each_channel() {
         ],
     );
     let note = "web->shop.methodConfig.timeout: deadline";
-    assert!(
-        output.notes.iter().any(|actual| actual == note),
-        "{:#?}",
-        output.notes
-    );
+    assert!(output.notes.iter().any(|actual| actual == note), "{:#?}", output.notes);
 }
 
 #[test]
@@ -318,67 +267,28 @@ fn resilience4j_has_an_instance_of_each_module() {
     assert_values(
         config,
         &[
-            (
-                "/circuitbreaker/instances/web-to-shop/slidingWindowSize",
-                json!(7),
-            ),
-            (
-                "/circuitbreaker/instances/web-to-shop/failureRateThreshold",
-                json!(100),
-            ),
-            (
-                "/circuitbreaker/instances/web-to-shop/slowCallDurationThreshold",
-                json!("1s"),
-            ),
+            ("/circuitbreaker/instances/web-to-shop/slidingWindowSize", json!(7)),
+            ("/circuitbreaker/instances/web-to-shop/failureRateThreshold", json!(100)),
+            ("/circuitbreaker/instances/web-to-shop/slowCallDurationThreshold", json!("1s")),
             (
                 "/circuitbreaker/instances/web-to-shop/permittedNumberOfCallsInHalfOpenState",
                 json!(3),
             ),
-            (
-                "/circuitbreaker/instances/web-to-mail-box/slidingWindowType",
-                json!("TIME_BASED"),
-            ),
-            (
-                "/circuitbreaker/instances/web-to-mail-box/slidingWindowSize",
-                json!(15),
-            ),
-            (
-                "/circuitbreaker/instances/web-to-mail-box/failureRateThreshold",
-                json!(40.0),
-            ),
-            (
-                "/circuitbreaker/instances/web-to-mail-box/slowCallRateThreshold",
-                json!(60.0),
-            ),
+            ("/circuitbreaker/instances/web-to-mail-box/slidingWindowType", json!("TIME_BASED")),
+            ("/circuitbreaker/instances/web-to-mail-box/slidingWindowSize", json!(15)),
+            ("/circuitbreaker/instances/web-to-mail-box/failureRateThreshold", json!(40.0)),
+            ("/circuitbreaker/instances/web-to-mail-box/slowCallRateThreshold", json!(60.0)),
             ("/retry/instances/web-to-shop/maxAttempts", json!(4)),
             // The mean of a uniform delay of up to 50 ms.
             ("/retry/instances/web-to-shop/waitDuration", json!("25ms")),
             ("/retry/instances/web-to-tips/waitDuration", json!("0s")),
-            (
-                "/bulkhead/instances/web-to-shop/maxConcurrentCalls",
-                json!(20),
-            ),
-            (
-                "/bulkhead/instances/web-to-shop/maxWaitDuration",
-                json!("100ms"),
-            ),
+            ("/bulkhead/instances/web-to-shop/maxConcurrentCalls", json!(20)),
+            ("/bulkhead/instances/web-to-shop/maxWaitDuration", json!("100ms")),
             // 400 calls at 90 a second.
-            (
-                "/ratelimiter/instances/web-to-shop/limitForPeriod",
-                json!(400),
-            ),
-            (
-                "/ratelimiter/instances/web-to-shop/limitRefreshPeriod",
-                json!("4444ms"),
-            ),
-            (
-                "/ratelimiter/instances/web-to-mail-box/limitRefreshPeriod",
-                json!("1s"),
-            ),
-            (
-                "/timelimiter/instances/web-to-mail-box/timeoutDuration",
-                json!("1500ms"),
-            ),
+            ("/ratelimiter/instances/web-to-shop/limitForPeriod", json!(400)),
+            ("/ratelimiter/instances/web-to-shop/limitRefreshPeriod", json!("4444ms")),
+            ("/ratelimiter/instances/web-to-mail-box/limitRefreshPeriod", json!("1s")),
+            ("/timelimiter/instances/web-to-mail-box/timeoutDuration", json!("1500ms")),
         ],
     );
 }
@@ -405,11 +315,7 @@ fn collect_leaves(path: &str, value: &Value, output: &mut Vec<(String, Value)>) 
     match value {
         Value::Object(map) => {
             for (name, value) in map {
-                let path = if path.is_empty() {
-                    name.clone()
-                } else {
-                    format!("{path}.{name}")
-                };
+                let path = if path.is_empty() { name.clone() } else { format!("{path}.{name}") };
                 collect_leaves(&path, value, output);
             }
         }
@@ -437,16 +343,12 @@ fn comments_and_notes(output: &Export) -> Vec<String> {
 
 /// True if a remark names the policy, or says that its group has no equivalent. All kinds of limit count as one policy.
 fn is_reported(path: &str, remarks: &[String]) -> bool {
-    let groups = path
-        .match_indices('.')
-        .map(|(dot_index, _)| &path[..dot_index]);
+    let groups = path.match_indices('.').map(|(dot_index, _)| &path[..dot_index]);
     let groups: BTreeSet<_> = groups.collect();
     remarks.iter().any(|remark| {
         let words = remark.split([' ', ',', ':', ';']);
         let covers_group = remark.contains("no equivalent") || groups.contains("limit");
-        words
-            .into_iter()
-            .any(|word| word == path || covers_group && groups.contains(word))
+        words.into_iter().any(|word| word == path || covers_group && groups.contains(word))
     })
 }
 
@@ -457,10 +359,7 @@ fn no_policy_is_dropped_silently() {
         for (product, format) in Format::ALL {
             let remarks = comments_and_notes(&export_calls(&single_call, format));
             for path in non_default_paths(call) {
-                assert!(
-                    is_reported(&path, &remarks),
-                    "{product} {name} {path}: {remarks:#?}"
-                );
+                assert!(is_reported(&path, &remarks), "{product} {name} {path}: {remarks:#?}");
             }
         }
     }
@@ -482,12 +381,8 @@ fn exported_names_are_valid_and_unique() {
     });
     let output = export(&Document::from_value(scenario_json).unwrap(), Format::Envoy).unwrap();
     let clusters = &parse_yaml(&output.text)[0]["static_resources"]["clusters"];
-    let names: Vec<_> = clusters
-        .as_array()
-        .unwrap()
-        .iter()
-        .map(|cluster| &cluster["name"])
-        .collect();
+    let names: Vec<_> =
+        clusters.as_array().unwrap().iter().map(|cluster| &cluster["name"]).collect();
     assert_eq!(names, ["web-to-node", "web-to-a-b", "web-to-a-b-2"]);
 }
 

@@ -39,11 +39,7 @@ impl Map {
     pub(super) fn with_comment(mut self, key: &str, value: impl Into<Yaml>, comment: &str) -> Self {
         let value = value.into();
         if !value.is_empty() {
-            self.0.push(Entry {
-                key: key.to_owned(),
-                value,
-                comment: comment.to_owned(),
-            });
+            self.0.push(Entry { key: key.to_owned(), value, comment: comment.to_owned() });
         }
         self
     }
@@ -82,10 +78,7 @@ impl Map {
                 Yaml::Map(map) => std::slice::from_ref(map),
             };
             let nested_comments = maps.iter().map(|map| map.comments(&format!("{path}.")));
-            comment
-                .into_iter()
-                .chain(nested_comments.flatten())
-                .collect::<Vec<_>>()
+            comment.into_iter().chain(nested_comments.flatten()).collect::<Vec<_>>()
         };
         self.0.iter().flat_map(entry_comments).collect()
     }

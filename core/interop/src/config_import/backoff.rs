@@ -41,10 +41,7 @@ impl Backoff {
         call.set("retry.backoff", Some("exponential"));
         call.set("retry.base", Some(base));
         call.set("retry.factor", Some(self.factor));
-        call.set(
-            "retry.cap",
-            Some(self.cap.unwrap_or(default_cap).min(MAX_DELAY)),
-        );
+        call.set("retry.cap", Some(self.cap.unwrap_or(default_cap).min(MAX_DELAY)));
         call.set("retry.jitter", Some(jitter));
     }
 }

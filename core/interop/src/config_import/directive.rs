@@ -46,12 +46,7 @@ pub(super) struct Directive {
 
 impl Directive {
     pub(super) fn new(name: String, position: Position) -> Self {
-        Self {
-            name,
-            args: Vec::new(),
-            position,
-            block: Vec::new(),
-        }
+        Self { name, args: Vec::new(), position, block: Vec::new() }
     }
 
     /// The argument at `index`, or an empty string if it is missing.
@@ -112,10 +107,7 @@ impl LocatedDirective<'_> {
         if matches_any_pattern(name, not_modelled) {
             self.add_note(NOT_MODELLED);
         } else if matches_any_pattern(name, unrelated) {
-            self.report
-                .skipped_directives
-                .borrow_mut()
-                .insert(shorten(name));
+            self.report.skipped_directives.borrow_mut().insert(shorten(name));
         } else {
             self.add_note("not understood");
         }
@@ -139,11 +131,7 @@ impl LocatedDirective<'_> {
 }
 
 pub(super) fn child_path(parent: &str, child: &str) -> String {
-    if parent.is_empty() {
-        child.to_owned()
-    } else {
-        format!("{parent}.{child}")
-    }
+    if parent.is_empty() { child.to_owned() } else { format!("{parent}.{child}") }
 }
 
 /// Whether `name` matches any pattern in the space-separated list `names`.
@@ -189,17 +177,9 @@ pub(super) fn unwrap_config_maps(text: &str, is_match: fn(&str) -> bool) -> Cow<
     let text = text.trim_start_matches('\u{feff}');
     let resources = text.contains("ConfigMap").then(|| parse_documents(text));
     let resources = resources.and_then(Result::ok).unwrap_or_default();
-    let config_maps = resources
-        .iter()
-        .filter(|document| document["kind"] == "ConfigMap");
-    let files = config_maps
-        .filter_map(|map| map["data"].as_object())
-        .flatten();
+    let config_maps = resources.iter().filter(|document| document["kind"] == "ConfigMap");
+    let files = config_maps.filter_map(|map| map["data"].as_object()).flatten();
     let files = files.filter_map(|(_, file)| file.as_str());
     let files: Vec<_> = files.filter(|file| is_match(file)).collect();
-    if files.is_empty() {
-        Cow::Borrowed(text)
-    } else {
-        Cow::Owned(files.join("\n"))
-    }
+    if files.is_empty() { Cow::Borrowed(text) } else { Cow::Owned(files.join("\n")) }
 }

@@ -17,15 +17,8 @@ pub(super) struct Fields<'a> {
 
 impl<'a> Fields<'a> {
     pub(super) fn new(map: &'a Map<String, Value>, path: String, notes: &'a Notes) -> Self {
-        let unread = map
-            .iter()
-            .map(|(key, value)| (key.as_str(), value))
-            .collect();
-        Self {
-            unread,
-            path,
-            notes,
-        }
+        let unread = map.iter().map(|(key, value)| (key.as_str(), value)).collect();
+        Self { unread, path, notes }
     }
 
     pub(super) fn add_note(&self, key: &str, problem: &str) {
@@ -37,10 +30,7 @@ impl<'a> Fields<'a> {
     }
 
     pub(super) fn take(&mut self, name: &str) -> Option<&'a Value> {
-        let index = self
-            .unread
-            .iter()
-            .position(|(key, _)| is_same_key(key, name))?;
+        let index = self.unread.iter().position(|(key, _)| is_same_key(key, name))?;
         Some(self.unread.remove(index).1)
     }
 
@@ -179,13 +169,8 @@ impl CallJson {
 }
 
 /// The failures that products report as HTTP status 503 or gRPC status `UNAVAILABLE`.
-pub(super) const UNAVAILABLE_FAILURES: &[&str] = &[
-    "rejected",
-    "not leader",
-    "deposed",
-    "unavailable",
-    "service unavailable",
-];
+pub(super) const UNAVAILABLE_FAILURES: &[&str] =
+    &["rejected", "not leader", "deposed", "unavailable", "service unavailable"];
 
 /// Failures that an HTTP status stands for.
 pub(super) fn failures_of_status(status: u64) -> &'static [&'static str] {

@@ -60,10 +60,7 @@ pub(super) fn read(
     for (name, config) in documents.iter().flat_map(channel_configs) {
         if let Some(config) = Fields::of_object(config, shorten(name), notes) {
             config.register_section();
-            channels
-                .entry(name)
-                .or_default()
-                .add_service_config(config)?;
+            channels.entry(name).or_default().add_service_config(config)?;
         }
     }
     let (mut by_name, mut available_methods) = (BTreeMap::new(), Vec::new());
@@ -128,10 +125,8 @@ fn select_for_method(
     notes: &Notes,
 ) -> BTreeMap<String, CallJson> {
     let method_path = requested_method.trim_start_matches('/');
-    let (service, method) = (method_path
-        .rsplit_once('/')
-        .or_else(|| method_path.rsplit_once('.')))
-    .unwrap_or(("", method_path));
+    let (service, method) = (method_path.rsplit_once('/').or_else(|| method_path.rsplit_once('.')))
+        .unwrap_or(("", method_path));
     let exact_path = format!("/{service}/{method}");
     let is_service = |full_name: &str, service: &str| {
         full_name == service || full_name.rsplit('.').next() == Some(service)
@@ -195,11 +190,7 @@ impl Channel {
     /// Reads a `MethodConfig`.
     fn add_methods(&mut self, mut entry: Fields<'_>) -> Result<(), Refusal> {
         let is_named = entry.has_any_key("name");
-        let mut names: Vec<_> = entry
-            .take_messages("name")
-            .into_iter()
-            .map(method_name)
-            .collect();
+        let mut names: Vec<_> = entry.take_messages("name").into_iter().map(method_name).collect();
         if !is_named && !self.is_whole {
             names.push(ANY_METHOD.to_owned());
         } else if names.is_empty() {
@@ -212,12 +203,7 @@ impl Channel {
         for name in names {
             let sections = self.section_paths.entry(name.clone()).or_default();
             sections.push(entry.register_section());
-            if *self
-                .policy_by_method
-                .entry(name.clone())
-                .or_insert_with(|| call.clone())
-                != call
-            {
+            if *self.policy_by_method.entry(name.clone()).or_insert_with(|| call.clone()) != call {
                 let name = shorten(&name);
                 entry.add_note(
                     "name",
@@ -226,10 +212,7 @@ impl Channel {
             }
             check_policy_count(self.policy_by_method.len())?;
         }
-        entry.report_unread(
-            "maxRequestMessageBytes maxResponseMessageBytes",
-            "waitForReady",
-        );
+        entry.report_unread("maxRequestMessageBytes maxResponseMessageBytes", "waitForReady");
         Ok(())
     }
 
@@ -239,9 +222,8 @@ impl Channel {
         let policies = policies.filter_map(Value::as_object).flatten();
         let legacy_policy = config.take_string("loadBalancingPolicy");
         let policies = policies.map(|(name, settings)| ("loadBalancingConfig", name, settings));
-        let legacy_policy = legacy_policy
-            .iter()
-            .map(|name| ("loadBalancingPolicy", name, &Value::Null));
+        let legacy_policy =
+            legacy_policy.iter().map(|name| ("loadBalancingPolicy", name, &Value::Null));
         for (key, name, settings) in policies.chain(legacy_policy) {
             self.has_balancer = true;
             self.balance = match name.to_ascii_lowercase().as_str() {
@@ -359,12 +341,7 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut CallJson) {
 
 fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
     const STATUS_CODES_KEY: &str = "retryableStatusCodes";
-    for key in [
-        "initialBackoff",
-        "maxBackoff",
-        "backoffMultiplier",
-        STATUS_CODES_KEY,
-    ] {
+    for key in ["initialBackoff", "maxBackoff", "backoffMultiplier", STATUS_CODES_KEY] {
         if !policy.has_any_key(key) {
             policy.add_note(key, "missing, although gRPC requires it");
         }
@@ -376,17 +353,11 @@ fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
             "this required setting is missing; gRPC's maximum of 5 attempts is assumed",
         ),
         Some(attempts) if attempts > MAX_ATTEMPTS => {
-            policy.add_note(
-                "maxAttempts",
-                &format!("found {attempts}, which gRPC treats as 5"),
-            );
+            policy.add_note("maxAttempts", &format!("found {attempts}, which gRPC treats as 5"));
         }
         Some(_) => {}
     }
-    call.set(
-        "retry.attempts",
-        Some(attempts.unwrap_or(MAX_ATTEMPTS).min(MAX_ATTEMPTS)),
-    );
+    call.set("retry.attempts", Some(attempts.unwrap_or(MAX_ATTEMPTS).min(MAX_ATTEMPTS)));
     call.set("retry.backoff", Some("exponential"));
     call.set("retry.base", policy.take_duration("initialBackoff"));
     call.set("retry.cap", policy.take_duration("maxBackoff"));
@@ -409,9 +380,7 @@ fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
 
 /// Parses a status code given by number or by case-insensitive name.
 fn parse_status_code(value: &Value) -> Option<&'static str> {
-    let text = value
-        .as_str()
-        .map_or_else(|| value.to_string(), str::to_owned);
+    let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
     let mut codes = STATUS_CODES.split(' ');
     match text.parse() {
         Ok(number) => codes.nth(number),

@@ -68,10 +68,7 @@ pub fn merge(
     let mut settings = value_settings(call, policies);
     let prefix = format!("calls.{call}.");
     settings.retain(|(path, _)| path.starts_with(&prefix));
-    let changed_paths: Vec<_> = settings
-        .iter()
-        .map(|(path, _)| &path[prefix.len()..])
-        .collect();
+    let changed_paths: Vec<_> = settings.iter().map(|(path, _)| &path[prefix.len()..]).collect();
     let existing_json = existing.write();
     let mut kept_paths = unchanged_paths("", &existing_json, &changed_paths);
     kept_paths.retain(|path| is_configured(existing, &existing_json, path));
@@ -149,10 +146,8 @@ fn reset_extensions(policies: &mut Value, existing: &WholeCall) {
 /// Whether the imported `timeout` covers the whole call and the imported file does not configure retries.
 fn has_call_timeout(format: ImportFormat, policies: &Value) -> bool {
     let retry = &policies["retry"];
-    matches!(
-        format,
-        ImportFormat::Exported(Format::Envoy | Format::Istio | Format::Grpc)
-    ) && policies.get("timeout").is_some()
+    matches!(format, ImportFormat::Exported(Format::Envoy | Format::Istio | Format::Grpc))
+        && policies.get("timeout").is_some()
         && retry.get("attempts").is_none()
         && retry.get("backoff").is_none()
 }
@@ -163,10 +158,7 @@ fn unchanged_paths(prefix: &str, group: &Value, changed_paths: &[&str]) -> Vec<S
     for (key, value) in group.as_object().into_iter().flatten() {
         let path = format!("{prefix}{key}");
         let child_prefix = format!("{path}.");
-        if changed_paths
-            .iter()
-            .any(|changed_path| changed_path.starts_with(&child_prefix))
-        {
+        if changed_paths.iter().any(|changed_path| changed_path.starts_with(&child_prefix)) {
             kept_paths.extend(unchanged_paths(&child_prefix, value, changed_paths));
         } else if !changed_paths.contains(&path.as_str()) {
             kept_paths.push(path);

@@ -21,12 +21,8 @@ pub(super) fn parse_documents(text: &str) -> Result<Vec<Value>, Refusal> {
     let mut objects = Vec::new();
     let text = text.trim_start_matches('\u{feff}');
     unpack_lists(yaml::read(text)?, &mut objects);
-    let config_maps = objects
-        .iter()
-        .filter(|document| document["kind"] == "ConfigMap");
-    let files = config_maps
-        .filter_map(|map| map["data"].as_object())
-        .flatten();
+    let config_maps = objects.iter().filter(|document| document["kind"] == "ConfigMap");
+    let files = config_maps.filter_map(|map| map["data"].as_object()).flatten();
     let markers = ["static_resources", "envoy.config.", "methodConfig"];
     let files: Vec<_> = files
         .filter_map(|(name, file)| Some((name, file.as_str()?)))
@@ -41,10 +37,7 @@ pub(super) fn parse_documents(text: &str) -> Result<Vec<Value>, Refusal> {
     let mut embedded_objects = Vec::new();
     for (name, file) in files {
         let add_location = |problem| format!("{} in a ConfigMap: {problem}", shorten(name));
-        unpack_lists(
-            yaml::read(file).map_err(add_location)?,
-            &mut embedded_objects,
-        );
+        unpack_lists(yaml::read(file).map_err(add_location)?, &mut embedded_objects);
     }
     objects.append(&mut embedded_objects);
     Ok(objects)
@@ -73,9 +66,7 @@ pub(super) fn get_field<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
 
 /// Whether an object has one of the keys.
 pub(super) fn has_any_key(value: &Value, names: &str) -> bool {
-    names
-        .split(' ')
-        .any(|name| get_field(value, name).is_some())
+    names.split(' ').any(|name| get_field(value, name).is_some())
 }
 
 pub(super) fn is_listed(key: &str, names: &str) -> bool {

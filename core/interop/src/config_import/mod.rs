@@ -69,10 +69,7 @@ pub struct ImportOptions {
 /// # Errors
 /// If the text cannot be read or has no policies.
 pub fn import(text: &str, format: Format) -> Result<Import, String> {
-    let options = ImportOptions {
-        format: Some(format.into()),
-        ..ImportOptions::default()
-    };
+    let options = ImportOptions { format: Some(format.into()), ..ImportOptions::default() };
     import_with(text, &options).map_err(|refusal| refusal.to_string())
 }
 

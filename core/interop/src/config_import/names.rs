@@ -42,10 +42,7 @@ pub(super) struct PolicyEntry {
 pub(super) fn assign_names(entries: Vec<PolicyEntry>, notes: &Notes) -> BTreeMap<String, CallJson> {
     let mut entries_by_callee: BTreeMap<String, Vec<PolicyEntry>> = BTreeMap::new();
     for entry in entries {
-        entries_by_callee
-            .entry(entry.callee.clone())
-            .or_default()
-            .push(entry);
+        entries_by_callee.entry(entry.callee.clone()).or_default().push(entry);
     }
     let mut by_name = BTreeMap::new();
     let mut name_counts = BTreeMap::<String, usize>::new();
@@ -74,11 +71,8 @@ pub(super) fn assign_names(entries: Vec<PolicyEntry>, notes: &Notes) -> BTreeMap
             for default in &entry.policy.default_notes {
                 notes.add_default(&name, default);
             }
-            let aliases: Vec<_> = entry
-                .aliases
-                .iter()
-                .chain([&entry.label, &entry.scope])
-                .collect();
+            let aliases: Vec<_> =
+                entry.aliases.iter().chain([&entry.label, &entry.scope]).collect();
             for alias in &aliases {
                 notes.add_alias(&name, alias);
             }

@@ -94,16 +94,14 @@ impl Notes {
         let report = &mut *self.0.borrow_mut();
         let is_used = |policies: &SectionPolicies| {
             let merge_target = policies.merged_into.as_ref();
-            let policies = merge_target
-                .and_then(|path| report.sections.get(path))
-                .unwrap_or(policies);
+            let policies =
+                merge_target.and_then(|path| report.sections.get(path)).unwrap_or(policies);
             policies.names.iter().any(|name| is_selected(name))
                 && alias.is_none_or(|alias| policies.aliases.contains(alias))
         };
         let sections = report.sections.iter();
-        let is_used_by_path: BTreeMap<_, _> = sections
-            .map(|(path, policies)| (path.as_str(), is_used(policies)))
-            .collect();
+        let is_used_by_path: BTreeMap<_, _> =
+            sections.map(|(path, policies)| (path.as_str(), is_used(policies))).collect();
         report.problems.retain(|(path, _)| {
             // Keep a note if its innermost section is used. A note outside all sections concerns the whole file and is always kept.
             let parents = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
@@ -124,9 +122,7 @@ impl Notes {
         for (path, problem) in &report.problems {
             let note = format!("{}: {problem}", display_path(path));
             if seen.insert(note.clone()) {
-                let count = repeat_counts
-                    .entry((path.rsplit('.').next(), problem))
-                    .or_default();
+                let count = repeat_counts.entry((path.rsplit('.').next(), problem)).or_default();
                 *count += 1;
                 if *count <= MAX_REPEATS && notes.len() < MAX_NOTES {
                     notes.push(note);

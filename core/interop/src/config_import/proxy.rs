@@ -74,9 +74,8 @@ impl Policy {
         self.default_notes.extend(&other.default_notes);
         self.section_paths.extend_from_slice(&other.section_paths);
         self.connect_timeout = other.connect_timeout.or(self.connect_timeout);
-        self.default_connect_timeout = other
-            .default_connect_timeout
-            .or(self.default_connect_timeout);
+        self.default_connect_timeout =
+            other.default_connect_timeout.or(self.default_connect_timeout);
         self.grpc_failures.extend(&other.grpc_failures);
         self.is_http2 |= other.is_http2;
     }
@@ -107,9 +106,7 @@ impl Policy {
                 let total_timeout = timeout.filter(|time| *time > Span::ZERO);
                 timeout = Some(total_timeout.map_or(per_try, |total| total.min(per_try)));
             }
-            route
-                .call
-                .set("retry.attempts", Some(retry_count.saturating_add(1)));
+            route.call.set("retry.attempts", Some(retry_count.saturating_add(1)));
         }
         match timeout {
             Some(Span::ZERO) => route.call.set(timeout_key, Some(Value::Null)),
@@ -122,12 +119,8 @@ impl Policy {
     pub(super) fn with_derived_settings(mut self) -> Self {
         let duration_at = |key: &str| self.call.0[key].as_str()?.parse::<Span>().ok();
         let (timeout, deadline) = (duration_at("timeout"), duration_at("deadline"));
-        let can_expire = |connect: Span| {
-            timeout
-                .iter()
-                .chain(&deadline)
-                .all(|limit| *limit > connect)
-        };
+        let can_expire =
+            |connect: Span| timeout.iter().chain(&deadline).all(|limit| *limit > connect);
         if let Some((default, description)) = self.default_connect_timeout
             && self.connect_timeout.is_none()
             && can_expire(default)
@@ -139,9 +132,8 @@ impl Policy {
                 self.default_notes.push("the connect timeout is not imported without retries, so a request to an unreachable host fails later than it would");
             }
         }
-        if let Some(connect) = self
-            .connect_timeout
-            .filter(|time| *time > Span::ZERO && can_expire(*time))
+        if let Some(connect) =
+            self.connect_timeout.filter(|time| *time > Span::ZERO && can_expire(*time))
         {
             self.set_connect_timeout(connect, true);
             let max_streams = self.is_http2.then_some(UNLIMITED);
@@ -181,11 +173,7 @@ impl Policy {
         let retry_on = self.call.0["retry"]["on"].clone();
         let retry_on = retry_on.as_array().into_iter().flatten();
         let mut failures: Vec<_> = retry_on.filter_map(Value::as_str).collect();
-        if self
-            .grpc_failures
-            .iter()
-            .all(|failure| failures.contains(failure))
-        {
+        if self.grpc_failures.iter().all(|failure| failures.contains(failure)) {
             return;
         }
         self.default_notes.push(if self.is_http2 {
@@ -309,10 +297,8 @@ impl Policy {
             gateway_errors.filter(|gateway| errors.is_none_or(|threshold| *gateway < threshold));
         if gateway_threshold.is_some() && errors.is_none() {
             let gateway_failures = failures_of("gateway-error").unwrap_or_default();
-            let counted_failures: Vec<_> = gateway_failures
-                .into_iter()
-                .filter(|failure| *failure != "not leader")
-                .collect();
+            let counted_failures: Vec<_> =
+                gateway_failures.into_iter().filter(|failure| *failure != "not leader").collect();
             self.call.set_failures("eject.on", &counted_failures);
         } else if gateway_threshold.is_some() {
             let problem = "imported as the outlier detection threshold eject.failures, which also counts errors other than 502, 503 and 504";
@@ -371,10 +357,7 @@ pub(super) fn split_at_commas(list: &str) -> Vec<&str> {
 /// The failures that a `retry_on` condition covers.
 fn failures_of(condition: &str) -> Option<Vec<&'static str>> {
     const NO_RESPONSE: [&str; 2] = ["refused", "timeout"];
-    let gateway_failures = [502, 503, 504]
-        .into_iter()
-        .flat_map(failures_of_status)
-        .copied();
+    let gateway_failures = [502, 503, 504].into_iter().flat_map(failures_of_status).copied();
     let gateway_failures = gateway_failures.chain(NO_RESPONSE);
     Some(match condition {
         "5xx" => gateway_failures.chain(["error"]).collect(),

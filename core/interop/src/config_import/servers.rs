@@ -20,12 +20,7 @@ pub(super) struct Server {
 
 impl Default for Server {
     fn default() -> Self {
-        Self {
-            weight: 1,
-            is_backup: false,
-            is_disabled: false,
-            max_connections: 0,
-        }
+        Self { weight: 1, is_backup: false, is_disabled: false, max_connections: 0 }
     }
 }
 
@@ -34,9 +29,8 @@ pub(super) struct EnabledServers(Vec<Server>);
 
 impl EnabledServers {
     pub(super) fn new(servers: impl Iterator<Item = Server>) -> Self {
-        let mut enabled: Vec<_> = servers
-            .filter(|server| !server.is_disabled && server.weight > 0)
-            .collect();
+        let mut enabled: Vec<_> =
+            servers.filter(|server| !server.is_disabled && server.weight > 0).collect();
         enabled.sort_by_key(|server| server.is_backup);
         Self(enabled)
     }
@@ -57,15 +51,9 @@ impl EnabledServers {
         let sum = sum.filter(|sum| *sum > 0)?;
         let is_bounded = !uses_dns && !limits.contains(&0);
         if limits.len() > 1 || uses_dns {
-            policy
-                .call
-                .set("bulkhead.instance_permits", Some(Value::from(limits)));
+            policy.call.set("bulkhead.instance_permits", Some(Value::from(limits)));
         }
-        Some(if is_bounded {
-            sum.min(UNLIMITED)
-        } else {
-            UNLIMITED
-        })
+        Some(if is_bounded { sum.min(UNLIMITED) } else { UNLIMITED })
     }
 
     /// Sets the load-balancing algorithm, the weights and the backups.
@@ -76,10 +64,7 @@ impl EnabledServers {
         path: &str,
         notes: &Notes,
     ) {
-        let weights_differ = self
-            .0
-            .iter()
-            .any(|server| server.weight != self.0[0].weight);
+        let weights_differ = self.0.iter().any(|server| server.weight != self.0[0].weight);
         let is_weighted = weights_differ && balance == "round-robin" && self.0.len() <= MAX_WEIGHTS;
         if is_weighted {
             let weights: Value = self.0.iter().map(|server| server.weight).collect();

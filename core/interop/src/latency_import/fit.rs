@@ -56,10 +56,7 @@ impl ExtractedLatencies {
             format: format.to_owned(),
             selection: Vec::new(),
             count_summary: format!("{} used", counted(values.len() as u64, "percentile")),
-            unit: values
-                .iter()
-                .any(|(_, value)| value.is_unitless())
-                .then_some(unit),
+            unit: values.iter().any(|(_, value)| value.is_unitless()).then_some(unit),
             points: points.collect(),
             stated_mean: None,
             notes: Vec::new(),
@@ -83,8 +80,7 @@ impl ExtractedLatencies {
     }
 
     pub(super) fn fit(mut self, request: &ImportRequest<'_>) -> Result<Reading, Refusal> {
-        self.points
-            .sort_by(|(left, _), (right, _)| left.total_cmp(right));
+        self.points.sort_by(|(left, _), (right, _)| left.total_cmp(right));
         self.points.dedup();
         self.validate_points()?;
         let unit = self.describe_unit(request);
@@ -106,18 +102,14 @@ impl ExtractedLatencies {
         let (format, count) = (&self.format, self.points.len());
         if count < 2 {
             return Err(
-                format!("expected at least two percentiles in {format}, found {count}").into(),
+                format!("expected at least two percentiles in {format}, found {count}").into()
             );
         }
         for pair in self.points.windows(2) {
-            let [
-                (low_probability, low_latency),
-                (high_probability, high_latency),
-            ] = [pair[0], pair[1]];
-            let (low_percent, high_percent) = (
-                probability_to_percent(low_probability),
-                probability_to_percent(high_probability),
-            );
+            let [(low_probability, low_latency), (high_probability, high_latency)] =
+                [pair[0], pair[1]];
+            let (low_percent, high_percent) =
+                (probability_to_percent(low_probability), probability_to_percent(high_probability));
             if low_percent == high_percent {
                 return Err(format!(
                     "the {low_percent}% percentile has two different latencies, {low_latency} and {high_latency}"
@@ -136,11 +128,7 @@ impl ExtractedLatencies {
 
     /// Describes the unit for the summary. Adds a note if the unit was ignored, overridden or looks wrong.
     fn describe_unit(&mut self, request: &ImportRequest<'_>) -> String {
-        let Some(ResolvedUnit {
-            span,
-            stated_in_file: stated,
-        }) = self.unit
-        else {
+        let Some(ResolvedUnit { span, stated_in_file: stated }) = self.unit else {
             if request.unit.is_some() {
                 let note = "--unit is ignored, because every value has its own unit.";
                 self.notes.push(note.to_owned());
@@ -169,11 +157,7 @@ pub(super) fn check_range(latency: Span, is_unitless: bool, location: &str) -> R
         return Ok(());
     }
     let problem = format!("{location}expected latencies of at most 1h, found {latency}");
-    Err(if is_unitless {
-        ambiguous_unit_error(problem)
-    } else {
-        problem.into()
-    })
+    Err(if is_unitless { ambiguous_unit_error(problem) } else { problem.into() })
 }
 
 fn probability_to_percent(probability: f64) -> f64 {
@@ -204,11 +188,8 @@ fn downsample(points: &[Point]) -> Vec<Point> {
         return points.to_vec();
     }
     let last_index = points.len() - 1;
-    let standard_indices = STANDARD_PERCENTILES.map(|probability| {
-        points
-            .partition_point(|point| point.0 < probability)
-            .min(last_index)
-    });
+    let standard_indices = STANDARD_PERCENTILES
+        .map(|probability| points.partition_point(|point| point.0 < probability).min(last_index));
     let mut kept_indices = [&[0], &standard_indices[..], &[last_index]].concat();
     kept_indices.dedup();
     while kept_indices.len() < MAX_POINTS {
@@ -221,15 +202,10 @@ fn downsample(points: &[Point]) -> Vec<Point> {
         else {
             break;
         };
-        kept_indices.insert(
-            kept_indices.partition_point(|index| *index < worst_index),
-            worst_index,
-        );
+        kept_indices
+            .insert(kept_indices.partition_point(|index| *index < worst_index), worst_index);
     }
-    kept_indices
-        .into_iter()
-        .map(|index| points[index])
-        .collect()
+    kept_indices.into_iter().map(|index| points[index]).collect()
 }
 
 /// The relative error of estimating the latency of `point` by linear interpolation between `from` and `to`.

@@ -19,21 +19,10 @@ pub(super) fn is_marker(line: &str) -> bool {
 /// Reads each `NAME : count 9 avg .. min 0.006 max 0.05 ..` line with the buckets and target percentiles below it.
 pub(super) fn parse_text_report(lines: &[&str]) -> Vec<Series> {
     let parse_histogram = |(index, line): (usize, &&str)| {
-        let (name, statistics) = line
-            .split_once(" : count ")
-            .filter(|_| !line.starts_with(['>', '#']))?;
-        let statistic = |key: &str| {
-            statistics
-                .split_once(key)?
-                .1
-                .split(' ')
-                .next()?
-                .parse()
-                .ok()
-        };
-        let rows = lines[index + 1..]
-            .iter()
-            .take_while(|row| row.starts_with(['>', '#']));
+        let (name, statistics) =
+            line.split_once(" : count ").filter(|_| !line.starts_with(['>', '#']))?;
+        let statistic = |key: &str| statistics.split_once(key)?.1.split(' ').next()?.parse().ok();
+        let rows = lines[index + 1..].iter().take_while(|row| row.starts_with(['>', '#']));
         let target_percentiles = rows.clone().filter_map(|row| {
             let (percent, latency) = row.strip_prefix("# target ")?.split_once("% ")?;
             percent.parse().ok().zip(latency.parse().ok())
@@ -51,11 +40,7 @@ pub(super) fn parse_text_report(lines: &[&str]) -> Vec<Series> {
         )
         .map(|series| series.with_mean(statistic(" avg ").and_then(RawLatency::unitless)))
     };
-    lines
-        .iter()
-        .enumerate()
-        .filter_map(parse_histogram)
-        .collect()
+    lines.iter().enumerate().filter_map(parse_histogram).collect()
 }
 
 /// Reads the duration histograms of a JSON report.
@@ -76,11 +61,7 @@ pub(super) fn parse_json_report(report: &Json) -> Vec<Series> {
         )
         .map(|series| series.with_mean(histogram["Avg"].as_f64().and_then(RawLatency::unitless)))
     };
-    let names = [
-        MAIN_HISTOGRAM_NAMES[1],
-        "ErrorsDurationHistogram",
-        "ConnectionStats",
-    ];
+    let names = [MAIN_HISTOGRAM_NAMES[1], "ErrorsDurationHistogram", "ConnectionStats"];
     names.iter().filter_map(parse_histogram).collect()
 }
 
@@ -96,17 +77,12 @@ fn build_series(
     buckets.dedup_by_key(|bucket| bucket.0);
     let lowest_target = targets
         .iter()
-        .fold((100.0, max), |low, &(percent, latency)| {
-            (percent.min(low.0), latency.min(low.1))
-        });
+        .fold((100.0, max), |low, &(percent, latency)| (percent.min(low.0), latency.min(low.1)));
     buckets.retain(|&(percent, latency)| percent < lowest_target.0 && latency <= lowest_target.1);
-    let interior_points = buckets
-        .into_iter()
-        .chain(targets)
-        .filter(|&(percent, _)| 0.0 < percent && percent < 100.0);
-    let values = interior_points
-        .chain([(0.0, min), (100.0, max)])
-        .filter_map(|(percent, latency)| {
+    let interior_points =
+        buckets.into_iter().chain(targets).filter(|&(percent, _)| 0.0 < percent && percent < 100.0);
+    let values =
+        interior_points.chain([(0.0, min), (100.0, max)]).filter_map(|(percent, latency)| {
             percent_to_probability(percent).zip(RawLatency::unitless(latency.max(min).min(max)))
         });
     Some(Series::new(name, values.collect(), Some(SECOND)))

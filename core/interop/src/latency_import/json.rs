@@ -41,11 +41,7 @@ pub(super) fn detect_layout(input: &Input<'_>) -> Option<JsonLayout> {
         Ok(_) if values.byte_offset() == text.len() => Some(JsonLayout::Document),
         Ok(_) => {
             let is_one_line = !text[..values.byte_offset()].contains('\n');
-            let shape = if is_one_line {
-                JsonLayout::Lines
-            } else {
-                JsonLayout::Document
-            };
+            let shape = if is_one_line { JsonLayout::Lines } else { JsonLayout::Document };
             text.starts_with('{').then_some(shape)
         }
         Err(error) => (error.is_eof() || (text.starts_with('{') && text.contains("\":")))
@@ -59,15 +55,10 @@ pub(super) fn read(
     request: &ImportRequest<'_>,
 ) -> Result<ExtractedLatencies, Refusal> {
     if matches!(shape, JsonLayout::Lines) {
-        let preview = input
-            .preview_text()
-            .lines()
-            .filter_map(|line| serde_json::from_str(line).ok());
-        let mut records = RecordCollector::new(
-            &preview.take(PREVIEW_ROWS).collect::<Vec<_>>(),
-            None,
-            request,
-        )?;
+        let preview =
+            input.preview_text().lines().filter_map(|line| serde_json::from_str(line).ok());
+        let mut records =
+            RecordCollector::new(&preview.take(PREVIEW_ROWS).collect::<Vec<_>>(), None, request)?;
         input.for_each_line(|line_number, line| {
             let record = serde_json::from_str(line);
             records.add(line_number, &record.unwrap_or_else(|_| Json::from(line)))
@@ -84,9 +75,7 @@ pub(super) fn read(
             |name| name == fortio::MAIN_HISTOGRAM_NAMES[1],
             request,
         )?;
-        extracted
-            .notes
-            .push(COORDINATED_OMISSION_WARNING.to_owned());
+        extracted.notes.push(COORDINATED_OMISSION_WARNING.to_owned());
         return Ok(extracted);
     }
     let mut all_series = Vec::new();
@@ -115,25 +104,16 @@ fn listed_percentiles(document: &Json) -> Option<(&'static str, Vec<Series>)> {
     if document[fortio::MAIN_HISTOGRAM_NAMES[1]].is_object() {
         return Some(("a Fortio JSON report", fortio::parse_json_report(document)));
     }
-    let extremes = [
-        (0.0, parse_latency(&document["fastest"])?),
-        (1.0, parse_latency(&document["slowest"])?),
-    ];
+    let extremes =
+        [(0.0, parse_latency(&document["fastest"])?), (1.0, parse_latency(&document["slowest"])?)];
     // ghz writes null if no request succeeded, and zeros in place of a percentile that it lacks.
     let series = document.get("latencyDistribution")?.as_array().map(|rows| {
         let point = |row: &Json| {
             percent_to_probability(row["percentage"].as_f64()?).zip(parse_latency(&row["latency"]))
         };
-        let values = rows
-            .iter()
-            .filter_map(point)
-            .filter(|(quantile, _)| *quantile > 0.0);
-        Series::new(
-            DEFAULT_SERIES_NAME,
-            values.chain(extremes).collect(),
-            Some(NANOSECOND),
-        )
-        .with_mean(parse_latency(&document["average"]))
+        let values = rows.iter().filter_map(point).filter(|(quantile, _)| *quantile > 0.0);
+        Series::new(DEFAULT_SERIES_NAME, values.chain(extremes).collect(), Some(NANOSECOND))
+            .with_mean(parse_latency(&document["average"]))
     });
     Some(("a ghz JSON report", series.into_iter().collect()))
 }
@@ -173,11 +153,7 @@ fn collect_series(
     match json {
         _ if path.len() > MAX_PATH_LENGTH => {}
         Json::Array(items) => {
-            for (index, item) in items
-                .iter()
-                .enumerate()
-                .filter(|(_, item)| item.is_object())
-            {
+            for (index, item) in items.iter().enumerate().filter(|(_, item)| item.is_object()) {
                 collect_series(
                     item,
                     &child_path(item["name"].as_str().unwrap_or(&index.to_string())),
@@ -193,11 +169,8 @@ fn collect_series(
             let (names, values): (Vec<_>, Vec<_>) = numeric_fields.unzip();
             let unit = stated_unit(json).map(|(_, unit)| unit);
             for (subject, members) in percentile_groups(&names) {
-                let name = if subject == DEFAULT_SUBJECT {
-                    path.to_owned()
-                } else {
-                    child_path(&subject)
-                };
+                let name =
+                    if subject == DEFAULT_SUBJECT { path.to_owned() } else { child_path(&subject) };
                 let unit_from_keys = members.iter().find_map(|(index, _)| names[*index].unit());
                 let unit = unit_from_keys
                     .or(unit)
@@ -207,14 +180,8 @@ fn collect_series(
                     .iter()
                     .position(|name| name.is_mean_of(&names[members[0].0]))
                     .map(|index| values[index]);
-                let values = members
-                    .iter()
-                    .map(|(index, quantile)| (*quantile, values[*index]));
-                let name = if name.is_empty() {
-                    DEFAULT_SERIES_NAME
-                } else {
-                    &name
-                };
+                let values = members.iter().map(|(index, quantile)| (*quantile, values[*index]));
+                let name = if name.is_empty() { DEFAULT_SERIES_NAME } else { &name };
                 let mut series = Series::new(name, values.collect(), unit).with_mean(mean);
                 add_unparsed_percentiles(&mut series, fields, &names[members[0].0]);
                 all_series.push(series);
@@ -257,40 +224,20 @@ fn read_summary(
     let (format, unit, default_series, is_closed_loop): (_, _, &[&str], _) =
         if all_series.iter().any(is_k6) {
             for series in &mut all_series {
-                let name = series
-                    .name
-                    .trim_start_matches("results.")
-                    .trim_start_matches("metrics.");
+                let name =
+                    series.name.trim_start_matches("results.").trim_start_matches("metrics.");
                 series.name = name.trim_end_matches(".values").to_owned();
             }
-            (
-                "a k6 JSON summary",
-                Some(MILLISECOND),
-                &K6_REQUEST_METRICS,
-                true,
-            )
+            ("a k6 JSON summary", Some(MILLISECOND), &K6_REQUEST_METRICS, true)
         } else if document["latencies"]["50th"].is_number() {
-            (
-                "a vegeta JSON report",
-                Some(NANOSECOND),
-                &["latencies"],
-                false,
-            )
+            ("a vegeta JSON report", Some(NANOSECOND), &["latencies"], false)
         } else if document["latencyPercentiles"].is_object() {
             all_series.retain(|series| series.name.contains("Percentiles"));
             add_oha_summary(document, &mut all_series);
-            (
-                "an oha JSON report",
-                Some(SECOND),
-                &["latencyPercentiles"],
-                true,
-            )
+            ("an oha JSON report", Some(SECOND), &["latencyPercentiles"], true)
         } else {
-            let unit_field = document
-                .as_object()
-                .into_iter()
-                .flatten()
-                .find(|(key, _)| is_unit_field(key));
+            let unit_field =
+                document.as_object().into_iter().flatten().find(|(key, _)| is_unit_field(key));
             if let Some((_, Json::String(text))) = unit_field
                 && request.unit.is_none()
                 && all_series.iter().all(|series| series.unit.is_none())
@@ -304,9 +251,7 @@ fn read_summary(
     }
     let is_default = |name: &str| default_series.contains(&name);
     let mut extracted = extract_series(format, &all_series, is_default, request)?;
-    extracted
-        .notes
-        .extend(is_closed_loop.then(|| COORDINATED_OMISSION_WARNING.to_owned()));
+    extracted.notes.extend(is_closed_loop.then(|| COORDINATED_OMISSION_WARNING.to_owned()));
     Ok(extracted)
 }
 
@@ -316,10 +261,7 @@ fn add_oha_summary(document: &Json, all_series: &mut [Series]) {
     let extremes = keys
         .iter()
         .filter_map(|(quantile, key)| Some((*quantile, parse_latency(&document["summary"][key])?)));
-    if let Some(series) = all_series
-        .iter_mut()
-        .find(|series| series.name == "latencyPercentiles")
-    {
+    if let Some(series) = all_series.iter_mut().find(|series| series.name == "latencyPercentiles") {
         series.percentiles.extend(extremes);
         series.mean = parse_latency(&document["summary"]["average"]);
     }
@@ -371,9 +313,7 @@ impl<'a> RecordCollector<'a> {
                 .any(|name| key.eq_ignore_ascii_case(name))
         };
         if request.column.is_none()
-            && first_record
-                .as_object()
-                .is_some_and(|fields| fields.keys().any(is_percentile_key))
+            && first_record.as_object().is_some_and(|fields| fields.keys().any(is_percentile_key))
         {
             let problem = "expected one JSON record per request, found one per percentile; write the percentiles as p50=20ms p99=180ms";
             return Err(problem.to_owned().into());
@@ -381,31 +321,22 @@ impl<'a> RecordCollector<'a> {
         let is_vegeta = first_record["latency"].is_number()
             && first_record["bytes_in"].is_number()
             && first_record["code"].is_number();
-        let (format, field, unit, series) =
-            if first_record["metric"].is_string() && first_record["data"].is_object() {
-                request.forbid_column("k6 JSON output")?;
-                (
-                    "k6 JSON output",
-                    None,
-                    Some(MILLISECOND),
-                    request.series.or(Some(K6_REQUEST_METRICS[0])),
-                )
-            } else if is_vegeta && request.column.is_none_or(|column| column == "latency") {
-                (
-                    "vegeta JSON results",
-                    Some("latency".to_owned()),
-                    Some(NANOSECOND),
-                    request.series,
-                )
-            } else {
-                let (field, unit) = choose_field(preview, request)?;
-                (
-                    "JSON records",
-                    Some(field),
-                    unit.or(parent_unit),
-                    request.series,
-                )
-            };
+        let (format, field, unit, series) = if first_record["metric"].is_string()
+            && first_record["data"].is_object()
+        {
+            request.forbid_column("k6 JSON output")?;
+            (
+                "k6 JSON output",
+                None,
+                Some(MILLISECOND),
+                request.series.or(Some(K6_REQUEST_METRICS[0])),
+            )
+        } else if is_vegeta && request.column.is_none_or(|column| column == "latency") {
+            ("vegeta JSON results", Some("latency".to_owned()), Some(NANOSECOND), request.series)
+        } else {
+            let (field, unit) = choose_field(preview, request)?;
+            ("JSON records", Some(field), unit.or(parent_unit), request.series)
+        };
         let has_default_unit = request.unit.or(unit).is_some();
         Ok(Self {
             format,
@@ -442,25 +373,19 @@ impl<'a> RecordCollector<'a> {
             return Ok(());
         }
         if let Some(value) = parse_latency(latency).filter(|_| record.is_object()) {
-            let unit_text = self
-                .unit_field
-                .as_ref()
-                .map(|key| record[key].as_str().unwrap_or_default());
+            let unit_text =
+                self.unit_field.as_ref().map(|key| record[key].as_str().unwrap_or_default());
             let unit_text = unit_text.filter(|text| !(text.is_empty() && self.has_default_unit));
             return self.samples.add(line, value.with_unit(line, unit_text)?);
         }
-        self.samples
-            .record_skipped_row(line, || shorten(&latency.to_string()));
+        self.samples.record_skipped_row(line, || shorten(&latency.to_string()));
         Ok(())
     }
 
     fn finish(self) -> Result<ExtractedLatencies, Refusal> {
         let series = self.filter.describe_selection()?;
         let mut extracted = self.samples.finish(self.format)?;
-        extracted.selection.extend(
-            self.latency_field
-                .map(|field| quoted_label("field", &field)),
-        );
+        extracted.selection.extend(self.latency_field.map(|field| quoted_label("field", &field)));
         extracted.selection.extend(series);
         Ok(extracted)
     }
@@ -475,10 +400,8 @@ fn choose_field(
     for (key, json) in preview.iter().filter_map(Json::as_object).flatten() {
         fields.entry(key).or_default().extend(parse_latency(json));
     }
-    let columns: Vec<_> = fields
-        .into_iter()
-        .map(|(key, values)| Column::new(key, values))
-        .collect();
+    let columns: Vec<_> =
+        fields.into_iter().map(|(key, values)| Column::new(key, values)).collect();
     let column = &columns[choose_column(&columns, request)?];
     Ok((column.title.clone(), column.name.unit()))
 }

@@ -46,10 +46,8 @@ fn with_mean(points: &[Point], mean: f64) -> Option<Distribution> {
     let mut adjusted_points = vec![points[0]];
     for pair in points.windows(2) {
         let [(from, low), (to, high)] = [pair[0], pair[1]];
-        adjusted_points.extend([
-            (to - rise * (to - from), low + (high - low).scaled(rise)),
-            pair[1],
-        ]);
+        adjusted_points
+            .extend([(to - rise * (to - from), low + (high - low).scaled(rise)), pair[1]]);
     }
     Some(Distribution::Quantiles(adjusted_points)).filter(|adjusted| adjusted.check().is_ok())
 }

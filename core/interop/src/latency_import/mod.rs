@@ -153,9 +153,7 @@ impl Measured {
     pub fn read(text: &str, unit: Span) -> Result<Self, String> {
         let request = ImportRequest::with_default_unit(unit);
         let reading = import_latencies(&mut text.as_bytes(), &request);
-        reading
-            .map(|reading| reading.measured)
-            .map_err(|refusal| refusal.to_string())
+        reading.map(|reading| reading.measured).map_err(|refusal| refusal.to_string())
     }
 
     /// Converts `points` to a distribution that the simulator can sample. If the data lacks a minimum or maximum, it is extrapolated

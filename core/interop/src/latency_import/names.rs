@@ -51,13 +51,9 @@ impl TokenizedName {
             }
         }
         let words: Vec<String> = spaced_text.split_whitespace().map(str::to_owned).collect();
-        let divisor = text
-            .rsplit_once('/')
-            .map(|(_, rest)| rest.trim_end_matches([')', ']']));
+        let divisor = text.rsplit_once('/').map(|(_, rest)| rest.trim_end_matches([')', ']']));
         let is_rate = matches!(divisor, Some("s" | "sec" | "second"))
-            && !words
-                .iter()
-                .any(|word| contains_word(LATENCY_WORDS, word) || word == "time");
+            && !words.iter().any(|word| contains_word(LATENCY_WORDS, word) || word == "time");
         Self { words, is_rate }
     }
 
@@ -78,10 +74,7 @@ impl TokenizedName {
 
     /// The percentile that the name denotes, as a probability.
     pub(super) fn percentile(&self) -> Option<f64> {
-        let from_single_word = self
-            .words
-            .iter()
-            .find_map(|word| values::parse_percentile(word));
+        let from_single_word = self.words.iter().find_map(|word| values::parse_percentile(word));
         from_single_word.or_else(|| {
             let number = self.words.iter().find_map(|word| word.parse().ok())?;
             values::percent_to_probability(number)
@@ -144,10 +137,7 @@ pub(super) fn is_unit_field(title: &str) -> bool {
 
 /// Returns the bracketed word at the end of a title if it looks like an unrecognised unit. Words for a statistic or a latency do not count.
 pub(super) fn unknown_unit(title: &str) -> Option<&str> {
-    let (_, bracketed) = title
-        .trim_end()
-        .strip_suffix([')', ']'])?
-        .rsplit_once(['(', '['])?;
+    let (_, bracketed) = title.trim_end().strip_suffix([')', ']'])?.rsplit_once(['(', '['])?;
     let bracketed = bracketed.trim().trim_end_matches('.');
     let word = bracketed
         .strip_prefix("in ")
@@ -176,17 +166,11 @@ pub(super) fn percentile_groups(
         if let Some(probability) = name.percentile() {
             let subject = Some(name.measured_quantity()).filter(|subject| !subject.is_empty());
             let subject = subject.unwrap_or_else(|| DEFAULT_SUBJECT.to_owned());
-            groups
-                .entry(subject)
-                .or_default()
-                .push((index, probability));
+            groups.entry(subject).or_default().push((index, probability));
         }
     }
     groups.retain(|_, members| {
-        members.len() >= 2
-            && members
-                .iter()
-                .any(|member| values::is_interior_quantile(member.1))
+        members.len() >= 2 && members.iter().any(|member| values::is_interior_quantile(member.1))
     });
     groups
 }

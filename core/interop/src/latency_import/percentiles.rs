@@ -30,12 +30,7 @@ pub(super) struct Series {
 impl Series {
     pub(super) fn new(name: &str, values: Vec<(f64, RawLatency)>, unit: Option<Span>) -> Self {
         let name = name.to_owned();
-        Self {
-            name,
-            percentiles: values,
-            unit,
-            ..Self::default()
-        }
+        Self { name, percentiles: values, unit, ..Self::default() }
     }
 
     pub(super) fn with_mean(self, mean: Option<RawLatency>) -> Self {
@@ -44,15 +39,12 @@ impl Series {
 
     /// Records a percentile without a latency. It is reported if this series is selected.
     pub(super) fn add_unparsed_percentile(&mut self, title: &str, text: &str) {
-        self.unparsed_percentiles
-            .push((shorten(title), shorten(text)));
+        self.unparsed_percentiles.push((shorten(title), shorten(text)));
     }
 
     /// Whether the series has a percentile other than the minimum and the maximum.
     pub(super) fn has_percentiles(&self) -> bool {
-        self.percentiles
-            .iter()
-            .any(|(probability, _)| is_interior_quantile(*probability))
+        self.percentiles.iter().any(|(probability, _)| is_interior_quantile(*probability))
     }
 }
 
@@ -66,10 +58,7 @@ pub(super) fn extract_series(
     if all_series.is_empty() {
         return Err(format!("expected at least two percentiles in {format}, found none").into());
     }
-    let names: Vec<&str> = all_series
-        .iter()
-        .map(|series| series.name.as_str())
-        .collect();
+    let names: Vec<&str> = all_series.iter().map(|series| series.name.as_str()).collect();
     let index = request.choose_series(&names, is_default)?;
     let series = &all_series[index];
     let mut extracted = ExtractedLatencies::of_percentiles(
@@ -77,9 +66,8 @@ pub(super) fn extract_series(
         &series.percentiles,
         request.resolve_unit(series.unit),
     );
-    extracted.stated_mean = series
-        .mean
-        .map(|mean| mean.span_with_default_unit(request.resolve_unit(series.unit).span));
+    extracted.stated_mean =
+        series.mean.map(|mean| mean.span_with_default_unit(request.resolve_unit(series.unit).span));
     for (title, text) in &series.unparsed_percentiles {
         if !["", "-", "n/a", "na", "nan", "null"].contains(&text.to_lowercase().as_str()) {
             return Err(format!(
@@ -87,17 +75,13 @@ pub(super) fn extract_series(
             )
             .into());
         }
-        extracted
-            .notes
-            .push(format!("{title} has no value, so it is not used."));
+        extracted.notes.push(format!("{title} has no value, so it is not used."));
     }
     if all_series.len() > 1 || series.name != DEFAULT_SERIES_NAME {
         let name = quoted_label("series", &number_duplicates(&names)[index]);
         let count_suffix =
             (all_series.len() > 1).then(|| format!(" (one of {})", all_series.len()));
-        extracted
-            .selection
-            .push(name + &count_suffix.unwrap_or_default());
+        extracted.selection.push(name + &count_suffix.unwrap_or_default());
     }
     Ok(extracted)
 }
@@ -109,10 +93,7 @@ pub(super) const DEFAULT_SERIES_NAME: &str = "run";
 pub(super) fn split_words(line: &str) -> Vec<&str> {
     let is_separator = |c: char| c.is_whitespace() || ";=:|[]{}\"*`".contains(c);
     let mut words = Vec::new();
-    for piece in line
-        .split(is_separator)
-        .map(|piece| piece.trim_matches(','))
-    {
+    for piece in line.split(is_separator).map(|piece| piece.trim_matches(',')) {
         let is_number = piece.starts_with(|c: char| c.is_ascii_digit())
             && (Notation::DecimalPoint.parse_latency(piece).is_some()
                 || parse_percentile(piece).is_some());
@@ -131,10 +112,7 @@ pub(super) fn leading_value(words: &[&str]) -> Option<(RawLatency, usize)> {
         let parts = words.get(..length)?;
         let has_units = !value.is_unitless()
             || length > 2 && length.is_multiple_of(2) && parse_unit_suffix(parts[1]).is_some();
-        Notation::Unknown
-            .parse_latency(&parts.join(" "))
-            .filter(|_| has_units)
-            .zip(Some(length))
+        Notation::Unknown.parse_latency(&parts.join(" ")).filter(|_| has_units).zip(Some(length))
     };
     if let Some(parsed) = (2..=6).rev().find_map(parse_compound) {
         return Some(parsed);
@@ -153,10 +131,7 @@ pub(super) fn leading_value(words: &[&str]) -> Option<(RawLatency, usize)> {
         (RawLatency::Time(whole_seconds), ..)
             if whole_seconds >= SECOND && whole_seconds.0.is_multiple_of(SECOND.0) =>
         {
-            match words
-                .get(1)
-                .and_then(|next| Notation::Unknown.parse_latency(next))
-            {
+            match words.get(1).and_then(|next| Notation::Unknown.parse_latency(next)) {
                 Some(RawLatency::Time(fraction)) if fraction < SECOND => {
                     (RawLatency::Time(whole_seconds + fraction), 2)
                 }
@@ -191,10 +166,7 @@ impl PercentileLine {
         };
         let label_end = words.iter().position(|word| is_statistic(word));
         let label = words[..label_end.unwrap_or(words.len())].join(" ");
-        let mut parsed = Self {
-            label,
-            ..Self::default()
-        };
+        let mut parsed = Self { label, ..Self::default() };
         let is_about_latency = TokenizedName::new(&parsed.label).is_latency();
         let mut index = 0;
         while let Some(word) = words.get(index) {
@@ -212,21 +184,15 @@ impl PercentileLine {
             };
             let latency = leading_value(&words[index..]).filter(|(value, length)| {
                 !value.is_unitless()
-                    || words
-                        .get(index + length)
-                        .is_none_or(|next| is_statistic(next))
+                    || words.get(index + length).is_none_or(|next| is_statistic(next))
             });
             if let Some((value, length)) = latency {
                 parsed.percentiles.push((probability, value));
                 index += length;
             } else if is_interior_quantile(probability)
-                || words
-                    .get(index)
-                    .is_some_and(|next| next.starts_with(['>', '<', '~']))
+                || words.get(index).is_some_and(|next| next.starts_with(['>', '<', '~']))
             {
-                parsed
-                    .percentile_without_value
-                    .get_or_insert_with(|| shorten(word));
+                parsed.percentile_without_value.get_or_insert_with(|| shorten(word));
             }
         }
         parsed
@@ -283,14 +249,9 @@ pub(super) fn read(text: &str, request: &ImportRequest<'_>) -> Result<ExtractedL
         });
         if !continues_series {
             let name = format!("{heading} {}", line.label);
-            let name = Some(name.trim())
-                .filter(|name| !name.is_empty())
-                .unwrap_or(DEFAULT_SERIES_NAME);
-            all_series.push(Series::new(
-                name,
-                Vec::new(),
-                TokenizedName::new(name).unit(),
-            ));
+            let name =
+                Some(name.trim()).filter(|name| !name.is_empty()).unwrap_or(DEFAULT_SERIES_NAME);
+            all_series.push(Series::new(name, Vec::new(), TokenizedName::new(name).unit()));
             (heading, label) = (String::new(), line.label);
         }
         if let Some(series) = all_series.last_mut() {

@@ -67,11 +67,7 @@ impl<'a> Sample<'a> {
         let is_name_char = |c: char| c.is_ascii_alphanumeric() || "_:.".contains(c);
         let (labels, rest) = parse_labels(rest).filter(|_| name.chars().all(is_name_char))?;
         let value = rest.split_whitespace().next()?.parse().ok()?;
-        Some(Self {
-            name,
-            labels,
-            value,
-        })
+        Some(Self { name, labels, value })
     }
 
     /// Removes the `le` or `quantile` label, and returns the metric's name, its kind and that label's value.
@@ -135,22 +131,13 @@ pub(super) fn read(
     })?;
     let (name, family) = scrape.choose_family(request)?;
     let (format, (values, mut amount)) = if family.histograms.is_empty() {
-        (
-            "a Prometheus summary",
-            summary_quantiles(name, &family.summaries)?,
-        )
+        ("a Prometheus summary", summary_quantiles(name, &family.summaries)?)
     } else {
-        (
-            "a Prometheus histogram",
-            histogram_quantiles(name, &family.histograms)?,
-        )
+        ("a Prometheus histogram", histogram_quantiles(name, &family.histograms)?)
     };
     let (mut metric_unit, mut notes) = (stated_unit(name), Vec::new());
     if metric_unit.is_none() && request.unit.is_none() {
-        if values
-            .iter()
-            .any(|(_, value)| value.span_with_default_unit(SECOND) > SECOND * 60)
-        {
+        if values.iter().any(|(_, value)| value.span_with_default_unit(SECOND) > SECOND * 60) {
             let name = shorten(name);
             let problem = format!(
                 "the metric name {name} has no unit, and its values are too high to be seconds"
@@ -169,21 +156,15 @@ pub(super) fn read(
     let mut extracted =
         ExtractedLatencies::of_percentiles(format, &values, request.resolve_unit(metric_unit));
     extracted.selection.push(quoted_label("metric", name));
-    let filter = request
-        .series
-        .filter(|_| !scrape.selected_labels.is_empty());
-    extracted
-        .selection
-        .extend(filter.map(|filter| quoted_label("series", filter)));
+    let filter = request.series.filter(|_| !scrape.selected_labels.is_empty());
+    extracted.selection.extend(filter.map(|filter| quoted_label("series", filter)));
     (extracted.count_summary, extracted.notes) = (amount, notes);
     Ok(extracted)
 }
 
 fn stated_unit(name: &str) -> Option<Span> {
     let is_envoy_timer = name.starts_with("envoy_") && name.ends_with("_time");
-    TokenizedName::new(name)
-        .unit()
-        .or(is_envoy_timer.then_some(MILLISECOND))
+    TokenizedName::new(name).unit().or(is_envoy_timer.then_some(MILLISECOND))
 }
 
 impl<'a> Scrape<'a> {
@@ -198,11 +179,7 @@ impl<'a> Scrape<'a> {
             format!("--series: expected a Prometheus selector such as name{{label=\"value\"}}, found \"{found}\"")
         })?;
         let name = name.trim().trim_end_matches("_bucket");
-        Ok(Self {
-            selected_name: name,
-            selected_labels: labels,
-            ..Self::default()
-        })
+        Ok(Self { selected_name: name, selected_labels: labels, ..Self::default() })
     }
 
     fn add_line(&mut self, line: &str) -> Result<(), String> {
@@ -220,15 +197,10 @@ impl<'a> Scrape<'a> {
             }
             return Ok(());
         };
-        let pairs = sample
-            .labels
-            .iter()
-            .map(|(key, value)| format!("{key}=\"{value}\""));
+        let pairs = sample.labels.iter().map(|(key, value)| format!("{key}=\"{value}\""));
         let labels = format!("{{{}}}", pairs.collect::<Vec<_>>().join(","));
-        let labels_match = self
-            .selected_labels
-            .iter()
-            .all(|(key, value)| sample.labels.get(key) == Some(value));
+        let labels_match =
+            self.selected_labels.iter().all(|(key, value)| sample.labels.get(key) == Some(value));
         if !labels_match || !(self.selected_name.is_empty() || self.selected_name == name) {
             let suggestion = format!("{name}{}", if labels_match { "" } else { &labels });
             if self.suggested_series.len() < 100
@@ -251,9 +223,7 @@ impl<'a> Scrape<'a> {
             None => self.kept_bytes += line.len(),
         }
         if bounds.len() > MAX_BUCKETS {
-            return Err(format!(
-                "a series has more than {MAX_BUCKETS} histogram buckets"
-            ));
+            return Err(format!("a series has more than {MAX_BUCKETS} histogram buckets"));
         }
         if self.series_count > MAX_SERIES || self.kept_bytes > MAX_KEPT_BYTES {
             return Err(format!(
@@ -267,14 +237,10 @@ impl<'a> Scrape<'a> {
     fn choose_family(&self, request: &ImportRequest<'_>) -> Result<(&str, &MetricFamily), Refusal> {
         let has_data = |family: &MetricFamily| {
             let series = family.histograms.values().chain(family.summaries.values());
-            series
-                .flat_map(ValuesByBound::values)
-                .any(|value| *value > 0.0)
+            series.flat_map(ValuesByBound::values).any(|value| *value > 0.0)
         };
         let families = self.families.iter().filter(|(_, family)| has_data(family));
-        let families: Vec<_> = families
-            .map(|(name, family)| (name.as_str(), family))
-            .collect();
+        let families: Vec<_> = families.map(|(name, family)| (name.as_str(), family)).collect();
         if families.is_empty() {
             return Err(match request.series.filter(|_| self.families.is_empty()) {
                 Some(selector) => {
@@ -286,29 +252,18 @@ impl<'a> Scrape<'a> {
             });
         }
         let is_latency = |name: &str| {
-            let is_runtime = RUNTIME_PREFIXES
-                .iter()
-                .any(|prefix| name.starts_with(prefix));
+            let is_runtime = RUNTIME_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
             let is_time = stated_unit(name).is_some() || TokenizedName::new(name).is_latency();
             let is_only_candidate =
                 families.len() == 1 && !TokenizedName::new(name).is_non_latency();
             !self.selected_name.is_empty() || (!is_runtime && (is_time || is_only_candidate))
         };
-        let latency_families: Vec<_> = families
-            .iter()
-            .copied()
-            .filter(|(name, _)| is_latency(name))
-            .collect();
+        let latency_families: Vec<_> =
+            families.iter().copied().filter(|(name, _)| is_latency(name)).collect();
         exactly_one(latency_families.iter().copied()).ok_or_else(|| {
-            let problem = format!(
-                "expected one latency metric, found {}",
-                latency_families.len()
-            );
-            let candidates = if latency_families.is_empty() {
-                &families
-            } else {
-                &latency_families
-            };
+            let problem = format!("expected one latency metric, found {}", latency_families.len());
+            let candidates =
+                if latency_families.is_empty() { &families } else { &latency_families };
             let names = candidates.iter().map(|(name, _)| (*name).to_owned());
             ambiguous(problem, "series", names.collect())
         })
@@ -332,9 +287,8 @@ fn summary_quantiles(
     name: &str,
     by_labels: &BTreeMap<String, ValuesByBound>,
 ) -> Result<Quantiles, Refusal> {
-    let observed_series = by_labels
-        .iter()
-        .filter(|(_, bounds)| bounds.values().any(|value| *value > 0.0));
+    let observed_series =
+        by_labels.iter().filter(|(_, bounds)| bounds.values().any(|value| *value > 0.0));
     let Some((_, bounds)) = exactly_one(observed_series.clone()) else {
         let count = observed_series.clone().count();
         let problem = format!(
@@ -351,10 +305,8 @@ fn summary_quantiles(
     };
     let values: Vec<_> = bounds.iter().filter_map(point).collect();
     let (used_count, skipped_count) = (values.len(), bounds.len() - values.len());
-    let count_summary = format!(
-        "{} used, {skipped_count} skipped",
-        counted(used_count as u64, "quantile")
-    );
+    let count_summary =
+        format!("{} used, {skipped_count} skipped", counted(used_count as u64, "quantile"));
     Ok((values, count_summary))
 }
 
@@ -374,9 +326,7 @@ fn histogram_quantiles(
             .into());
         }
         if !bounds.values().is_sorted()
-            || !bounds
-                .values()
-                .all(|count| RawLatency::unitless(*count).is_some())
+            || !bounds.values().all(|count| RawLatency::unitless(*count).is_some())
         {
             return Err(format!(
                 "the bucket counts of the histogram {} are invalid or decreasing; Prometheus bucket counts must be cumulative",
@@ -386,11 +336,7 @@ fn histogram_quantiles(
         }
         if !bucket_totals.is_empty() && !bucket_totals.keys().eq(bounds.keys()) {
             let problem = "the series of this histogram cannot be combined, because their bucket boundaries differ";
-            return Err(ambiguous_series_error(
-                problem.to_owned(),
-                name,
-                by_labels.keys(),
-            ));
+            return Err(ambiguous_series_error(problem.to_owned(), name, by_labels.keys()));
         }
         for (bound, count) in bounds {
             *bucket_totals.entry(*bound).or_default() += count;
@@ -411,10 +357,8 @@ fn cumulative_points(counts: &ValuesByBound, total: f64) -> Vec<(f64, RawLatency
     let mut points: Vec<(f64, f64)> = Vec::new();
     let (mut previous_steps, mut lower_bound) = (0.0, 0.0);
     for (bound, count) in counts {
-        let (upper_bound, steps) = (
-            f64::from_bits(*bound),
-            (count / total * PROBABILITY_STEPS).round(),
-        );
+        let (upper_bound, steps) =
+            (f64::from_bits(*bound), (count / total * PROBABILITY_STEPS).round());
         if steps > previous_steps {
             match points.last().copied() {
                 None => points.push((0.0, lower_bound)),
@@ -435,7 +379,5 @@ fn cumulative_points(counts: &ValuesByBound, total: f64) -> Vec<(f64, RawLatency
         points.push((previous_steps + 1.0, lower_bound));
     }
     let points = points.into_iter();
-    points
-        .map(|(steps, limit)| (steps / PROBABILITY_STEPS, RawLatency::Plain(limit)))
-        .collect()
+    points.map(|(steps, limit)| (steps / PROBABILITY_STEPS, RawLatency::Plain(limit))).collect()
 }

@@ -41,12 +41,7 @@ static TOOLS: [Tool; 14] = [
     Tool {
         format: "a k6 summary",
         is_marker: |line| parse_k6_trend(line).is_some(),
-        parse: |lines| {
-            lines
-                .iter()
-                .filter_map(|line| parse_k6_trend(line))
-                .collect()
-        },
+        parse: |lines| lines.iter().filter_map(|line| parse_k6_trend(line)).collect(),
         is_closed_loop: true,
     },
     Tool {
@@ -161,9 +156,7 @@ impl Tool {
             extracted.widen_min_and_max();
         }
         if self.is_closed_loop {
-            extracted
-                .notes
-                .push(COORDINATED_OMISSION_WARNING.to_owned());
+            extracted.notes.push(COORDINATED_OMISSION_WARNING.to_owned());
         }
         Ok(extracted)
     }
@@ -173,21 +166,12 @@ impl Tool {
 fn parse_k6_trend(line: &str) -> Option<Series> {
     let (prefix, _) = line.split_once('=')?;
     let (name, _) = prefix.rsplit_once(": ")?;
-    if !name.ends_with("..")
-        && !K6_REQUEST_METRICS
-            .iter()
-            .any(|metric| name.ends_with(metric))
-    {
+    if !name.ends_with("..") && !K6_REQUEST_METRICS.iter().any(|metric| name.ends_with(metric)) {
         return None;
     }
-    let PercentileLine {
-        percentiles: values,
-        mean,
-        ..
-    } = PercentileLine::parse(&line[name.len() + 1..]);
-    let name = name
-        .trim_end_matches('.')
-        .trim_start_matches(['✓', '✗', ' ']);
+    let PercentileLine { percentiles: values, mean, .. } =
+        PercentileLine::parse(&line[name.len() + 1..]);
+    let name = name.trim_end_matches('.').trim_start_matches(['✓', '✗', ' ']);
     // A CI log puts a timestamp or a container's name before each line.
     let metric = name.rsplit(' ').next().filter(|_| !name.contains('{'));
     let series = Series::new(metric.unwrap_or(name), values, None).with_mean(mean);
@@ -205,12 +189,8 @@ fn parse_vegeta(line: &str) -> Option<Series> {
     };
     let columns = split_words(labels).into_iter().zip(split_words(times));
     Some(
-        Series::new(
-            DEFAULT_SERIES_NAME,
-            columns.filter_map(parse_point).collect(),
-            None,
-        )
-        .with_mean(mean_by_title(&split_words(labels), &split_words(times))),
+        Series::new(DEFAULT_SERIES_NAME, columns.filter_map(parse_point).collect(), None)
+            .with_mean(mean_by_title(&split_words(labels), &split_words(times))),
     )
 }
 
@@ -249,9 +229,8 @@ fn parse_wrk(lines: &[&str]) -> Vec<Series> {
             && let Some((first_quantile, RawLatency::Time(first_latency))) =
                 series.percentiles.first().copied()
         {
-            let lower_points = parse_spectrum(rest)
-                .into_iter()
-                .filter(|(quantile, _)| *quantile < first_quantile);
+            let lower_points =
+                parse_spectrum(rest).into_iter().filter(|(quantile, _)| *quantile < first_quantile);
             let capped_latency = |value: RawLatency| {
                 RawLatency::Time(value.span_with_default_unit(MILLISECOND).min(first_latency))
             };
@@ -320,10 +299,7 @@ fn parse_locust(lines: &[&str]) -> Vec<Series> {
             let left: Vec<_> = left.split_whitespace().collect();
             if let ([name @ .., _, _], [mean, min, max, ..]) = (&left[..], &split_words(right)[..])
             {
-                statistics.insert(
-                    name.join(" "),
-                    [mean, min, max].map(|word| parse_value(word)),
-                );
+                statistics.insert(name.join(" "), [mean, min, max].map(|word| parse_value(word)));
             }
         } else {
             let cells: Vec<_> = line.split_whitespace().collect();
@@ -350,10 +326,7 @@ fn percentiles_by_title(titles: &[&str], cells: &[&str]) -> Vec<(f64, RawLatency
     let parse_point = |(title, cell): (&&str, &&str)| {
         parse_percentile(title).zip(Notation::Unknown.parse_latency(cell))
     };
-    let columns = titles
-        .iter()
-        .zip(cells)
-        .filter(|_| titles.len() == cells.len());
+    let columns = titles.iter().zip(cells).filter(|_| titles.len() == cells.len());
     columns.filter_map(parse_point).collect()
 }
 
@@ -395,18 +368,11 @@ fn parse_redis_benchmark(lines: &[&str]) -> Vec<Series> {
             (name, has_distribution) =
                 (command.map_or(DEFAULT_SERIES_NAME, |(_, name)| name), false);
         } else if *line == REDIS_HEADING {
-            all_series.push(Series::new(
-                name,
-                parse_distribution(rest),
-                Some(MILLISECOND),
-            ));
+            all_series.push(Series::new(name, parse_distribution(rest), Some(MILLISECOND)));
             has_distribution = true;
         } else if let (REDIS_SUMMARY, [titles, cells, ..]) = (*line, rest) {
             let values = percentiles_by_title(&split_words(titles), &split_words(cells));
-            match all_series
-                .last_mut()
-                .filter(|_| std::mem::take(&mut has_distribution))
-            {
+            match all_series.last_mut().filter(|_| std::mem::take(&mut has_distribution)) {
                 Some(series) => drop(series.percentiles.splice(..0, values)),
                 None => all_series.push(Series::new(name, values, Some(MILLISECOND))),
             }
@@ -418,9 +384,7 @@ fn parse_redis_benchmark(lines: &[&str]) -> Vec<Series> {
     for series in &mut all_series {
         // Several rows may round to the same percentile, such as 100.000%. Keep the last of them.
         series.percentiles.reverse();
-        series
-            .percentiles
-            .sort_by(|(left, _), (right, _)| left.total_cmp(right));
+        series.percentiles.sort_by(|(left, _), (right, _)| left.total_cmp(right));
         series.percentiles.dedup_by_key(|point| point.0);
     }
     all_series
@@ -438,12 +402,8 @@ fn parse_autocannon(lines: &[&str]) -> Vec<Series> {
         match cells.first() {
             Some(&"Stat") => titles = cells,
             Some(&"Latency") => all_series.push(
-                Series::new(
-                    DEFAULT_SERIES_NAME,
-                    percentiles_by_title(&titles, &cells),
-                    None,
-                )
-                .with_mean(mean_by_title(&titles, &cells)),
+                Series::new(DEFAULT_SERIES_NAME, percentiles_by_title(&titles, &cells), None)
+                    .with_mean(mean_by_title(&titles, &cells)),
             ),
             _ => {}
         }
@@ -479,11 +439,7 @@ fn parse_hdr_histogram(lines: &[&str]) -> Vec<Series> {
             .split("Percentile")
             .next()
             .and_then(|name| TokenizedName::new(name).unit());
-        Series::new(
-            DEFAULT_SERIES_NAME,
-            parse_spectrum(&lines[index + 1..]),
-            unit,
-        )
+        Series::new(DEFAULT_SERIES_NAME, parse_spectrum(&lines[index + 1..]), unit)
     };
     header_indices.map(series).collect()
 }

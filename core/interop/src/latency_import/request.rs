@@ -37,12 +37,7 @@ impl<'a> ImportRequest<'a> {
     }
 
     pub(super) fn with_default_unit(default_unit: Span) -> Self {
-        Self {
-            column: None,
-            series: None,
-            unit: None,
-            default_unit,
-        }
+        Self { column: None, series: None, unit: None, default_unit }
     }
 
     pub(super) fn validate_unit(&self) -> Result<(), String> {
@@ -55,10 +50,7 @@ impl<'a> ImportRequest<'a> {
     /// Chooses the unit for numbers without a suffix: `--unit` if given, then the unit stated in the file, then the default.
     pub(super) fn resolve_unit(&self, stated: Option<Span>) -> ResolvedUnit {
         let span = self.unit.or(stated).unwrap_or(self.default_unit);
-        ResolvedUnit {
-            span,
-            stated_in_file: stated,
-        }
+        ResolvedUnit { span, stated_in_file: stated }
     }
 
     /// Refuses `--column` for a format without columns.
@@ -96,9 +88,7 @@ impl<'a> ImportRequest<'a> {
 fn forbid_option(option: &str, value: Option<&str>, format: &str) -> Result<(), String> {
     value.map_or(Ok(()), |value| {
         let value = shorten(value);
-        Err(format!(
-            "--{option} does not apply to {format}; remove --{option} \"{value}\""
-        ))
+        Err(format!("--{option} does not apply to {format}; remove --{option} \"{value}\""))
     })
 }
 
@@ -111,11 +101,7 @@ pub(super) fn number_duplicates(names: &[&str]) -> Vec<String> {
     let unique_names = names.iter().map(|name| {
         let (total, occurrence) = counts.entry(name).or_default();
         *occurrence += 1;
-        if *total == 1 {
-            (*name).to_owned()
-        } else {
-            format!("{name} #{occurrence}")
-        }
+        if *total == 1 { (*name).to_owned() } else { format!("{name} #{occurrence}") }
     });
     unique_names.collect()
 }

@@ -18,9 +18,8 @@ const MAX_EXACT_SAMPLES: usize = 100_000;
 const MAX_NAMES: usize = 100;
 
 /// The percentiles that summarise the samples, in basis points (10,000 is 100 %).
-const PERCENTILE_BASIS_POINTS: [u64; 12] = [
-    0, 1000, 2500, 5000, 7500, 9000, 9500, 9900, 9950, 9990, 9999, 10_000,
-];
+const PERCENTILE_BASIS_POINTS: [u64; 12] =
+    [0, 1000, 2500, 5000, 7500, 9000, 9500, 9900, 9950, 9990, 9999, 10_000];
 
 /// Collects latencies, and counts the rows without one.
 pub(super) struct SampleCollector {
@@ -65,8 +64,7 @@ impl SampleCollector {
     /// Counts a row without a latency.
     pub(super) fn record_skipped_row(&mut self, line: u64, describe_row: impl FnOnce() -> String) {
         self.skipped_rows += 1;
-        self.first_skipped
-            .get_or_insert_with(|| (line, describe_row()));
+        self.first_skipped.get_or_insert_with(|| (line, describe_row()));
     }
 
     pub(super) fn finish(mut self, format: &str) -> Result<ExtractedLatencies, Refusal> {
@@ -86,10 +84,8 @@ impl SampleCollector {
         let has_enough_samples =
             |rank: &u64| *rank <= 5000 || *rank == 10_000 || (10_000 - rank) * used_rows >= 50_000;
         let is_distinct = |rank: &u64| rank.is_multiple_of(5000) || used_rows >= 6;
-        let percentiles = PERCENTILE_BASIS_POINTS
-            .into_iter()
-            .filter(has_enough_samples)
-            .filter(is_distinct);
+        let percentiles =
+            PERCENTILE_BASIS_POINTS.into_iter().filter(has_enough_samples).filter(is_distinct);
         Ok(ExtractedLatencies {
             format: format.to_owned(),
             selection: Vec::new(),
@@ -98,9 +94,7 @@ impl SampleCollector {
                 counted(used_rows, "row")
             ),
             unit: self.has_plain.then_some(self.unit),
-            points: percentiles
-                .map(|rank| self.percentile_point(rank))
-                .collect(),
+            points: percentiles.map(|rank| self.percentile_point(rank)).collect(),
             stated_mean: None,
             notes: Vec::new(),
         })
@@ -134,11 +128,7 @@ pub(super) struct SeriesFilter<'a> {
 
 impl<'a> SeriesFilter<'a> {
     pub(super) fn new(wanted: Option<&'a str>) -> Self {
-        Self {
-            requested_series: wanted,
-            has_matched: false,
-            seen_names: BTreeSet::new(),
-        }
+        Self { requested_series: wanted, has_matched: false, seen_names: BTreeSet::new() }
     }
 
     pub(super) fn accepts(&mut self, name: &str) -> bool {
@@ -157,19 +147,13 @@ impl<'a> SeriesFilter<'a> {
     pub(super) fn describe_selection(self) -> Result<Option<String>, Refusal> {
         match self.requested_series {
             Some(wanted) if self.has_matched => Ok(Some(quoted_label("series", wanted))),
-            Some(wanted) => Err(not_found_error(
-                "series",
-                wanted,
-                self.seen_names.into_iter().collect(),
-            )),
-            None => Ok(self
-                .seen_names
-                .first()
-                .filter(|_| self.seen_names.len() > 1)
-                .map(|name| {
-                    let name = shorten(name);
-                    format!("all series together (--series selects one, such as \"{name}\")")
-                })),
+            Some(wanted) => {
+                Err(not_found_error("series", wanted, self.seen_names.into_iter().collect()))
+            }
+            None => Ok(self.seen_names.first().filter(|_| self.seen_names.len() > 1).map(|name| {
+                let name = shorten(name);
+                format!("all series together (--series selects one, such as \"{name}\")")
+            })),
         }
     }
 }

@@ -21,9 +21,7 @@ impl<'a> Input<'a> {
     pub(super) fn open(rest: &'a mut dyn BufRead) -> Result<Self, Refusal> {
         let mut prefix = Vec::new();
         let mut prefix_reader = Read::take(&mut *rest, MAX_BYTES as u64 + 1);
-        prefix_reader
-            .read_to_end(&mut prefix)
-            .map_err(|error| read_error(&error))?;
+        prefix_reader.read_to_end(&mut prefix).map_err(|error| read_error(&error))?;
         let is_complete = prefix.len() <= MAX_BYTES;
         if prefix.starts_with("\u{feff}".as_bytes()) {
             prefix.drain(..3);
@@ -55,10 +53,8 @@ impl<'a> Input<'a> {
         if self.is_complete {
             return Ok(&self.preview_text);
         }
-        Err(
-            format!("the input is too large: at most {MAX_BYTES} bytes are allowed for {format}")
-                .into(),
-        )
+        Err(format!("the input is too large: at most {MAX_BYTES} bytes are allowed for {format}")
+            .into())
     }
 
     /// A reader for the whole input, including the bytes that were read ahead.
@@ -75,9 +71,7 @@ impl<'a> Input<'a> {
         loop {
             line.clear();
             line_number += 1;
-            let bytes_read = (&mut reader)
-                .take(MAX_BYTES as u64 + 1)
-                .read_line(&mut line);
+            let bytes_read = (&mut reader).take(MAX_BYTES as u64 + 1).read_line(&mut line);
             match bytes_read.map_err(|error| read_error(&error))? {
                 0 => return Ok(()),
                 length if length > MAX_BYTES => return Err(line_too_long_error(line_number)),
@@ -101,8 +95,5 @@ fn strip_ansi_escapes(text: &str) -> String {
     let mut pieces = text.split("\u{1b}[");
     let leading_text = pieces.next();
     let rest = pieces.filter_map(|piece| piece.split_once(|c: char| c.is_ascii_alphabetic()));
-    leading_text
-        .into_iter()
-        .chain(rest.map(|(_, text)| text))
-        .collect()
+    leading_text.into_iter().chain(rest.map(|(_, text)| text)).collect()
 }

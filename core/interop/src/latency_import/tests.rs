@@ -54,11 +54,7 @@ fn tables_of_samples_are_read_in_any_dialect() {
         r#"{"latencies_s": [0.02, 1.5, 0.0125]}"#,
         "{\"id\":1,\"tookMs\":20}\n{\"id\":2,\"tookMs\":1500}\n{\"id\":3,\"tookMs\":12.5}\n",
     ] {
-        assert_eq!(
-            imported_points(text, ""),
-            "0=12.5ms 50=20ms 100=1.5s",
-            "{text}"
-        );
+        assert_eq!(imported_points(text, ""), "0=12.5ms 50=20ms 100=1.5s", "{text}");
     }
 }
 
@@ -84,11 +80,7 @@ fn results_of_load_generators_are_read_in_their_own_unit() {
            {"type":"Point","metric":"http_req_duration","data":{"value":10}}
            {"type":"Point","metric":"http_req_duration","data":{"value":20}}"#,
     ] {
-        assert_eq!(
-            imported_points(text, ""),
-            "0=10ms 50=20ms 100=30ms",
-            "{text}"
-        );
+        assert_eq!(imported_points(text, ""), "0=10ms 50=20ms 100=30ms", "{text}");
     }
 }
 
@@ -114,11 +106,7 @@ fn summaries_yield_percentiles_minimum_and_maximum() {
         r#"{"latencies":{"mean":1,"50th":20000000,"99th":180000000,"max":65000000000,"min":2000000}}"#,
         r#"{"summary":{"fastest":0.002,"slowest":65},"latencyPercentiles":{"p50":0.02,"p99":0.18},"rps":{"percentiles":{"p50":1,"p99":2}}}"#,
     ] {
-        assert_eq!(
-            imported_points(text, ""),
-            "0=2ms 50=20ms 99=180ms 100=65s",
-            "{text}"
-        );
+        assert_eq!(imported_points(text, ""), "0=2ms 50=20ms 99=180ms 100=65s", "{text}");
     }
 }
 
@@ -126,20 +114,14 @@ fn summaries_yield_percentiles_minimum_and_maximum() {
 fn wrk_gives_its_maximum_and_wrk2_its_corrected_latencies() {
     let wrk = "Thread Stats Avg Stdev Max +/- Stdev\n Latency 1ms 2ms 1.50m 75.00%\n";
     let with_distribution = format!("{wrk}Latency Distribution\n 50% 250.00us\n 99% 1.20s\n");
-    assert_eq!(
-        imported_points(&with_distribution, ""),
-        "50=250us 99=1.2s 100=90s"
-    );
+    assert_eq!(imported_points(&with_distribution, ""), "50=250us 99=1.2s 100=90s");
     assert!(import_error(wrk, "").problem.contains("--latency"));
     let wrk2 =
         "Latency Distribution (HdrHistogram - Recorded Latency)\n50.000% 8.00ms\n100.000% 9.00ms
         Value Percentile TotalCount\n3.000 0.000000 1\n8.003 0.500000 5
         Latency Distribution (HdrHistogram - Uncorrected Latency)\n50.000% 1.00ms\n100.000% 2.00ms";
     assert_eq!(imported_points(wrk2, ""), "0=3ms 50=8ms 100=9ms");
-    assert_eq!(
-        imported_points(wrk2, "series=uncorrected"),
-        "50=1ms 100=2ms"
-    );
+    assert_eq!(imported_points(wrk2, "series=uncorrected"), "50=1ms 100=2ms");
 }
 
 const SCRAPE: &str = r#"# TYPE rpc_milliseconds histogram
@@ -159,98 +141,46 @@ rpc_milliseconds_bucket{le="+Inf",role="b"} 30
 
 #[test]
 fn histogram_series_are_added_up_and_empty_buckets_stay_empty() {
-    assert_eq!(
-        imported_points(SCRAPE, ""),
-        "0=5ms 25=10ms 25.0001=20ms 100=40ms"
-    );
+    assert_eq!(imported_points(SCRAPE, ""), "0=5ms 25=10ms 25.0001=20ms 100=40ms");
     assert_eq!(imported_points(SCRAPE, "series=role=b"), "0=20ms 100=40ms");
-    assert_eq!(
-        imported_points(&SCRAPE.repeat(2), ""),
-        imported_points(SCRAPE, "")
-    );
+    assert_eq!(imported_points(&SCRAPE.repeat(2), ""), imported_points(SCRAPE, ""));
     let without_inf_bucket =
         SCRAPE.replace("rpc_milliseconds_bucket{le=\"+Inf\",role=\"b\"} 30\n", "");
-    assert!(
-        import_error(&without_inf_bucket, "")
-            .problem
-            .contains("+Inf")
-    );
+    assert!(import_error(&without_inf_bucket, "").problem.contains("+Inf"));
 }
 
 #[test]
 fn an_ambiguity_error_suggests_an_option_that_resolves_it() {
     let summaries = "t_seconds{a=\"1\",quantile=\"0.5\"} 1\nt_seconds{a=\"1\",quantile=\"1\"} 2\nt_seconds{a=\"2\",quantile=\"0.5\"} 3\nt_seconds{a=\"2\",quantile=\"1\"} 4";
     for (text, option, value, expected) in [
-        (
-            "read_latency,write_latency\n1,3\n2,4",
-            "column",
-            "write_latency",
-            "0=3ms 50=3ms 100=4ms",
-        ),
+        ("read_latency,write_latency\n1,3\n2,4", "column", "write_latency", "0=3ms 50=3ms 100=4ms"),
         ("1,31\n2,18", "column", "2", "0=18ms 50=18ms 100=31ms"),
         ("4000000\n5000000", "unit", "1ns", "0=4ms 50=4ms 100=5ms"),
-        (
-            "read p50=1ms p99=2ms\nwrite p50=3ms p99=4ms",
-            "series",
-            "write",
-            "50=3ms 99=4ms",
-        ),
-        (
-            "name,p50,p999\nread,1,2\nwrite,3,4",
-            "series",
-            "write",
-            "50=3ms 99.9=4ms",
-        ),
+        ("read p50=1ms p99=2ms\nwrite p50=3ms p99=4ms", "series", "write", "50=3ms 99=4ms"),
+        ("name,p50,p999\nread,1,2\nwrite,3,4", "series", "write", "50=3ms 99.9=4ms"),
         (summaries, "series", "t_seconds{a=\"2\"}", "50=3s 100=4s"),
     ] {
         let choice = import_error(text, "").choice.expect(text);
         assert_eq!(choice.option, option, "{text}");
-        assert!(
-            choice.values.iter().any(|suggestion| suggestion == value),
-            "{choice:?}"
-        );
-        assert_eq!(
-            imported_points(text, &format!("{option}={value}")),
-            expected
-        );
+        assert!(choice.values.iter().any(|suggestion| suggestion == value), "{choice:?}");
+        assert_eq!(imported_points(text, &format!("{option}={value}")), expected);
     }
 }
 
 #[test]
 fn options_are_honoured_refused_or_reported() {
-    assert_eq!(
-        imported_points(JMETER, "column=Latency"),
-        "0=1ms 50=2ms 100=3ms"
-    );
-    assert_eq!(
-        imported_points(JMETER, "series=c"),
-        "0=10ms 50=10ms 100=20ms"
-    );
-    assert_eq!(
-        imported_points(JMETER, "unit=1us"),
-        "0=10us 50=20us 100=30us"
-    );
-    assert_eq!(
-        import_error(JMETER, "series=d").choice.unwrap().values,
-        ["a, b", "c"]
-    );
+    assert_eq!(imported_points(JMETER, "column=Latency"), "0=1ms 50=2ms 100=3ms");
+    assert_eq!(imported_points(JMETER, "series=c"), "0=10ms 50=10ms 100=20ms");
+    assert_eq!(imported_points(JMETER, "unit=1us"), "0=10us 50=20us 100=30us");
+    assert_eq!(import_error(JMETER, "series=d").choice.unwrap().values, ["a, b", "c"]);
     assert!(
-        import_error("p50=1ms p99=2ms", "column=a")
-            .problem
-            .contains("--column does not apply")
+        import_error("p50=1ms p99=2ms", "column=a").problem.contains("--column does not apply")
     );
     let notes = import_ok("1ms\n2ms", "unit=1s").measured.notes;
     assert!(notes[0].contains("--unit is ignored"), "{notes:?}");
     let one_second = Span::from_millis(1000);
-    let maximum = |text| {
-        Measured::read(text, one_second).unwrap().points[2]
-            .1
-            .to_string()
-    };
-    assert_eq!(
-        [maximum("1\n2"), maximum("latency_ms\n1\n2")],
-        ["2s", "2ms"]
-    );
+    let maximum = |text| Measured::read(text, one_second).unwrap().points[2].1.to_string();
+    assert_eq!([maximum("1\n2"), maximum("latency_ms\n1\n2")], ["2s", "2ms"]);
 }
 
 #[test]
@@ -265,10 +195,7 @@ fn the_summary_says_what_was_read_and_skipped() {
 fn unknown_and_malformed_files_are_refused() {
     for (text, cause) in [
         ("", "at least two percentiles"),
-        (
-            "listening on port 8420\nworkers: 16, queue: 500\nserved 48 requests",
-            "expected",
-        ),
+        ("listening on port 8420\nworkers: 16, queue: 500\nserved 48 requests", "expected"),
         ("p50=20ms", "at least two percentiles"),
         ("p50=20ms p99=10ms", "must not decrease"),
         ("10ms p50, 20ms p90, 30ms p99", "after p99"),
@@ -288,18 +215,12 @@ fn unknown_and_malformed_files_are_refused() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn endless_input_is_refused_at_the_size_limit() {
-    for (start, filler) in [
-        ("", b'1'),
-        ("latency\n1\n2\n", b'1'),
-        ("latency\n1\n2\n\"", b'\n'),
-        ("[1,\n", b'\n'),
-    ] {
+    for (start, filler) in
+        [("", b'1'), ("latency\n1\n2\n", b'1'), ("latency\n1\n2\n\"", b'\n'), ("[1,\n", b'\n')]
+    {
         let input = BufReader::new(start.as_bytes().chain(io::repeat(filler)));
         let problem = read(input, &parse_options("")).unwrap_err().problem;
-        assert!(
-            problem.contains("at most 2000000 bytes"),
-            "{start}: {problem}"
-        );
+        assert!(problem.contains("at most 2000000 bytes"), "{start}: {problem}");
     }
 }
 
@@ -319,12 +240,7 @@ fn streamed_samples_keep_four_digits() {
 fn downsampling_keeps_standard_percentiles_and_latency_jumps() {
     let mut text = "percentile,latency\n".to_owned();
     for percent in 0..=100 {
-        writeln!(
-            text,
-            "{percent},{}",
-            if percent < 37 { percent } else { percent + 500 }
-        )
-        .unwrap();
+        writeln!(text, "{percent},{}", if percent < 37 { percent } else { percent + 500 }).unwrap();
     }
     let points = imported_points(&text, "");
     for point in [" 36=36ms", " 37=537ms", " 50=550ms", " 99=599ms"] {
@@ -336,44 +252,18 @@ fn downsampling_keeps_standard_percentiles_and_latency_jumps() {
 fn header_units_are_translated_or_refused() {
     let table = |title: &str| format!("id;{title}\n1;1,25\n2;2,5\n3;4\n");
     let points_in_seconds = "0=1.25s 50=2.5s 100=4s";
-    for title in [
-        "Durée (secondes)",
-        "Duración (segundos)",
-        "Durata [secondi]",
-        "Время (с)",
-    ] {
-        assert_eq!(
-            imported_points(&table(title), ""),
-            points_in_seconds,
-            "{title}"
-        );
+    for title in ["Durée (secondes)", "Duración (segundos)", "Durata [secondi]", "Время (с)"]
+    {
+        assert_eq!(imported_points(&table(title), ""), points_in_seconds, "{title}");
     }
-    for title in [
-        "Durée (millisecondes)",
-        "Duração (milissegundos)",
-        "Latency (total)",
-    ] {
-        assert_eq!(
-            imported_points(&table(title), ""),
-            "0=1.25ms 50=2.5ms 100=4ms",
-            "{title}"
-        );
+    for title in ["Durée (millisecondes)", "Duração (milissegundos)", "Latency (total)"] {
+        assert_eq!(imported_points(&table(title), ""), "0=1.25ms 50=2.5ms 100=4ms", "{title}");
     }
     let unknown_unit_table = table("Duration (ticks)");
-    assert_eq!(
-        imported_points(&unknown_unit_table, "unit=1s"),
-        points_in_seconds
-    );
+    assert_eq!(imported_points(&unknown_unit_table, "unit=1s"), points_in_seconds);
     let percentiles = "p50 (ticks),p99 (ticks)\n1,2\n";
-    for (text, flags) in [
-        (unknown_unit_table.as_str(), ""),
-        (percentiles, "column=ticks"),
-    ] {
-        assert_eq!(
-            import_error(text, flags).choice.unwrap().option,
-            "unit",
-            "{text}"
-        );
+    for (text, flags) in [(unknown_unit_table.as_str(), ""), (percentiles, "column=ticks")] {
+        assert_eq!(import_error(text, flags).choice.unwrap().option, "unit", "{text}");
     }
 }
 
@@ -386,10 +276,7 @@ fn fortio_reports_use_the_all_requests_histogram_in_seconds() {
     let json = r#"{"DurationHistogram": {"Min": 5e-5, "Max": 0.06, "Data": [{"End": 0.007, "Percent": 20}, {"End": 0.06, "Percent": 100}],
         "Percentiles": [{"Percentile": 50, "Value": 0.014}, {"Percentile": 99.9, "Value": 0.06}]}, "Sizes": {"Min": 75, "Max": 75}}"#;
     for report in [text, json] {
-        assert_eq!(
-            imported_points(report, ""),
-            "0=50us 20=7ms 50=14ms 99.9=60ms 100=60ms"
-        );
+        assert_eq!(imported_points(report, ""), "0=50us 20=7ms 50=14ms 99.9=60ms 100=60ms");
     }
 }
 
@@ -404,11 +291,7 @@ fn ghz_reports_give_percentiles_and_not_samples() {
         assert_eq!(imported_points(report, ""), "0=2ms 50=7ms 99=30ms 100=1.5s");
         assert!(import_ok(report, "").summary.contains("ghz"));
     }
-    assert!(
-        import_error(rows, "unit=1ns")
-            .problem
-            .contains("one per percentile")
-    );
+    assert!(import_error(rows, "unit=1ns").problem.contains("one per percentile"));
 }
 
 #[test]
@@ -435,27 +318,12 @@ fn titles_and_cells_may_contain_spaces() {
 #[test]
 fn cells_that_do_not_line_up_are_never_read_silently() {
     for (text, cause) in [
-        (
-            "Name Avg time p50 p99 KB Ops\nGets 1 2 3 4 5",
-            "expected 7 cells",
-        ),
-        (
-            "name avg p50 p99 KB\na 1 2 3 4\nb 2 3 4",
-            "line 3: expected 5 cells",
-        ),
+        ("Name Avg time p50 p99 KB Ops\nGets 1 2 3 4 5", "expected 7 cells"),
+        ("name avg p50 p99 KB\na 1 2 3 4\nb 2 3 4", "line 3: expected 5 cells"),
         ("name,avg,ms,p50,p99,KB\na,1,2,3,4", "expected 6 cells"),
-        (
-            "percentile count latency bytes\n50 1 2\n99 3 4",
-            "expected 4 cells",
-        ),
-        (
-            "request id latency bytes\n1 20 300\n2 30 400",
-            "3 cells instead of 4",
-        ),
-        (
-            "name,p50,p99\na,1,2\nname,p90,p99\ntotal,3,4",
-            "second header",
-        ),
+        ("percentile count latency bytes\n50 1 2\n99 3 4", "expected 4 cells"),
+        ("request id latency bytes\n1 20 300\n2 30 400", "3 cells instead of 4"),
+        ("name,p50,p99\na,1,2\nname,p90,p99\ntotal,3,4", "second header"),
         (
             "Name,Request Count,50%,99%,Max Response Time\nAggregated,9,20,180,30",
             "must not decrease",
@@ -464,13 +332,8 @@ fn cells_that_do_not_line_up_are_never_read_silently() {
         let problem = import_error(text, "").problem;
         assert!(problem.contains(cause), "{text}: {problem}");
     }
-    let notes = import_ok("id,latency,error\n1,20\n2,30,timeout", "")
-        .measured
-        .notes;
-    assert!(
-        notes.concat().contains("Line 2 has fewer cells"),
-        "{notes:?}"
-    );
+    let notes = import_ok("id,latency,error\n1,20\n2,30,timeout", "").measured.notes;
+    assert!(notes.concat().contains("Line 2 has fewer cells"), "{notes:?}");
 }
 
 #[test]
@@ -487,11 +350,7 @@ fn a_field_or_column_may_state_the_unit() {
         r#"[{"latency": 0.02, "unit": "s"}, {"latency": 300, "unit": "ms"}]"#,
         r#"{"unit": "s", "latencies": [0.02, 0.3]}"#,
     ] {
-        assert_eq!(
-            imported_points(text, ""),
-            "0=20ms 50=20ms 100=300ms",
-            "{text}"
-        );
+        assert_eq!(imported_points(text, ""), "0=20ms 50=20ms 100=300ms", "{text}");
     }
 }
 
@@ -501,10 +360,7 @@ fn memtier_gives_its_totals_and_not_its_throughput() {
         Gets 1819.00 0.00 0.81000 0.70300 6.11100 70.91\nWaits 0.00 --- --- --- --- ---\nTotals 2001.11 0.00 0.82 0.71100 6.20000 84.94\n\
         Request Latency Distribution\nType <= msec Percent\nGET 0.031 0.00\nGET 0.703 50.00\nGET 6.111 99.00\nGET 9.0 100.00";
     assert_eq!(imported_points(text, ""), "50=711us 99.999=6.2ms");
-    assert_eq!(
-        imported_points(text, "series=Gets"),
-        "50=703us 99.999=6.111ms"
-    );
+    assert_eq!(imported_points(text, "series=Gets"), "50=703us 99.999=6.111ms");
 }
 
 #[test]
@@ -514,28 +370,16 @@ fn redis_benchmark_gives_a_series_for_each_command() {
         100.000% <= 5.815 milliseconds (cumulative count 18)\n\nCumulative distribution of latencies:\n0.000% <= 0.103 milliseconds\n";
     let summary = "Summary:\n  latency summary (msec):\n  avg  min  p50  p99  max\n  0.360  0.104  0.327  0.919  5.815\n";
     let text = format!("====== SET ======\n{list}{summary}====== GET ======\n{summary}");
-    assert_eq!(
-        import_error(&text, "").choice.unwrap().values,
-        ["SET", "GET"]
-    );
-    assert_eq!(
-        imported_points(&text, "series=SET"),
-        "0=111us 50=327us 99=919us 100=5.815ms"
-    );
-    assert_eq!(
-        imported_points(&text, "series=GET"),
-        "0=104us 50=327us 99=919us 100=5.815ms"
-    );
+    assert_eq!(import_error(&text, "").choice.unwrap().values, ["SET", "GET"]);
+    assert_eq!(imported_points(&text, "series=SET"), "0=111us 50=327us 99=919us 100=5.815ms");
+    assert_eq!(imported_points(&text, "series=GET"), "0=104us 50=327us 99=919us 100=5.815ms");
 }
 
 #[test]
 fn autocannon_gives_its_latency_row() {
     let text = "10 connections\n│ Stat │ 2.5% │ 50% │ 99% │ Avg │ Max │\n├──┼──┤\n│ Latency │ 3 ms │ 14 ms │ 55 ms │ 16.2 ms │ 71 ms │\n\
         │ Stat │ 1% │ 2.5% │ 50% │ Avg │ Min │\n│ Req/Sec │ 5 │ 5 │ 2,999 │ 2,857.63 │ 5 │";
-    assert_eq!(
-        imported_points(text, ""),
-        "2.5=3ms 50=14ms 99=55ms 100=71ms"
-    );
+    assert_eq!(imported_points(text, ""), "2.5=3ms 50=14ms 99=55ms 100=71ms");
 }
 
 #[test]
@@ -550,11 +394,7 @@ fn every_unit_applies_to_its_value() {
         "min 1.5 s\np50 1 min 5 s\nmax 2 min",
         "1.5s\n1m 5s\n2m\n",
     ] {
-        assert_eq!(
-            imported_points(text, ""),
-            "0=1.5s 50=65s 100=120s",
-            "{text}"
-        );
+        assert_eq!(imported_points(text, ""), "0=1.5s 50=65s 100=120s", "{text}");
     }
 }
 
@@ -591,10 +431,5 @@ fn a_mismatched_mean_gets_a_note_with_an_adjusted_distribution() {
         assert!((adjusted.mean().unwrap() - 0.01).abs() < 1e-4);
         assert_eq!(adjusted.quantile(0.5), Span::from_millis(3));
     }
-    assert!(
-        import_ok("avg=26ms min=1ms med=3ms max=101ms", "")
-            .measured
-            .notes
-            .is_empty()
-    );
+    assert!(import_ok("avg=26ms min=1ms med=3ms max=101ms", "").measured.notes.is_empty());
 }

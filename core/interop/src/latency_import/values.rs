@@ -115,9 +115,7 @@ fn translated_unit(word: &str) -> Option<Span> {
         }
         "stunden" | "heures" | "horas" => Some(HOUR),
         _ => PREFIXES.into_iter().find_map(|(prefix, unit)| {
-            WORDS_FOR_SECONDS
-                .contains(&word.strip_prefix(prefix)?)
-                .then_some(unit)
+            WORDS_FOR_SECONDS.contains(&word.strip_prefix(prefix)?).then_some(unit)
         }),
     }
 }
@@ -133,24 +131,15 @@ pub(super) fn parse_unit_suffix(word: &str) -> Option<Span> {
 
 /// Parses a cell or field that contains only a unit.
 pub(super) fn parse_unit_cell(text: &str) -> Result<Span, String> {
-    let word = text
-        .trim_matches(|letter: char| !letter.is_alphanumeric())
-        .to_lowercase();
-    parse_unit_suffix(&word)
-        .or_else(|| TokenizedName::new(text).unit())
-        .ok_or_else(|| {
-            format!(
-                "expected a unit of time such as ms, s or min, found \"{}\"",
-                shorten(text)
-            )
-        })
+    let word = text.trim_matches(|letter: char| !letter.is_alphanumeric()).to_lowercase();
+    parse_unit_suffix(&word).or_else(|| TokenizedName::new(text).unit()).ok_or_else(|| {
+        format!("expected a unit of time such as ms, s or min, found \"{}\"", shorten(text))
+    })
 }
 
 /// Whether a word names the arithmetic mean.
 pub(super) fn is_mean(word: &str) -> bool {
-    ["avg", "avg.", "mean", "average"]
-        .iter()
-        .any(|name| word.eq_ignore_ascii_case(name))
+    ["avg", "avg.", "mean", "average"].iter().any(|name| word.eq_ignore_ascii_case(name))
 }
 
 /// The meaning of a separator before exactly three digits, as in `1,234` and `1.234`. Other numbers are unambiguous.
@@ -184,12 +173,7 @@ impl Notation {
                 Separator::Either(_) => ambiguous_comma = ambiguous_comma.or(Some(cell)),
             }
         }
-        match (
-            has_decimal_point,
-            has_decimal_comma,
-            ambiguous_point,
-            ambiguous_comma,
-        ) {
+        match (has_decimal_point, has_decimal_comma, ambiguous_point, ambiguous_comma) {
             (true, false, ..) => Ok(Self::DecimalPoint),
             (false, true, ..) => Ok(Self::DecimalComma),
             (false, false, None, Some(_)) if integer_digits > 0 => Ok(Self::DecimalPoint),
@@ -274,11 +258,7 @@ fn infer_decimal_separator(number: &str) -> Separator {
         return Separator::None;
     };
     let (before, after) = (&number[..index], &number[index + 1..]);
-    let (mark, other_mark) = if number[index..].starts_with('.') {
-        ('.', ',')
-    } else {
-        (',', '.')
-    };
+    let (mark, other_mark) = if number[index..].starts_with('.') { ('.', ',') } else { (',', '.') };
     let may_be_thousands = after.len() == 3 && (1..=3).contains(&before.len());
     if before.contains(mark) {
         Separator::Decimal(other_mark)
@@ -306,16 +286,11 @@ pub(super) fn parse_percentile(word: &str) -> Option<f64> {
             .map(|rest| rest.trim_matches(['(', ')']))
             .or(word.strip_suffix("th"))
             .or(word.strip_suffix("%ile"))
-            .or(word
-                .strip_suffix('%')
-                .map(|rest| rest.trim_end_matches(['%', ' '])))?,
+            .or(word.strip_suffix('%').map(|rest| rest.trim_end_matches(['%', ' '])))?,
     };
     let percent = match digits.strip_prefix("99") {
         Some(rest) if !rest.is_empty() && rest.bytes().all(|byte| byte.is_ascii_digit()) => {
-            format!("99.{rest}")
-                .parse()
-                .ok()
-                .filter(|_| word.starts_with(['p', 't']))
+            format!("99.{rest}").parse().ok().filter(|_| word.starts_with(['p', 't']))
         }
         _ => Notation::DecimalPoint.parse_number(&digits.replace([',', '_'], ".")),
     };

@@ -20,16 +20,10 @@ fn import_model(files: &[&str]) -> Model {
 
 /// Runs the scenario for `seconds` and returns the median latency of the requests that take at least `min_latency` seconds.
 fn median_latency(mut document: Document, seconds: u64, min_latency: f64) -> f64 {
-    document
-        .set("duration", json!(format!("{seconds}s")))
-        .unwrap();
+    document.set("duration", json!(format!("{seconds}s"))).unwrap();
     let run = runner::run(&document, 1).unwrap();
     let mut latencies: Vec<_> = (run.recording.operations.iter())
-        .map(|request| {
-            request
-                .latency_until(Instant(seconds * 1_000_000_000))
-                .as_secs()
-        })
+        .map(|request| request.latency_until(Instant(seconds * 1_000_000_000)).as_secs())
         .filter(|latency| *latency >= min_latency)
         .collect();
     latencies.sort_by(f64::total_cmp);
@@ -58,10 +52,7 @@ fn shared_data_models_match_their_recordings() {
 fn shared_data_two_loads_predict_a_third_better_than_no_change() {
     // Each case has the load of the second fitted recording, the held-out recording's rate and p50, and a baseline: the p50 of the nearest fitted
     // recording.
-    let cases = [
-        (100, 47.1, 0.025_02, 0.020_88),
-        (50, 67.6, 0.029_01, 0.025_02),
-    ];
+    let cases = [(100, 47.1, 0.025_02, 0.020_88), (50, 67.6, 0.029_01, 0.025_02)];
     for (second_load, rate, observed_p50, baseline_p50) in cases {
         let second_file = format!("hotel/load{second_load}.jaeger.json");
         let mut document = import_model(&["hotel/load25.jaeger.json", &second_file]).document;
@@ -76,12 +67,9 @@ fn shared_data_two_loads_predict_a_third_better_than_no_change() {
 
 /// The model with 504 ms added between a service and its callers.
 fn with_delay(healthy_model: &Document, service: &str) -> Document {
-    let links = healthy_model.value()["network"]["links"]
-        .as_object()
-        .unwrap();
-    let callers: Vec<_> = (links.keys())
-        .filter_map(|link| link.strip_suffix(service)?.strip_suffix("->"))
-        .collect();
+    let links = healthy_model.value()["network"]["links"].as_object().unwrap();
+    let callers: Vec<_> =
+        (links.keys()).filter_map(|link| link.strip_suffix(service)?.strip_suffix("->")).collect();
     let mut document = healthy_model.clone();
     document.intervene(
         json!({ "fault": "latency", "at": "0s", "from": callers, "to": [service], "add": "504ms" }),
@@ -94,22 +82,17 @@ fn with_delay(healthy_model: &Document, service: &str) -> Document {
 fn shared_data_an_injected_delay_gives_the_published_medians() {
     let healthy_model = import_model(&["train-ticket/healthy.otlp.jsonl"]).document;
     let mut pooled_model = healthy_model.clone();
-    let links = healthy_model.value()["network"]["links"]
-        .as_object()
-        .unwrap();
+    let links = healthy_model.value()["network"]["links"].as_object().unwrap();
     for link in links.keys().filter(|link| !link.starts_with("users")) {
         // The faulty recordings show an idle timeout of 5 s.
         let pool = json!({ "idle": "5s", "size": 10_000, "per_instance": true });
-        pooled_model
-            .set(&format!("calls.{link}.connections"), pool)
-            .unwrap();
+        pooled_model.set(&format!("calls.{link}.connections"), pool).unwrap();
     }
     // Each case has the observed median of all requests, and the published predictions for requests that cross the service. Those predictions are
     // known to be inaccurate.
-    for (service, observed_median, predictions) in [
-        ("ts-basic-service", 1.151, [1.331, 1.808]),
-        ("ts-route-service", 1.164, [1.275, 1.564]),
-    ] {
+    for (service, observed_median, predictions) in
+        [("ts-basic-service", 1.151, [1.331, 1.808]), ("ts-route-service", 1.164, [1.275, 1.564])]
+    {
         for (document, published_median) in
             [&healthy_model, &pooled_model].into_iter().zip(predictions)
         {
@@ -120,10 +103,7 @@ fn shared_data_an_injected_delay_gives_the_published_medians() {
                 (overall_median / observed_median - 1.0).abs() < 0.15,
                 "{service}: {overall_median}"
             );
-            assert!(
-                (slow_median / published_median - 1.0).abs() < 0.1,
-                "{service}: {slow_median}"
-            );
+            assert!((slow_median / published_median - 1.0).abs() < 0.1, "{service}: {slow_median}");
         }
     }
 }

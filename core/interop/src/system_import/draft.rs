@@ -56,10 +56,7 @@ impl ScenarioDraft {
         *self.value_at_mut(to) = value;
         if let Value::Object(marks) = &mut self.scenario["provenance"] {
             let copy_mark = |(marked_path, mark): (&String, &Value)| {
-                Some((
-                    format!("{to}{}", strip_ancestor(marked_path, from)?),
-                    mark.clone(),
-                ))
+                Some((format!("{to}{}", strip_ancestor(marked_path, from)?), mark.clone()))
             };
             let copies: Vec<_> = marks.iter().filter_map(copy_mark).collect();
             marks.extend(copies);
@@ -69,9 +66,7 @@ impl ScenarioDraft {
     /// The callers and callees of the network's links.
     pub(super) fn links(&self) -> Vec<(String, String)> {
         let links = self.scenario["network"]["links"].as_object().into_iter();
-        let pairs = links
-            .flatten()
-            .filter_map(|(link, _)| link.split_once("->"));
+        let pairs = links.flatten().filter_map(|(link, _)| link.split_once("->"));
         (pairs.map(|(from, to)| (from.to_owned(), to.to_owned()))).collect()
     }
 

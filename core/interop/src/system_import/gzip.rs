@@ -21,10 +21,7 @@ pub(super) struct BoundedGzipReader<R> {
 
 impl<R: BufRead> BoundedGzipReader<R> {
     pub(super) fn new(input: R) -> Self {
-        Self {
-            decoder: MultiGzDecoder::new(input.take(u64::MAX)),
-            decompressed_bytes: 0,
-        }
+        Self { decoder: MultiGzDecoder::new(input.take(u64::MAX)), decompressed_bytes: 0 }
     }
 }
 

@@ -117,23 +117,12 @@ impl Importer {
     /// If the file is damaged or too large. The path of the issue is `name`.
     pub fn add_or_skip(&mut self, name: &str, input: impl Read) -> Result<(), Issues> {
         let mut input = BufReader::new(input);
-        let is_gzip = input
-            .fill_buf()
-            .is_ok_and(|start| start.starts_with(&gzip::MAGIC));
-        let input: Box<dyn Read> = if is_gzip {
-            Box::new(gzip::BoundedGzipReader::new(input))
-        } else {
-            Box::new(input)
-        };
-        let issue = |problem: String| Issue {
-            path: name.to_owned(),
-            problem,
-        };
+        let is_gzip = input.fill_buf().is_ok_and(|start| start.starts_with(&gzip::MAGIC));
+        let input: Box<dyn Read> =
+            if is_gzip { Box::new(gzip::BoundedGzipReader::new(input)) } else { Box::new(input) };
+        let issue = |problem: String| Issue { path: name.to_owned(), problem };
         match self.read_file(name, Decoder::new(input)) {
-            Ok(contents) => self.files.push(FileRead {
-                name: name.to_owned(),
-                contents,
-            }),
+            Ok(contents) => self.files.push(FileRead { name: name.to_owned(), contents }),
             Err(FileError::Unrelated(problem)) => {
                 self.skipped_files.push(issue(problem.to_owned()));
             }
@@ -216,12 +205,7 @@ impl Importer {
         let capacity = Capacity::fit(&mut visits, sampling);
         let graph = Graph::new(&mut visits, &mut forest.names, &capacity, sampling);
         let load = Load::new(&visits, &graph, sampling, capacity.lowest_rate);
-        let fit = TraceFit {
-            visits: &visits,
-            graph: &graph,
-            load: &load,
-            capacity: &capacity,
-        };
+        let fit = TraceFit { visits: &visits, graph: &graph, load: &load, capacity: &capacity };
         let mut draft = fit.build_draft();
         let notes = notes::for_trace_fit(&forest, fit, &draft, self.sampling_probability);
         let covered_traces = forest.count_traces(fit.fitted_visits());

@@ -27,11 +27,7 @@ fn capacity_notes(fit: TraceFit<'_>) -> Vec<String> {
         return vec![CAPACITY_NOTE.to_owned()];
     };
     let format_rate = |rate: f64| Unit::PerSecond.print(rate);
-    let higher_rates = fit
-        .capacity
-        .higher_levels
-        .iter()
-        .map(|level| format_rate(level.rate));
+    let higher_rates = fit.capacity.higher_levels.iter().map(|level| format_rate(level.rate));
     let higher_rates = higher_rates.collect::<Vec<_>>().join(" and ");
     let mut notes = vec![format!(
         "Capacity is estimated from how latency grows as the request rate rises from {0} to {higher_rates}. The scenario runs at {0}; results beyond the highest recorded rate are extrapolated.",
@@ -46,16 +42,9 @@ fn capacity_notes(fit: TraceFit<'_>) -> Vec<String> {
     };
     let limits: Vec<_> = fit.graph.nodes.iter().filter_map(describe_limit).collect();
     if !limits.is_empty() {
-        notes.push(format!(
-            "Estimated capacity limits per replica: {}.",
-            limits.join(", ")
-        ));
+        notes.push(format!("Estimated capacity limits per replica: {}.", limits.join(", ")));
     }
-    let unlimited_nodes = fit
-        .graph
-        .nodes
-        .iter()
-        .filter(|node| node.capacity_limit.is_none());
+    let unlimited_nodes = fit.graph.nodes.iter().filter(|node| node.capacity_limit.is_none());
     let unlimited_names = listed(unlimited_nodes.map(|node| node.label.as_str()));
     if !unlimited_names.is_empty() {
         notes.push(format!(
@@ -139,11 +128,7 @@ fn failure_handling_notes(fit: TraceFit<'_>) -> Vec<String> {
     let retries = policies.filter_map(|(pair, policy)| {
         let retry = policy.retry?;
         let qualifier = if retry.is_limit { "" } else { "at least " };
-        Some(format!(
-            "{} ({qualifier}{} attempts)",
-            link_label(pair),
-            retry.max_attempts
-        ))
+        Some(format!("{} ({qualifier}{} attempts)", link_label(pair), retry.max_attempts))
     });
     let optional_calls = failures.optional_dependencies.iter();
     let optional_calls =
@@ -157,20 +142,14 @@ fn failure_handling_notes(fit: TraceFit<'_>) -> Vec<String> {
         ),
         (
             "Some failures of these calls are simulated as successes of the same duration, because no timeout, retry or fallback reproduces their effect; the caller keeps its recorded error rate",
-            failures
-                .absorbed_failure_links
-                .iter()
-                .map(link_label)
-                .collect(),
+            failures.absorbed_failure_links.iter().map(link_label).collect(),
         ),
     ];
     let lists = lists.into_iter().filter(|(_, links)| !links.is_empty());
     let notes =
         lists.map(|(title, links)| format!("{title}: {}.", Vec::from_iter(links).join(", ")));
     let has_cache = graph.nodes.iter().any(|node| node.role == Role::Cache);
-    notes
-        .chain(has_cache.then(|| CACHES_NOTE.to_owned()))
-        .collect()
+    notes.chain(has_cache.then(|| CACHES_NOTE.to_owned())).collect()
 }
 
 /// The note that explains redacted names.
@@ -186,10 +165,8 @@ fn redaction_note(fit: TraceFit<'_>) -> Option<String> {
 fn omission_notes(forest: &SpanForest, fit: TraceFit<'_>, draft: &ScenarioDraft) -> Vec<String> {
     let mut notes = Vec::new();
     let mut note_if = |condition: bool, note: String| notes.extend(condition.then_some(note));
-    let (orphans, duplicate_spans) = (
-        counted(forest.orphan_count, "span"),
-        counted(forest.duplicate_count, "span"),
-    );
+    let (orphans, duplicate_spans) =
+        (counted(forest.orphan_count, "span"), counted(forest.duplicate_count, "span"));
     note_if(
         forest.orphan_count > 0,
         format!(
@@ -214,10 +191,7 @@ fn omission_notes(forest: &SpanForest, fit: TraceFit<'_>, draft: &ScenarioDraft)
         ),
     );
     note_if(
-        fit.visits
-            .0
-            .iter()
-            .any(|visit| visit.callees.len() > MAX_ITERATIONS),
+        fit.visits.0.iter().any(|visit| visit.callees.len() > MAX_ITERATIONS),
         format!(
             "An imported loop is limited to {MAX_ITERATIONS} calls. If a loop has more calls than the limit, the duration of the extra calls counts as the caller's self time."
         ),
@@ -238,15 +212,9 @@ fn omission_notes(forest: &SpanForest, fit: TraceFit<'_>, draft: &ScenarioDraft)
             "These nodes are not simulated, because the traces contain too few calls to them: {rare_names}."
         ),
     );
-    let peers = forest
-        .spans
-        .iter()
-        .filter(|span| span.peer.role == Role::Telemetry);
+    let peers = forest.spans.iter().filter(|span| span.peer.role == Role::Telemetry);
     let telemetry: BTreeSet<_> = peers.map(|span| &forest.names[span.peer.name]).collect();
     let telemetry = listed(telemetry);
-    note_if(
-        !telemetry.is_empty(),
-        format!("Telemetry calls are not simulated: {telemetry}."),
-    );
+    note_if(!telemetry.is_empty(), format!("Telemetry calls are not simulated: {telemetry}."));
     notes
 }

@@ -46,9 +46,7 @@ impl FitReport {
     pub fn coverage(&self) -> Option<String> {
         let percent = (100 * self.covered_traces).checked_div(self.traces)?;
         let (covered, total) = (self.covered_traces, counted(self.traces, "trace"));
-        Some(format!(
-            "The model covers {percent} % of the traces ({covered} of {total})."
-        ))
+        Some(format!("The model covers {percent} % of the traces ({covered} of {total})."))
     }
 
     /// Whether the fit failed: most traces were omitted, or a quantile does not match at a frequent entry point (at least 20 traces or 1 % of the
@@ -130,8 +128,7 @@ impl QuantileFit {
             format!("p{:.0}", self.probability * 100.0),
             format_time(self.observed),
             self.interval.map(format_time).join(" to "),
-            self.simulated
-                .map_or_else(|| "no request".to_owned(), format_time),
+            self.simulated.map_or_else(|| "no request".to_owned(), format_time),
             self.error().map(format_error).unwrap_or_default(),
             verdict.to_owned(),
         ]

@@ -11,12 +11,7 @@ pub(super) struct SlugAllocator(BTreeSet<String>);
 
 impl SlugAllocator {
     pub(super) fn with_reserved(reserved_slugs: &[&str]) -> Self {
-        Self(
-            reserved_slugs
-                .iter()
-                .map(|slug| (*slug).to_owned())
-                .collect(),
-        )
+        Self(reserved_slugs.iter().map(|slug| (*slug).to_owned()).collect())
     }
 
     /// Returns a unique slug for `name`, appending a number if needed.
@@ -56,10 +51,7 @@ mod tests {
     fn slugs_are_short_and_unique() {
         let mut slugs = SlugAllocator::default();
         assert_eq!(slugs.allocate("yelp_main/API proxy"), "yelp-main-api-proxy");
-        assert_eq!(
-            slugs.allocate("yelp.main.api.proxy"),
-            "yelp-main-api-proxy-2"
-        );
+        assert_eq!(slugs.allocate("yelp.main.api.proxy"), "yelp-main-api-proxy-2");
         assert_eq!(slugs.allocate("/*"), "unnamed");
         let path = "productpage.default.svc.cluster.local:9080/productpage";
         assert_eq!(slugs.allocate(path), "svc-cluster-local-9080-productpage");

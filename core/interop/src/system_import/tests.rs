@@ -30,9 +30,7 @@ fn recording(trace_count: u64, rows: impl Fn(u64) -> Vec<SpanRow>) -> Vec<Value>
 
 /// A recording whose spans have tags.
 fn tagged_recording(trace_count: u64, rows: impl Fn(u64) -> Vec<(SpanRow, Value)>) -> Vec<Value> {
-    let mut spans = recording(trace_count, |trace| {
-        rows(trace).iter().map(|row| row.0).collect()
-    });
+    let mut spans = recording(trace_count, |trace| rows(trace).iter().map(|row| row.0).collect());
     for (span, (_, tags)) in spans.iter_mut().zip((0..trace_count).flat_map(rows)) {
         span["tags"] = tags;
     }
@@ -42,10 +40,7 @@ fn tagged_recording(trace_count: u64, rows: impl Fn(u64) -> Vec<(SpanRow, Value)
 fn import_files(files: &[(&str, &str)]) -> Result<Model, String> {
     let mut importer = Importer::default();
     let add = |(name, text): &(&str, &str)| importer.add_or_skip(name, text.as_bytes());
-    let model = files
-        .iter()
-        .try_for_each(add)
-        .and_then(|()| importer.finish());
+    let model = files.iter().try_for_each(add).and_then(|()| importer.finish());
     model.map_err(|issues| issues.to_string())
 }
 
@@ -96,16 +91,9 @@ fn parallel_repeated_and_asynchronous_calls_keep_the_critical_path() {
             (2, 1, "b", "SERVER", 0, 20),
             (3, 1, "c", "SERVER", 0, 10),
         ];
-        rows.extend((0..6).map(|call| {
-            (
-                10 + call,
-                1,
-                "d",
-                "SERVER",
-                20 + u64::from(call / 2) * 10,
-                10,
-            )
-        }));
+        rows.extend(
+            (0..6).map(|call| (10 + call, 1, "d", "SERVER", 20 + u64::from(call / 2) * 10, 10)),
+        );
         rows.push((4, 1, "e", "CONSUMER", 50, 500));
         rows
     }));
@@ -114,10 +102,7 @@ fn parallel_repeated_and_asynchronous_calls_keep_the_critical_path() {
     assert_eq!(steps[0]["work"], "5ms");
     assert_eq!(steps[1]["parallel"].as_array().unwrap().len(), 2);
     let round = &steps[2]["do"][0];
-    assert_eq!(
-        [&steps[2]["repeat"], &round["repeat"], &round["concurrency"]],
-        [3, 2, 2]
-    );
+    assert_eq!([&steps[2]["repeat"], &round["repeat"], &round["concurrency"]], [3, 2, 2]);
     assert_eq!(steps[3]["async"][0][0]["call"], "e");
     assert_eq!(simulated_median(&model), 0.055);
 }
@@ -150,11 +135,7 @@ fn step_times_stay_correlated_within_a_request() {
 #[test]
 fn recursive_calls_terminate() {
     let model = import_spans(&recording(4, |trace| {
-        let [first, second] = if trace % 2 == 0 {
-            ["a", "b"]
-        } else {
-            ["b", "a"]
-        };
+        let [first, second] = if trace % 2 == 0 { ["a", "b"] } else { ["b", "a"] };
         vec![
             (1, 0, first, "SERVER", 0, 30),
             (2, 1, second, "SERVER", 0, 20),
@@ -166,9 +147,8 @@ fn recursive_calls_terminate() {
 
 #[test]
 fn a_failure_that_its_caller_survived_is_tolerated() {
-    let mut spans = recording(10, |_| {
-        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)]
-    });
+    let mut spans =
+        recording(10, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)]);
     spans[1]["tags"] = json!({ "error": "" });
     let model = import_spans(&spans);
     assert_eq!(first_handler_steps(&model, "b")[1]["fail"]["500"], "10%");
@@ -177,9 +157,8 @@ fn a_failure_that_its_caller_survived_is_tolerated() {
 
 #[test]
 fn calls_to_peers_without_spans_take_their_recorded_time() {
-    let mut spans = recording(1, |_| {
-        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]
-    });
+    let mut spans =
+        recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]);
     for (system, kind) in [("redis", "cache"), ("mysql", "database")] {
         spans[1]["tags"] = json!({ "db.system": system });
         let model = import_spans(&spans);
@@ -218,9 +197,7 @@ fn queueing_recording(rate: f64, hour: u64, in_span: bool) -> String {
 fn model_of_loads(rates: [f64; 2], in_span: bool) -> Model {
     let mut importer = Importer::default();
     for (rate, hour) in rates.into_iter().zip(1..) {
-        importer
-            .add("file", queueing_recording(rate, hour, in_span).as_bytes())
-            .unwrap();
+        importer.add("file", queueing_recording(rate, hour, in_span).as_bytes()).unwrap();
     }
     importer.finish().unwrap()
 }
@@ -235,12 +212,7 @@ fn two_loads_reveal_the_threads_of_the_service_that_queues() {
         assert_eq!(scenario["provenance"]["nodes.a.concurrency"], "assumed");
         assert_eq!(scenario["provenance"].get("nodes.b.concurrency"), None);
         assert_eq!(first_handler_steps(&model, "a")[0]["work"], "5ms");
-        let rates: Vec<_> = model
-            .report
-            .entries
-            .iter()
-            .map(|entry| entry.rate)
-            .collect();
+        let rates: Vec<_> = model.report.entries.iter().map(|entry| entry.rate).collect();
         assert!((rates[0] - 25.0).abs() < 2.0 && (rates[1] - 45.0).abs() < 3.0);
     }
 }
@@ -257,18 +229,14 @@ fn two_recordings_of_one_load_reveal_no_capacity() {
 
 #[test]
 fn only_identity_tags_reach_the_scenario_and_the_report() {
-    let mut spans = recording(1, |_| {
-        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]
-    });
+    let mut spans =
+        recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]);
     spans[0]["name"] = json!("GET /users/secret@example.com?key=secret");
     spans[0]["tags"] = json!({ "http.url": "https://secret", "authorization": "secret" });
     spans[1]["name"] = json!("SELECT secret FROM users");
     spans[1]["tags"] = json!({ "db.system": "postgresql", "db.statement": "SELECT secret" });
     let model = import_spans(&spans);
-    assert_eq!(
-        model.document.value()["nodes"]["postgresql"]["kind"],
-        "database"
-    );
+    assert_eq!(model.document.value()["nodes"]["postgresql"]["kind"], "database");
     assert!(!(model.document.text() + &json!(model.report).to_string()).contains("secret"));
 }
 
@@ -276,44 +244,24 @@ fn only_identity_tags_reach_the_scenario_and_the_report() {
 #[ignore = "slow: cargo xtask test"]
 fn damaged_and_hostile_files_get_a_clear_message() {
     let refusal = |spans: Vec<Value>| import(json!(spans).to_string().as_bytes()).unwrap_err();
-    let cyclic_trace = recording(1, |_| {
-        vec![(1, 2, "a", "SERVER", 0, 1), (2, 1, "a", "SERVER", 0, 1)]
-    });
+    let cyclic_trace =
+        recording(1, |_| vec![(1, 2, "a", "SERVER", 0, 1), (2, 1, "a", "SERVER", 0, 1)]);
     assert!(refusal(cyclic_trace).contains("its own ancestor"));
-    let deep_trace = recording(1, |_| {
-        (0..5000).map(|id| (id + 1, id, "a", "", 0, 1)).collect()
-    });
+    let deep_trace = recording(1, |_| (0..5000).map(|id| (id + 1, id, "a", "", 0, 1)).collect());
     assert!(refusal(deep_trace).contains("nested at most 1000 deep"));
     assert!(refusal(recording(1, |_| vec![(2, 1, "a", "", 0, 1)])).contains("missing parent"));
-    assert!(
-        import(&b"[{\"traceId\": \"a\","[..])
-            .unwrap_err()
-            .contains("truncated")
-    );
+    assert!(import(&b"[{\"traceId\": \"a\","[..]).unwrap_err().contains("truncated"));
     let endless_input = b"[".chain(io::repeat(b' '));
-    assert!(
-        import(endless_input)
-            .unwrap_err()
-            .contains("MB of JSON without one")
-    );
+    assert!(import(endless_input).unwrap_err().contains("MB of JSON without one"));
 }
 
 #[test]
 fn gzip_is_read_unless_it_is_truncated() {
     let mut gzip = GzEncoder::new(Vec::new(), Compression::fast());
-    write!(
-        gzip,
-        "{}",
-        json!(recording(50, |_| vec![(1, 0, "a", "SERVER", 0, 30)]))
-    )
-    .unwrap();
+    write!(gzip, "{}", json!(recording(50, |_| vec![(1, 0, "a", "SERVER", 0, 30)]))).unwrap();
     let bytes = gzip.finish().unwrap();
     assert_eq!(import(&bytes[..]).unwrap().report.traces, 50);
-    assert!(
-        import(&bytes[..bytes.len() / 2])
-            .unwrap_err()
-            .contains("truncated")
-    );
+    assert!(import(&bytes[..bytes.len() / 2]).unwrap_err().contains("truncated"));
 }
 
 #[test]
@@ -353,11 +301,7 @@ fn slower_calls_after_an_idle_time_are_reported_but_get_no_pool() {
         assert_eq!(scenario["network"]["links"]["a->b"]["latency"], "5ms");
         assert_eq!(scenario.get("calls"), None);
         (
-            model
-                .report
-                .notes
-                .into_iter()
-                .find(|note| note.contains("idle")),
+            model.report.notes.into_iter().find(|note| note.contains("idle")),
             model.report.entries[0].quantiles[1].simulated,
         )
     };
@@ -370,9 +314,8 @@ fn slower_calls_after_an_idle_time_are_reported_but_get_no_pool() {
 
 #[test]
 fn raw_paths_and_peer_names_lose_their_user_data() {
-    let mut spans = recording(6, |_| {
-        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]
-    });
+    let mut spans =
+        recording(6, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]);
     for (trace, letter) in spans.chunks_mut(2).zip('a'..) {
         trace[0]["name"] = json!(format!("GET /shelf/secret{letter}/books"));
         trace[1]["name"] = json!("GET /users/secret/avatar");
@@ -395,9 +338,8 @@ fn a_frequent_user_name_reaches_neither_the_scenario_nor_the_report() {
         ("annika", json!({ "db.system": "mysql" })),
         ("get", json!({ "peer.service": "https://images/@annika/a" })),
     ] {
-        let mut spans = recording(30, |_| {
-            vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]
-        });
+        let mut spans =
+            recording(30, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]);
         for span in &mut spans {
             (span["name"], span["tags"]) = (json!(name), tags.clone());
         }
@@ -415,26 +357,18 @@ fn hidden_names_stay_distinct_and_route_templates_stay_readable() {
     }
     spans[2]["tags"] = json!({ "http.route": "/zither" });
     let report = import_spans(&spans).report;
-    let types: Vec<_> = report
-        .entries
-        .iter()
-        .map(|entry| &entry.request_type)
-        .collect();
+    let types: Vec<_> = report.entries.iter().map(|entry| &entry.request_type).collect();
     assert_eq!(types, ["hidden", "hidden-2", "zither"]);
     let names: Vec<_> = report.entries.iter().map(|entry| &entry.name).collect();
-    assert_eq!(
-        names,
-        ["a /hidden as hidden", "a /hidden as hidden-2", "a /zither"]
-    );
+    assert_eq!(names, ["a /hidden as hidden", "a /hidden as hidden-2", "a /zither"]);
     assert!(report.notes.concat().contains("redacted as `hidden`"));
 }
 
 #[test]
 fn a_gradual_slowdown_does_not_shorten_the_idle_timeout() {
     // Idle times range from 0.1 to 6 s. Each 0.1 s of idling adds 20 µs, and a handshake after 4 s adds 10 ms.
-    let mut spans = recording(240, |_| {
-        vec![(1, 0, "a", "CLIENT", 0, 0), (2, 1, "b", "SERVER", 0, 20)]
-    });
+    let mut spans =
+        recording(240, |_| vec![(1, 0, "a", "CLIENT", 0, 0), (2, 1, "b", "SERVER", 0, 20)]);
     let mut now = 0;
     for (trace, tenths) in spans.chunks_mut(2).zip((1..=60).cycle()) {
         let duration = 30_000 + 20 * tenths + if tenths > 40 { 10_000 } else { 0 };
@@ -455,18 +389,13 @@ fn the_metadata_of_an_envelope_is_ignored_but_a_span_is_checked() {
     };
     assert_eq!(simulated_median(&import_envelope(&spans).unwrap()), 0.03);
     spans[1]["duration"] = json!("5m");
-    assert!(
-        import_envelope(&spans)
-            .unwrap_err()
-            .contains("expected a time as a number")
-    );
+    assert!(import_envelope(&spans).unwrap_err().contains("expected a time as a number"));
 }
 
 #[test]
 fn one_database_is_one_node_however_its_tags_are_written() {
-    let mut spans = recording(3, |_| {
-        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]
-    });
+    let mut spans =
+        recording(3, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "CLIENT", 0, 20)]);
     spans[1]["tags"] = json!({ "db.system": "mysql", "server.address": "db", "error": "False" });
     spans[3]["tags"] = json!({ "db.system": "mysql", "server.address": "db", "server.port": 3306, "peer.service": "" });
     spans[5]["tags"] = json!([
@@ -483,13 +412,7 @@ fn one_database_is_one_node_however_its_tags_are_written() {
 #[test]
 fn spans_without_a_service_are_reported() {
     let model = import_spans(&recording(2, |_| vec![(1, 0, "", "SERVER", 0, 30)]));
-    assert!(
-        model
-            .report
-            .notes
-            .concat()
-            .contains("2 spans without a service name")
-    );
+    assert!(model.report.notes.concat().contains("2 spans without a service name"));
 }
 
 #[test]
@@ -514,9 +437,8 @@ fn a_call_whose_server_span_is_lost_goes_to_the_same_service() {
 
 #[test]
 fn a_consumer_that_links_to_its_producer_subscribes_to_the_topic() {
-    let mut traces = recording(1, |_| {
-        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "PRODUCER", 0, 1)]
-    });
+    let mut traces =
+        recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "a", "PRODUCER", 0, 1)]);
     traces[1]["tags"] =
         json!({ "messaging.system": "kafka", "messaging.destination.name": "orders" });
     let otlp = json!({ "resourceSpans": [{
@@ -547,10 +469,7 @@ fn a_consumer_that_links_to_its_producer_subscribes_to_the_topic() {
 fn a_top_server_span_is_the_entry_point_behind_an_untraced_caller() {
     let mut spans = recording(4, |trace| {
         let parent = if trace == 3 { 8 } else { 1 };
-        vec![
-            (1, 9, "a", "SERVER", 0, 30),
-            (2, parent, "b", "SERVER", 0, 20),
-        ]
+        vec![(1, 9, "a", "SERVER", 0, 30), (2, parent, "b", "SERVER", 0, 20)]
     });
     let rootless_model = import_spans(&spans);
     assert_eq!(rootless_model.report.entries.len(), 1);
@@ -576,11 +495,7 @@ fn a_database_span_is_one_call_whatever_its_kind() {
         let mut spans = recording(1, |_| {
             let mut rows = vec![(1, 0, "a", "SERVER", 0, 30)];
             for (kind, parent) in kinds.iter().zip(1..) {
-                let duration = if *kind == "CLIENT" || kinds.len() == 1 {
-                    20
-                } else {
-                    15
-                };
+                let duration = if *kind == "CLIENT" || kinds.len() == 1 { 20 } else { 15 };
                 rows.push((parent + 1, parent, "a", *kind, 0, duration));
             }
             rows
@@ -591,10 +506,6 @@ fn a_database_span_is_one_call_whatever_its_kind() {
         let model = import_spans(&spans);
         assert_eq!(model.report.leaf_calls["a -> mysql"], 1, "{kinds:?}");
         assert_eq!(model.document.value()["nodes"]["mysql"]["kind"], "database");
-        assert_eq!(
-            first_handler_steps(&model, "a")[0]["work"],
-            "10ms",
-            "{kinds:?}"
-        );
+        assert_eq!(first_handler_steps(&model, "a")[0]["work"], "10ms", "{kinds:?}");
     }
 }

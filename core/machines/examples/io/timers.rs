@@ -18,10 +18,7 @@ pub(crate) struct Timers<T> {
 
 impl<T: Ord + Copy> Timers<T> {
     pub(crate) fn new() -> Self {
-        Self {
-            origin: std::time::Instant::now(),
-            deadlines: BTreeMap::new(),
-        }
+        Self { origin: std::time::Instant::now(), deadlines: BTreeMap::new() }
     }
 
     pub(crate) fn now(&self) -> Instant {

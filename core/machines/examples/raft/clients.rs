@@ -18,9 +18,7 @@ pub(crate) fn run(folder: &Path, history: &Sender<String>) -> io::Result<()> {
     thread::scope(|scope| {
         let spawn_client = |process| scope.spawn(move || session(folder, process, history));
         let clients: Vec<_> = (0..CLIENTS).map(spawn_client).collect();
-        clients
-            .into_iter()
-            .try_for_each(|client| client.join().expect("a client panicked"))
+        clients.into_iter().try_for_each(|client| client.join().expect("a client panicked"))
     })
 }
 
@@ -44,18 +42,10 @@ fn session(folder: &Path, process: u32, history: &Sender<String>) -> io::Result<
 
         // Every retry carries the same deduplication ID (`stamp`), so the write is applied once.
         let sequence = write_index.into();
-        let stamp = Some(Stamp {
-            session,
-            sequence,
-            unanswered: sequence,
-        });
+        let stamp = Some(Stamp { session, sequence, unanswered: sequence });
         let command = Command::Write { key, value };
         record_event("invoke", "write", Some(value))?;
-        execute(
-            folder,
-            &mut leader,
-            ClientCommand::Execute { stamp, command },
-        )?;
+        execute(folder, &mut leader, ClientCommand::Execute { stamp, command })?;
         record_event("ok", "write", Some(value))?;
     }
     Ok(())

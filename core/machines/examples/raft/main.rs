@@ -46,10 +46,7 @@ fn main() -> Result {
     let history: String = events.try_iter().collect();
     let report = check(history.as_bytes(), &Question::default(), None, |_| {})?;
     assert_eq!(report.judged.holds(), Holds::Yes, "{history}");
-    println!(
-        "{} operations are linearizable",
-        history.lines().count() / 2
-    );
+    println!("{} operations are linearizable", history.lines().count() / 2);
     Ok(())
 }
 
@@ -58,11 +55,7 @@ fn fail_over(folder: &Path, history: &Sender<String>) -> Result {
     let leader = thread::scope(|scope| -> Result<u32> {
         let client_thread = scope.spawn(|| clients::run(folder, history));
         let is_busy_leader = |status: Status| status.is_leader && status.applied >= 4;
-        let find_leader = || {
-            nodes
-                .iter()
-                .position(|node| node.status().is_ok_and(is_busy_leader))
-        };
+        let find_leader = || nodes.iter().position(|node| node.status().is_ok_and(is_busy_leader));
         let leader = nodes.remove(network::poll("a leader", find_leader)?).id;
         println!("killed the leader, node {leader}");
         client_thread.join().expect("a client panicked")?;
@@ -74,10 +67,8 @@ fn fail_over(folder: &Path, history: &Sender<String>) -> Result {
     let missed_index = nodes[0].status()?.applied.max(nodes[1].status()?.applied);
     network::poll("log compaction", || {
         clients::run(folder, history).ok()?;
-        let has_compacted = |node: &Node<'_>| {
-            node.status()
-                .is_ok_and(|status| status.compacted >= missed_index)
-        };
+        let has_compacted =
+            |node: &Node<'_>| node.status().is_ok_and(|status| status.compacted >= missed_index);
         nodes.iter().all(has_compacted).then_some(())
     })?;
 
@@ -99,20 +90,11 @@ fn restart_all(folder: &Path, history: &Sender<String>) -> Result {
 /// Waits until all replicas have applied the same entries, and compares their states.
 fn converge(nodes: &[Node<'_>]) -> Result {
     let statuses = network::poll("the replicas to catch up", || {
-        let statuses: Vec<_> = nodes
-            .iter()
-            .map(|node| node.status().ok())
-            .collect::<Option<_>>()?;
-        statuses
-            .iter()
-            .all(|status| status.applied == statuses[0].applied)
-            .then_some(statuses)
+        let statuses: Vec<_> =
+            nodes.iter().map(|node| node.status().ok()).collect::<Option<_>>()?;
+        statuses.iter().all(|status| status.applied == statuses[0].applied).then_some(statuses)
     })?;
-    assert!(
-        statuses
-            .iter()
-            .all(|status| status.state == statuses[0].state)
-    );
+    assert!(statuses.iter().all(|status| status.state == statuses[0].state));
     Ok(())
 }
 
@@ -129,14 +111,8 @@ struct Node<'a> {
 
 impl<'a> Node<'a> {
     fn start(folder: &'a Path, id: u32) -> io::Result<Self> {
-        let process = child::command(&(folder, id))?
-            .stdin(Stdio::piped())
-            .spawn()?;
-        Ok(Self {
-            folder,
-            id,
-            process,
-        })
+        let process = child::command(&(folder, id))?.stdin(Stdio::piped()).spawn()?;
+        Ok(Self { folder, id, process })
     }
 
     fn status(&self) -> io::Result<Status> {

@@ -32,21 +32,12 @@ pub(crate) struct Status {
 }
 
 pub(crate) fn serve(folder: &Path, node_id: u32) -> Result {
-    let parameters = Parameters {
-        pre_vote: true,
-        snapshot_after: Some(8),
-        ..Parameters::default()
-    };
+    let parameters =
+        Parameters { pre_vote: true, snapshot_after: Some(8), ..Parameters::default() };
     let (mut wal, log) = Wal::open(folder, node_id)?;
     let (mut timers, mut peers, mut out) = (Timers::new(), Peers::default(), Vec::new());
     let durable = Durable::restored(&log);
-    let mut raft = Replica::recover(
-        node_id,
-        Members::first(NODES),
-        parameters,
-        durable,
-        &mut out,
-    );
+    let mut raft = Replica::recover(node_id, Members::first(NODES), parameters, durable, &mut out);
     let inbox = network::listen(folder, node_id)?;
     let mut has_received_snapshot = false;
     loop {

@@ -77,11 +77,7 @@ impl StateMachine<Command> for KeyValue {
     fn apply(&mut self, command: &Command) -> CommandResult {
         match *command {
             Command::Write { key, value } => self.write(key, value),
-            Command::CompareAndSet {
-                key,
-                expected,
-                value,
-            } => {
+            Command::CompareAndSet { key, expected, value } => {
                 let current_value = self.get(key);
                 if current_value == expected {
                     self.write(key, value)
@@ -106,11 +102,7 @@ mod tests {
     use super::*;
 
     fn compare_and_set(expected: Option<u32>, value: u32) -> Command {
-        Command::CompareAndSet {
-            key: 1,
-            expected,
-            value,
-        }
+        Command::CompareAndSet { key: 1, expected, value }
     }
 
     #[test]
@@ -128,18 +120,9 @@ mod tests {
         let mut store = KeyValue::default();
         let result = store.apply(&compare_and_set(Some(1), 2));
         assert_eq!(result, CommandResult::Differs(None));
-        assert_eq!(
-            store.apply(&compare_and_set(None, 1)),
-            CommandResult::Written
-        );
-        assert_eq!(
-            store.apply(&compare_and_set(Some(1), 2)),
-            CommandResult::Written
-        );
+        assert_eq!(store.apply(&compare_and_set(None, 1)), CommandResult::Written);
+        assert_eq!(store.apply(&compare_and_set(Some(1), 2)), CommandResult::Written);
         let result = store.apply(&compare_and_set(None, 3));
-        assert_eq!(
-            (result, store.get(1)),
-            (CommandResult::Differs(Some(2)), Some(2))
-        );
+        assert_eq!((result, store.get(1)), (CommandResult::Differs(Some(2)), Some(2)));
     }
 }

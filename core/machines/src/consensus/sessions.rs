@@ -30,10 +30,7 @@ struct Session<A> {
 
 impl<A> Session<A> {
     fn new() -> Self {
-        Self {
-            unanswered: 0,
-            answers: SortedMap::new(),
-        }
+        Self { unanswered: 0, answers: SortedMap::new() }
     }
 
     fn discard_replies_below(&mut self, unanswered: u64) {
@@ -72,10 +69,7 @@ pub struct Sessions<S, A> {
 
 impl<S: Default, A> Default for Sessions<S, A> {
     fn default() -> Self {
-        Self {
-            machine: S::default(),
-            sessions: SharedMap::default(),
-        }
+        Self { machine: S::default(), sessions: SharedMap::default() }
     }
 }
 
@@ -104,9 +98,7 @@ impl<S, A: Clone> Sessions<S, A> {
         let Some(stamp) = stamp else {
             return Some(self.machine.apply(command));
         };
-        let session = self
-            .sessions
-            .get_or_insert_with(stamp.session, Session::new);
+        let session = self.sessions.get_or_insert_with(stamp.session, Session::new);
         session.discard_replies_below(stamp.unanswered);
         if stamp.sequence < session.unanswered {
             return None;
@@ -123,11 +115,7 @@ mod tests {
     use super::*;
 
     fn stamp(sequence: u64, unanswered: u64) -> Stamp {
-        Stamp {
-            session: 7,
-            sequence,
-            unanswered,
-        }
+        Stamp { session: 7, sequence, unanswered }
     }
 
     /// Applies a compare-and-set with the given deduplication ID, and returns the reply.
@@ -140,11 +128,7 @@ mod tests {
     }
 
     fn compare_and_set(expected: Option<u32>) -> Command {
-        Command::CompareAndSet {
-            key: 1,
-            expected,
-            value: 5,
-        }
+        Command::CompareAndSet { key: 1, expected, value: 5 }
     }
 
     #[test]
@@ -152,10 +136,7 @@ mod tests {
         let mut store = Sessions::<KeyValue, CommandResult>::default();
         let first_reply = apply_compare_and_set(&mut store, stamp(0, 0), None);
         assert_eq!(first_reply, Some(CommandResult::Written));
-        assert_eq!(
-            apply_compare_and_set(&mut store, stamp(0, 0), None),
-            first_reply
-        );
+        assert_eq!(apply_compare_and_set(&mut store, stamp(0, 0), None), first_reply);
         let other_reply = apply_compare_and_set(&mut store, stamp(1, 0), None);
         assert_eq!(other_reply, Some(CommandResult::Differs(Some(5))));
     }
@@ -186,9 +167,6 @@ mod tests {
         apply_compare_and_set(&mut store, stamp(1, 1), Some(5));
         let session = store.sessions.get_or_insert_with(7, Session::new);
         assert_eq!(session.answers.len(), 1);
-        assert_eq!(
-            apply_compare_and_set(&mut store, stamp(0, 0), Some(5)),
-            None
-        );
+        assert_eq!(apply_compare_and_set(&mut store, stamp(0, 0), Some(5)), None);
     }
 }

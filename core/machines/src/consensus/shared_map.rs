@@ -127,9 +127,6 @@ mod tests {
 
     #[test]
     fn the_order_of_insertion_does_not_affect_equality() {
-        assert_eq!(
-            map_with_keys(KEYS.into_iter()),
-            map_with_keys(KEYS.into_iter().rev())
-        );
+        assert_eq!(map_with_keys(KEYS.into_iter()), map_with_keys(KEYS.into_iter().rev()));
     }
 }

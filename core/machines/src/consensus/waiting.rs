@@ -38,11 +38,7 @@ pub(super) struct PendingRequests<Q, R> {
 
 impl<Q, R> Default for PendingRequests<Q, R> {
     fn default() -> Self {
-        Self {
-            round: 0,
-            writes: SortedMap::new(),
-            reads: VecDeque::new(),
-        }
+        Self { round: 0, writes: SortedMap::new(), reads: VecDeque::new() }
     }
 }
 
@@ -65,11 +61,7 @@ impl<Q, R> PendingRequests<Q, R> {
     /// Queues a read for the next round.
     pub(super) fn add_read(&mut self, request: R, query: Q) {
         let round = self.round + 1;
-        self.reads.push_back(PendingRead {
-            required_round: round,
-            request,
-            query,
-        });
+        self.reads.push_back(PendingRead { required_round: round, request, query });
     }
 
     /// True if any read waits.
@@ -79,9 +71,7 @@ impl<Q, R> PendingRequests<Q, R> {
 
     /// Removes and returns the reads whose round is at most `confirmed`.
     pub(super) fn take_reads(&mut self, confirmed: u64) -> Vec<(R, Q)> {
-        let count = self
-            .reads
-            .partition_point(|read| read.required_round <= confirmed);
+        let count = self.reads.partition_point(|read| read.required_round <= confirmed);
         let reads = self.reads.drain(..count);
         reads.map(|read| (read.request, read.query)).collect()
     }

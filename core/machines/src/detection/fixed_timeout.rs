@@ -25,10 +25,7 @@ pub struct FixedTimeout {
 impl FixedTimeout {
     /// Starts the timeout at `now`.
     pub fn new(timeout: Span, now: Instant) -> Self {
-        Self {
-            timeout,
-            last_heartbeat: now,
-        }
+        Self { timeout, last_heartbeat: now }
     }
 
     /// True if the monitored member is considered alive: less than the timeout has elapsed since its last heartbeat.

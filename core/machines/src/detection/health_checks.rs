@@ -27,10 +27,7 @@ pub struct HealthChecks {
 impl HealthChecks {
     /// Creates the health state of backends `0..backends`, all initially up.
     pub fn new(backends: u32) -> Self {
-        Self {
-            probes: vec![Probe::new(true); backends as usize],
-            down: Vec::new(),
-        }
+        Self { probes: vec![Probe::new(true); backends as usize], down: Vec::new() }
     }
 
     /// Records a health check result. Returns true if the backend changed from up to down or back.
@@ -63,11 +60,7 @@ impl HealthChecks {
         excluded.dedup();
         let (listed_count, healthy_count) =
             (count - unlisted.len() as u32, count - excluded.len() as u32);
-        if healthy_count * 1000 < listed_count * threshold {
-            unlisted.to_vec()
-        } else {
-            excluded
-        }
+        if healthy_count * 1000 < listed_count * threshold { unlisted.to_vec() } else { excluded }
     }
 
     /// The backends that are marked down, in ascending order.
@@ -82,11 +75,8 @@ mod tests {
 
     use super::*;
 
-    const SETTINGS: ProbeSettings = ProbeSettings {
-        timeout: Span::from_millis(2_000),
-        failures: 3,
-        successes: 2,
-    };
+    const SETTINGS: ProbeSettings =
+        ProbeSettings { timeout: Span::from_millis(2_000), failures: 3, successes: 2 };
 
     #[test]
     fn only_consecutive_results_change_the_state() {

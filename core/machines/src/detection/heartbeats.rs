@@ -47,10 +47,7 @@ impl<S: Silence> Heartbeats<S> {
     }
 
     fn send_heartbeats(&self, out: &mut Vec<Output<Heartbeat>>) {
-        let heartbeat_to = |to| Output::Send {
-            to,
-            message: Heartbeat,
-        };
+        let heartbeat_to = |to| Output::Send { to, message: Heartbeat };
         out.extend(other_members(self.member_count, self.me).map(heartbeat_to));
         schedule_next_interval(self.timing, out);
     }

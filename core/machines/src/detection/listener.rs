@@ -144,22 +144,13 @@ impl<S: Silence> Listener<S> {
     /// Sets the member's timer, unless the existing timer fires early enough. It may not, because an adaptive timeout can shrink.
     fn arm_timer<M>(&mut self, now: Instant, member: u32, out: &mut Vec<Output<M>>) {
         let monitored = &mut self.members[member as usize];
-        let deadline = monitored
-            .timeout_detector
-            .suspects_at()
-            .max(now + MIN_TIMER_DELAY);
-        if monitored
-            .expires_at
-            .is_some_and(|expires_at| expires_at <= deadline)
-        {
+        let deadline = monitored.timeout_detector.suspects_at().max(now + MIN_TIMER_DELAY);
+        if monitored.expires_at.is_some_and(|expires_at| expires_at <= deadline) {
             return;
         }
         monitored.expires_at = Some(deadline);
         monitored.timer_generation += 1;
-        let wake = Wake {
-            reason: member,
-            setting: monitored.timer_generation,
-        };
+        let wake = Wake { reason: member, setting: monitored.timer_generation };
         wake_after(deadline - now, wake, out);
     }
 

@@ -139,10 +139,7 @@ pub trait Detector {
 }
 
 /// The periodic heartbeat or probe timer.
-const NEXT_INTERVAL: Wake = Wake {
-    reason: u16::MAX as u32,
-    setting: 0,
-};
+const NEXT_INTERVAL: Wake = Wake { reason: u16::MAX as u32, setting: 0 };
 
 /// All members except `me`.
 fn other_members(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
@@ -151,16 +148,8 @@ fn other_members(size: u32, me: u32) -> impl Iterator<Item = u32> + Clone {
 
 /// Schedules the first interval.
 fn schedule_first_interval<M>(pace: Pace, out: &mut Vec<Output<M>>) {
-    let max_delay = if pace.together {
-        Span::ZERO
-    } else {
-        pace.interval
-    };
-    out.push(Output::Wake {
-        wake: NEXT_INTERVAL,
-        min: Span::ZERO,
-        max: max_delay,
-    });
+    let max_delay = if pace.together { Span::ZERO } else { pace.interval };
+    out.push(Output::Wake { wake: NEXT_INTERVAL, min: Span::ZERO, max: max_delay });
 }
 
 /// Schedules the next interval.
@@ -169,9 +158,5 @@ fn schedule_next_interval<M>(pace: Pace, out: &mut Vec<Output<M>>) {
 }
 
 fn wake_after<M>(delay: Span, wake: Wake, out: &mut Vec<Output<M>>) {
-    out.push(Output::Wake {
-        wake,
-        min: delay,
-        max: delay,
-    });
+    out.push(Output::Wake { wake, min: delay, max: delay });
 }

@@ -159,9 +159,6 @@ mod tests {
         let steady_timeout = (0..10).map(|_| timeout_after(1000)).last().unwrap();
         assert!((steady_timeout - 1561.2).abs() < 0.1, "{steady_timeout}");
         assert!(timeout_after(5000) > 5000.0);
-        assert_eq!(
-            (0..10).map(|_| timeout_after(1000)).last(),
-            Some(steady_timeout)
-        );
+        assert_eq!((0..10).map(|_| timeout_after(1000)).last(), Some(steady_timeout));
     }
 }

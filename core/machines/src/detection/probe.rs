@@ -22,11 +22,7 @@ pub struct ProbeSettings {
 impl ProbeSettings {
     /// Settings for a [`Probe`] that becomes unhealthy after `failures` failures and healthy after one success. The caller enforces the timeout.
     pub(crate) fn failing_after(failures: u32) -> Self {
-        Self {
-            timeout: Span::ZERO,
-            failures,
-            successes: 1,
-        }
+        Self { timeout: Span::ZERO, failures, successes: 1 }
     }
 }
 
@@ -41,10 +37,7 @@ pub struct Probe {
 impl Probe {
     /// Creates a probe with the given initial readiness.
     pub fn new(is_ready: bool) -> Self {
-        Self {
-            is_ready,
-            contrary_results: 0,
-        }
+        Self { is_ready, contrary_results: 0 }
     }
 
     /// True if the probed target is considered healthy.
@@ -59,11 +52,7 @@ impl Probe {
             return false;
         }
         self.contrary_results += 1;
-        let threshold = if self.is_ready {
-            settings.failures
-        } else {
-            settings.successes
-        };
+        let threshold = if self.is_ready { settings.failures } else { settings.successes };
         let has_changed = self.contrary_results >= threshold;
         if has_changed {
             *self = Self::new(answered);
@@ -119,10 +108,7 @@ const PROBE_TIMER_ID: u32 = 0;
 impl Probes {
     /// Creates the failure detector for member index `me` in a group of `size` members.
     pub fn new(pace: Pace, settings: ProbeSettings, me: u32, size: u32) -> Self {
-        let initial_state = ProbedMember {
-            probe: Probe::new(true),
-            has_ended: false,
-        };
+        let initial_state = ProbedMember { probe: Probe::new(true), has_ended: false };
         Self {
             timing: pace,
             settings,
@@ -147,10 +133,7 @@ impl Probes {
             let message = ProbeMessage::Ping(self.round_count);
             out.push(Output::Send { to, message });
         }
-        let wake = Wake {
-            reason: PROBE_TIMER_ID,
-            setting: self.round_count,
-        };
+        let wake = Wake { reason: PROBE_TIMER_ID, setting: self.round_count };
         wake_after(self.settings.timeout, wake, out);
         schedule_next_interval(self.timing, out);
     }
@@ -198,22 +181,16 @@ impl Detector for Probes {
     ) {
         match input {
             Input::Started => {
-                let Self {
-                    timing: pace,
-                    settings,
-                    me,
-                    ..
-                } = *self;
+                let Self { timing: pace, settings, me, .. } = *self;
                 let rounds = self.round_count;
                 *self = Self::new(pace, settings, me, self.members.len() as u32);
                 self.round_count = rounds;
                 schedule_first_interval(pace, out);
             }
             Input::Received { from, message } => match message {
-                ProbeMessage::Ping(round) => out.push(Output::Send {
-                    to: from,
-                    message: ProbeMessage::Ack(round),
-                }),
+                ProbeMessage::Ping(round) => {
+                    out.push(Output::Send { to: from, message: ProbeMessage::Ack(round) })
+                }
                 // Late and duplicate acknowledgements are ignored.
                 ProbeMessage::Ack(round) => {
                     if round == self.round_count && !self.members[from as usize].has_ended {

@@ -67,10 +67,8 @@ impl Suspicions {
         }
         let suspicion = &mut self.members[member as usize];
         suspicion.times_suspected += 1;
-        let wake = Wake {
-            reason: self.first_timer_id + member,
-            setting: suspicion.times_suspected,
-        };
+        let wake =
+            Wake { reason: self.first_timer_id + member, setting: suspicion.times_suspected };
         wake_after(self.grace_period, wake, out);
     }
 
@@ -91,10 +89,7 @@ impl Suspicions {
         let suspicion = &mut self.members[member as usize];
         if suspicion.status != opinion {
             suspicion.status = opinion;
-            out.push(Output::Thinks {
-                of: member,
-                opinion,
-            });
+            out.push(Output::Thinks { of: member, opinion });
         }
     }
 }

@@ -148,10 +148,7 @@ impl Swim {
             self.last_sequence += 1;
             self.pending_probe = Some((member, self.last_sequence));
             self.send_ping(member, self.last_sequence, out);
-            let wake = Wake {
-                reason: PING_TIMER_ID,
-                setting: self.last_sequence,
-            };
+            let wake = Wake { reason: PING_TIMER_ID, setting: self.last_sequence };
             wake_after(self.settings.timeout, wake, out);
         }
         schedule_next_interval(self.timing, out);
@@ -189,9 +186,7 @@ impl Swim {
     /// The other members that have not failed.
     fn live_members(&self) -> Vec<u32> {
         let others = other_members(self.member_count, self.me);
-        others
-            .filter(|member| self.suspicions.of(*member) != Opinion::Failed)
-            .collect()
+        others.filter(|member| self.suspicions.of(*member) != Opinion::Failed).collect()
     }
 
     fn send_ping(&mut self, to: u32, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
@@ -213,21 +208,14 @@ impl Swim {
         candidates.retain(|other| *other != member);
         let seed = draw.below(u32::MAX);
         for to in pick_random(candidates, self.settings.helpers as usize, seed) {
-            let message = SwimMessage::Ask {
-                member,
-                number,
-                news: self.take_gossip_updates(to),
-            };
+            let message = SwimMessage::Ask { member, number, news: self.take_gossip_updates(to) };
             out.push(Output::Send { to, message });
         }
     }
 
     /// Completes the local probe, or forwards the acknowledgement of an indirect ping.
     fn handle_ack(&mut self, sequence: u32, out: &mut Vec<Output<SwimMessage>>) {
-        if self
-            .pending_probe
-            .is_some_and(|(_, probe_sequence)| probe_sequence == sequence)
-        {
+        if self.pending_probe.is_some_and(|(_, probe_sequence)| probe_sequence == sequence) {
             self.pending_probe = None;
         } else if let Some((requester, requester_sequence)) = self.relayed_pings.remove(&sequence) {
             self.send_ack(requester, requester_sequence, out);
@@ -249,11 +237,7 @@ impl Swim {
     }
 
     fn status_update(&self, of: u32) -> Fact {
-        Fact {
-            of,
-            opinion: self.suspicions.of(of),
-            incarnation: self.incarnations[of as usize],
-        }
+        Fact { of, opinion: self.suspicions.of(of), incarnation: self.incarnations[of as usize] }
     }
 
     /// The updates to piggyback: first any suspicion or failure of the receiver, then the least transmitted ones.
@@ -270,8 +254,7 @@ impl Swim {
             }
         }
         let max_transmissions = RETRANSMIT_MULTIPLIER * (self.member_count.ilog10() + 1);
-        self.gossip_queue
-            .retain(|(_, transmissions)| *transmissions < max_transmissions);
+        self.gossip_queue.retain(|(_, transmissions)| *transmissions < max_transmissions);
         updates
     }
 
@@ -297,11 +280,7 @@ impl Swim {
     }
 
     fn is_newer(&self, fact: Fact) -> bool {
-        let Fact {
-            opinion,
-            incarnation,
-            ..
-        } = self.status_update(fact.of);
+        let Fact { opinion, incarnation, .. } = self.status_update(fact.of);
         (fact.incarnation, fact.opinion) > (incarnation, opinion)
     }
 
@@ -324,15 +303,10 @@ impl Swim {
                 self.apply_updates(&news, out);
                 self.handle_ack(number, out);
             }
-            SwimMessage::Ask {
-                member,
-                number,
-                news,
-            } => {
+            SwimMessage::Ask { member, number, news } => {
                 self.apply_updates(&news, out);
                 self.last_sequence += 1;
-                self.relayed_pings
-                    .insert(self.last_sequence, (from, number));
+                self.relayed_pings.insert(self.last_sequence, (from, number));
                 self.send_ping(member, self.last_sequence, out);
             }
         }

@@ -8,23 +8,13 @@ use super::*;
 
 const SECOND: Span = Span::from_millis(1000);
 
-const TIMING: Pace = Pace {
-    interval: SECOND,
-    grace: Span::ZERO,
-    together: false,
-};
+const TIMING: Pace = Pace { interval: SECOND, grace: Span::ZERO, together: false };
 
-const PROBE: ProbeSettings = ProbeSettings {
-    timeout: Span::from_millis(300),
-    failures: 3,
-    successes: 1,
-};
+const PROBE: ProbeSettings =
+    ProbeSettings { timeout: Span::from_millis(300), failures: 3, successes: 1 };
 
-const SWIM: SwimSettings = SwimSettings {
-    timeout: Span::from_millis(200),
-    helpers: 3,
-    in_turn: true,
-};
+const SWIM: SwimSettings =
+    SwimSettings { timeout: Span::from_millis(200), helpers: 3, in_turn: true };
 
 /// Pending inputs with their members, ordered by time and then by send order.
 type Queue<D> = BTreeMap<(Instant, u64), (u32, Input<<D as Detector>::Message>)>;
@@ -65,8 +55,7 @@ impl<D: Detector> Group<D> {
 
     fn schedule(&mut self, delay: Span, receiver: u32, input: Input<D::Message>) {
         self.steps += 1;
-        self.queue
-            .insert((self.now + delay, self.steps), (receiver, input));
+        self.queue.insert((self.now + delay, self.steps), (receiver, input));
     }
 
     /// Runs until this time, in seconds.
@@ -141,16 +130,10 @@ fn check_crash_and_recovery<D: Detector>(
 ) {
     let mut group = Group::new(8, make_detector);
     group.run_until(20.0);
-    assert_eq!(
-        group.status_changes,
-        [],
-        "nobody is doubted without a reason"
-    );
+    assert_eq!(group.status_changes, [], "nobody is doubted without a reason");
     group.crash(3);
     group.run_until(20.0 + max_detection_secs);
-    let detected_at = group
-        .first_detection_secs(3)
-        .expect("somebody has noticed it");
+    let detected_at = group.first_detection_secs(3).expect("somebody has noticed it");
     assert!(detected_at > 20.0, "{detected_at}");
     group.run_until(40.0);
     assert_eq!(group.statuses_of(3), [Opinion::Failed; 7]);
@@ -166,10 +149,7 @@ fn check_crash_and_recovery<D: Detector>(
 #[test]
 fn every_detector_notices_a_crash_and_a_recovery() {
     let timeout = Span::from_millis(3000);
-    check_crash_and_recovery(
-        |me| Heartbeats::<FixedTimeout>::new(TIMING, timeout, me, 8),
-        3.1,
-    );
+    check_crash_and_recovery(|me| Heartbeats::<FixedTimeout>::new(TIMING, timeout, me, 8), 3.1);
     let phi = PhiSettings {
         threshold: 8000,
         window: 100,
@@ -183,15 +163,10 @@ fn every_detector_notices_a_crash_and_a_recovery() {
 
 #[test]
 fn silence_within_the_grace_period_is_no_failure() {
-    let pace = Pace {
-        grace: Span::from_millis(4000),
-        ..TIMING
-    };
+    let pace = Pace { grace: Span::from_millis(4000), ..TIMING };
     let timeout = Span::from_millis(2000);
     for (silent_secs, expected_failures) in [(4.0, 0), (8.0, 4)] {
-        let mut group = Group::new(5, |me| {
-            Heartbeats::<FixedTimeout>::new(pace, timeout, me, 5)
-        });
+        let mut group = Group::new(5, |me| Heartbeats::<FixedTimeout>::new(pace, timeout, me, 5));
         group.run_until(10.0);
         group.is_lost = |from, _| from == 2;
         group.run_until(10.0 + silent_secs);
@@ -199,11 +174,7 @@ fn silence_within_the_grace_period_is_no_failure() {
         group.run_until(30.0);
         let status_changes = group.status_changes.iter();
         let failures = status_changes.filter(|change| change.3 == Opinion::Failed);
-        assert_eq!(
-            failures.count(),
-            expected_failures,
-            "silent for {silent_secs} s"
-        );
+        assert_eq!(failures.count(), expected_failures, "silent for {silent_secs} s");
         assert_eq!(group.statuses_of(2), [Opinion::Up; 4]);
     }
 }
@@ -234,10 +205,7 @@ fn swim_pings_indirectly_before_it_suspects() {
 
 #[test]
 fn a_suspected_member_refutes_the_suspicion() {
-    let pace = Pace {
-        grace: Span::from_millis(6000),
-        ..TIMING
-    };
+    let pace = Pace { grace: Span::from_millis(6000), ..TIMING };
     let mut group = Group::new(6, |me| Swim::new(pace, SWIM, me, 6));
     group.is_lost = |_, to| to == 4;
     group.run_until(8.0);
@@ -270,10 +238,8 @@ fn round_robin_probes_each_member_within_two_rounds() {
             let draw = Luck::new(Seed(seed)).draw(Entity::named("swim"), Purpose::Timer, key);
             let mut out = Vec::new();
             detector.step(Instant::ZERO, Input::Woken(NEXT_INTERVAL), draw, &mut out);
-            let Some(Output::Send {
-                to,
-                message: SwimMessage::Ping(number, _),
-            }) = out.first().cloned()
+            let Some(Output::Send { to, message: SwimMessage::Ping(number, _) }) =
+                out.first().cloned()
             else {
                 panic!("{out:?}");
             };

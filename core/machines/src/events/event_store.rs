@@ -124,9 +124,7 @@ impl EventStore {
 
     /// All entities, each with its state.
     pub fn entities(&self) -> impl ExactSizeIterator<Item = (u32, Entity)> {
-        self.entities
-            .iter()
-            .map(|(entity, state)| (*entity, *state))
+        self.entities.iter().map(|(entity, state)| (*entity, *state))
     }
 
     /// True if the entity has an event that was appended but not yet applied, and so may not be durable.
@@ -145,10 +143,7 @@ impl EventStore {
         let changed_entities = std::mem::take(&mut self.changed_entities);
         let with_state = |entity: u32| Some((entity, self.entity(entity)?));
         self.pending_snapshot = Some(Snapshot {
-            entities: changed_entities
-                .into_iter()
-                .filter_map(with_state)
-                .collect(),
+            entities: changed_entities.into_iter().filter_map(with_state).collect(),
             event_count: self.applied_count,
         });
         self.entities.len()
@@ -208,11 +203,7 @@ mod tests {
     use super::*;
 
     fn event(entity: u32, id: u32) -> EntityEvent {
-        EntityEvent {
-            entity,
-            id,
-            amount: id.cast_signed(),
-        }
+        EntityEvent { entity, id, amount: id.cast_signed() }
     }
 
     /// Appends and applies events, alternating between two entities.

@@ -74,11 +74,7 @@ struct Member {
 impl Group {
     /// Creates a consumer group with all members up. Call [`Group::start`] to assign the partitions.
     pub fn new(rebalance: Rebalance, partitions: u16, members: u16) -> Self {
-        let member = Member {
-            is_up: true,
-            has_joined: false,
-            partitions: SortedSet::new(),
-        };
+        let member = Member { is_up: true, has_joined: false, partitions: SortedSet::new() };
         Self {
             rebalance,
             owners: vec![None; partitions as usize],
@@ -123,11 +119,7 @@ impl Group {
             }
         }
         let consumer = &mut self.members[member as usize];
-        let Some(missing) = self
-            .pending_rejoins
-            .as_mut()
-            .filter(|_| !consumer.has_joined)
-        else {
+        let Some(missing) = self.pending_rejoins.as_mut().filter(|_| !consumer.has_joined) else {
             return;
         };
         consumer.has_joined = true;
@@ -203,12 +195,9 @@ impl Group {
 
     /// Assigns unowned partitions to the least loaded members, then moves partitions until the counts differ by at most one.
     fn assign_partitions(&mut self, changes: &mut Vec<GroupChange>) {
-        let live_members = (0..)
-            .zip(&self.members)
-            .filter(|(_, consumer)| consumer.is_up);
-        let mut members_by_load: SortedSet<(usize, u16)> = live_members
-            .map(|(index, consumer)| (consumer.partitions.len(), index))
-            .collect();
+        let live_members = (0..).zip(&self.members).filter(|(_, consumer)| consumer.is_up);
+        let mut members_by_load: SortedSet<(usize, u16)> =
+            live_members.map(|(index, consumer)| (consumer.partitions.len(), index)).collect();
         for partition in 0..self.owners.len() as u16 {
             if self.owners[partition as usize].is_none() {
                 let Some((count, least_loaded)) = members_by_load.pop_first() else {
@@ -234,10 +223,7 @@ impl Group {
     fn assign(&mut self, partition: u16, owner: u16, changes: &mut Vec<GroupChange>) {
         self.owners[partition as usize] = Some(owner);
         self.members[owner as usize].partitions.insert(partition);
-        changes.push(GroupChange::Owned {
-            partition,
-            by: owner,
-        });
+        changes.push(GroupChange::Owned { partition, by: owner });
     }
 }
 
@@ -267,9 +253,7 @@ mod tests {
     }
 
     fn owners(group: &Group) -> Vec<Option<u16>> {
-        (0..group.owners.len() as u32)
-            .map(|partition| group.owner(partition))
-            .collect()
+        (0..group.owners.len() as u32).map(|partition| group.owner(partition)).collect()
     }
 
     #[test]
@@ -286,11 +270,7 @@ mod tests {
         let mut group = started_group(Rebalance::Cooperative, 6, 3);
         let orphaned = [1, 4].map(|partition| Orphaned { partition });
         assert_eq!(report_failure(&mut group, 1)[..2], orphaned);
-        assert_eq!(
-            report_heartbeat(&mut group, 0),
-            [],
-            "it waits for the other one"
-        );
+        assert_eq!(report_heartbeat(&mut group, 0), [], "it waits for the other one");
         assert_eq!(report_heartbeat(&mut group, 0), [], "it has joined already");
         let assignments = [(1, 0), (4, 2)].map(|(partition, by)| Owned { partition, by });
         assert_eq!(report_heartbeat(&mut group, 2), assignments);

@@ -143,9 +143,9 @@ impl Order {
             return Vec::new();
         }
         let next_transition = match rule {
-            Rule::Trust | Rule::Deduplicate => transitions
-                .iter()
-                .find(|transition| transition.on == event_type),
+            Rule::Trust | Rule::Deduplicate => {
+                transitions.iter().find(|transition| transition.on == event_type)
+            }
             Rule::State => self.allowed_transition(event_type, transitions),
             Rule::Sequence => {
                 self.buffered_sequences.insert(sequence);
@@ -153,9 +153,8 @@ impl Order {
             }
             Rule::Replay => return self.replay(sequence, has_stock, transitions),
         };
-        next_transition.map_or_else(Vec::new, |transition| {
-            self.apply_transition(*transition, has_stock)
-        })
+        next_transition
+            .map_or_else(Vec::new, |transition| self.apply_transition(*transition, has_stock))
     }
 
     /// Processes buffered events whose predecessors have all arrived.
@@ -260,22 +259,10 @@ impl Order {
 
     fn changes_since(&self, old_state: &Self) -> Vec<Change> {
         let counts = [
-            (
-                Change::Entered(self.state),
-                u32::from(self.state != old_state.state),
-            ),
-            (
-                Change::Taken,
-                self.reserved_units.saturating_sub(old_state.reserved_units),
-            ),
-            (
-                Change::Returned,
-                old_state.reserved_units.saturating_sub(self.reserved_units),
-            ),
-            (
-                Change::Refused,
-                u32::from(self.is_refused && !old_state.is_refused),
-            ),
+            (Change::Entered(self.state), u32::from(self.state != old_state.state)),
+            (Change::Taken, self.reserved_units.saturating_sub(old_state.reserved_units)),
+            (Change::Returned, old_state.reserved_units.saturating_sub(self.reserved_units)),
+            (Change::Refused, u32::from(self.is_refused && !old_state.is_refused)),
         ];
         let repeat_change = |(change, count)| std::iter::repeat_n(change, count as usize);
         counts.into_iter().flat_map(repeat_change).collect()
@@ -287,30 +274,17 @@ mod tests {
     use super::*;
     use Change::{Entered, Refused, Returned, Taken};
 
-    const RULES: [Rule; 5] = [
-        Rule::Trust,
-        Rule::Deduplicate,
-        Rule::Sequence,
-        Rule::State,
-        Rule::Replay,
-    ];
+    const RULES: [Rule; 5] =
+        [Rule::Trust, Rule::Deduplicate, Rule::Sequence, Rule::State, Rule::Replay];
     const CREATED: (Meaning, u32) = (0, 1);
     const PAID: (Meaning, u32) = (1, 2);
     const REFUNDED: (Meaning, u32) = (2, 3);
 
     /// Feeds events to an order that is created, paid and refunded. Returns the changes, and the amount still reserved.
     fn feed_events(rule: Rule, events: &[(Meaning, u32)], has_stock: bool) -> (Vec<Change>, u64) {
-        let effects = [
-            (0, Some(Effect::Take)),
-            (1, None),
-            (2, Some(Effect::Return)),
-        ];
-        let transitions = effects.map(|(on, does)| Transition {
-            on,
-            from: 1 << on,
-            into: on + 1,
-            does,
-        });
+        let effects = [(0, Some(Effect::Take)), (1, None), (2, Some(Effect::Return))];
+        let transitions =
+            effects.map(|(on, does)| Transition { on, from: 1 << on, into: on + 1, does });
         let mut ledger = Ledger::default();
         let handle_event =
             |event: &(Meaning, u32)| ledger.hear(7, *event, has_stock, rule, &transitions);

@@ -65,10 +65,7 @@ pub enum ReaderOutput {
 impl LogReader {
     /// Creates a reader at offset `position`.
     pub fn at(position: u32) -> Self {
-        Self {
-            position,
-            ..Self::default()
-        }
+        Self { position, ..Self::default() }
     }
 
     /// The offset: the number of events processed.
@@ -98,11 +95,7 @@ impl LogReader {
             }
             (Stage::Processing { count, more }, ReaderInput::Worked) => {
                 *self = Self::at(self.position + count);
-                Some(if more {
-                    ReaderOutput::Ask(self.position)
-                } else {
-                    ReaderOutput::Sleep
-                })
+                Some(if more { ReaderOutput::Ask(self.position) } else { ReaderOutput::Sleep })
             }
             (Stage::Idle, ReaderInput::Worked)
             | (Stage::Processing { .. }, ReaderInput::Wakes | ReaderInput::Received { .. }) => None,

@@ -41,16 +41,9 @@ impl Sequences {
     /// The one-based position of `event` among the events of `entity` that consumer `reader` receives. An event not seen before gets the next
     /// number.
     pub fn number(&mut self, reader: u16, entity: u32, event: u32) -> u32 {
-        let last_number = self
-            .numbers
-            .get(&(reader, entity, None))
-            .map_or(0, |last| *last);
-        let number = *self
-            .numbers
-            .entry((reader, entity, Some(event)))
-            .or_insert(last_number + 1);
-        self.numbers
-            .insert((reader, entity, None), last_number.max(number));
+        let last_number = self.numbers.get(&(reader, entity, None)).map_or(0, |last| *last);
+        let number = *self.numbers.entry((reader, entity, Some(event))).or_insert(last_number + 1);
+        self.numbers.insert((reader, entity, None), last_number.max(number));
         number
     }
 }

@@ -163,11 +163,7 @@ impl Lane {
     /// Counts an event just removed from `queued_events` as part of the current fetch batch, or starts a new batch if none is left.
     fn advance_fetch_batch(&mut self) {
         self.was_fetched = self.fetched_count > 0;
-        let batch_size = if self.was_fetched {
-            self.fetched_count
-        } else {
-            MAX_BATCH
-        };
+        let batch_size = if self.was_fetched { self.fetched_count } else { MAX_BATCH };
         self.fetched_count = self.queued_events.len().min(batch_size - 1);
     }
 }
@@ -228,14 +224,8 @@ impl Subscription {
 
     /// Replaces the settings, except `order` and `parallel`, which are fixed at creation.
     pub fn configure(&mut self, settings: SubscriptionSettings) {
-        let SubscriptionSettings {
-            order, parallel, ..
-        } = self.settings;
-        self.settings = SubscriptionSettings {
-            order,
-            parallel,
-            ..settings
-        };
+        let SubscriptionSettings { order, parallel, .. } = self.settings;
+        self.settings = SubscriptionSettings { order, parallel, ..settings };
     }
 
     /// The IDs of the outstanding events (queued, in flight or awaiting redelivery), in ascending order.
@@ -259,10 +249,7 @@ impl Subscription {
     pub fn batch_neighbours(&self, event: u32, key: u32) -> (bool, bool) {
         let lane = &self.lanes[self.lane(key) as usize];
         let is_current = lane.last_delivered == event;
-        (
-            is_current && lane.was_fetched,
-            is_current && lane.fetched_count > 0,
-        )
+        (is_current && lane.was_fetched, is_current && lane.fetched_count > 0)
     }
 
     /// Number of outstanding events: queued, in flight or awaiting redelivery.
@@ -287,11 +274,9 @@ impl Subscription {
                 self.lanes[lane].queued_events.push_back(event);
                 self.deliver_next(lane, out);
             }
-            Input::Ended {
-                event,
-                delivery,
-                end,
-            } => self.handle_delivery_end(event, delivery, end, out),
+            Input::Ended { event, delivery, end } => {
+                self.handle_delivery_end(event, delivery, end, out)
+            }
             Input::Waited(event) => self.handle_redelivery_timer(event, out),
             Input::Opened(lane) => self.open_lane(lane as usize, FlowControl::Open, out),
             Input::Asked(lane) => {
@@ -371,10 +356,7 @@ impl Subscription {
         }
         let lane_index = outstanding.lane;
         let lane = &mut self.lanes[lane_index];
-        if let Some(queue_position) = lane
-            .queued_events
-            .iter()
-            .position(|queued| *queued == event)
+        if let Some(queue_position) = lane.queued_events.iter().position(|queued| *queued == event)
         {
             lane.queued_events.remove(queue_position);
             lane.fetched_count -= usize::from(queue_position < lane.fetched_count);
@@ -388,10 +370,7 @@ impl Subscription {
     }
 
     fn handle_redelivery_timer(&mut self, event: u32, out: &mut Vec<Output>) {
-        let lane = self
-            .outstanding_events
-            .get(&event)
-            .map(|outstanding| outstanding.lane);
+        let lane = self.outstanding_events.get(&event).map(|outstanding| outstanding.lane);
         if lane.is_some_and(|lane| self.lanes[lane].flow_control == FlowControl::Closed) {
             self.requeue(event, out);
         } else {
@@ -409,10 +388,8 @@ impl Subscription {
             && !self.lanes[lane].queued_events.is_empty()
         {
             let lane = &mut self.lanes[lane];
-            let next_event = lane
-                .flow_control
-                .take_credit()
-                .then(|| lane.queued_events.pop_front());
+            let next_event =
+                lane.flow_control.take_credit().then(|| lane.queued_events.pop_front());
             let Some(event) = next_event.flatten() else {
                 return;
             };
@@ -447,11 +424,7 @@ impl Subscription {
         };
         outstanding.is_in_flight = false;
         let state = *outstanding;
-        let SubscriptionSettings {
-            commits_first,
-            pause,
-            ..
-        } = self.settings;
+        let SubscriptionSettings { commits_first, pause, .. } = self.settings;
         let is_last_attempt = self.is_at_delivery_limit(state);
         match (end, commits_first) {
             (End::Acknowledged, true) => out.push(Output::Done(event)),

@@ -105,14 +105,8 @@ pub struct Single {
 impl Single {
     /// Rebuilds the store after a crash by replaying its write-ahead log.
     pub fn recover(log: &[Record]) -> Self {
-        let values = log
-            .iter()
-            .map(|record| (record.key, record.value))
-            .collect();
-        Self {
-            values,
-            ..Self::default()
-        }
+        let values = log.iter().map(|record| (record.key, record.value)).collect();
+        Self { values, ..Self::default() }
     }
 
     /// Handles one input, and appends the resulting outputs to `out`. If `durable` is true, a reply waits until the data
@@ -121,11 +115,7 @@ impl Single {
         match input {
             Input::Read { request, key } => self.read(durable, request, key, out),
             Input::Write { request, record } => self.write(durable, request, record, out),
-            Input::CompareAndSet {
-                request,
-                expected,
-                record,
-            } => {
+            Input::CompareAndSet { request, expected, record } => {
                 if self.values.get(&record.key).copied() == expected {
                     self.write(durable, request, record, out);
                 } else {
@@ -166,10 +156,7 @@ impl Single {
         self.values.insert(record.key, record.value);
         self.record_count += 1;
         self.unsynced_records.insert(record.key, self.record_count);
-        let reply = Output::Reply {
-            request,
-            answer: SingleReply::Written,
-        };
+        let reply = Output::Reply { request, answer: SingleReply::Written };
         if durable {
             out.extend([Output::Persist(record), Output::Sync, reply]);
         } else {
@@ -209,40 +196,17 @@ mod tests {
     #[test]
     fn a_durable_write_is_confirmed_after_the_disk_has_it() {
         let mut store = Single::default();
-        let out = step(
-            &mut store,
-            true,
-            Input::Write {
-                request: 'w',
-                record: RECORD,
-            },
-        );
-        let reply = Output::Reply {
-            request: 'w',
-            answer: SingleReply::Written,
-        };
+        let out = step(&mut store, true, Input::Write { request: 'w', record: RECORD });
+        let reply = Output::Reply { request: 'w', answer: SingleReply::Written };
         assert_eq!(out, [Output::Persist(RECORD), Output::Sync, reply]);
     }
 
     #[test]
     fn a_read_returns_only_durable_values() {
         let mut store = Single::default();
-        step(
-            &mut store,
-            true,
-            Input::Write {
-                request: 'w',
-                record: RECORD,
-            },
-        );
-        let reply = Output::Reply {
-            request: 'r',
-            answer: SingleReply::Value(Some(42)),
-        };
-        let read = Input::Read {
-            request: 'r',
-            key: 7,
-        };
+        step(&mut store, true, Input::Write { request: 'w', record: RECORD });
+        let reply = Output::Reply { request: 'r', answer: SingleReply::Value(Some(42)) };
+        let read = Input::Read { request: 'r', key: 7 };
         assert_eq!(step(&mut store, true, read), [Output::Sync, reply]);
         step(&mut store, true, Input::Synced { records: 1 });
         assert_eq!(step(&mut store, true, read), [reply]);
@@ -270,75 +234,29 @@ mod tests {
     #[test]
     fn a_non_durable_write_is_acknowledged_early_and_lost_in_a_crash() {
         let mut store = Single::default();
-        let out = step(
-            &mut store,
-            false,
-            Input::Write {
-                request: 'w',
-                record: RECORD,
-            },
-        );
+        let out = step(&mut store, false, Input::Write { request: 'w', record: RECORD });
         assert_eq!(
             out,
-            [
-                Output::Reply {
-                    request: 'w',
-                    answer: SingleReply::Written
-                },
-                Output::Persist(RECORD)
-            ]
+            [Output::Reply { request: 'w', answer: SingleReply::Written }, Output::Persist(RECORD)]
         );
         let mut recovered = Single::recover(&[]);
-        let outputs = step(
-            &mut recovered,
-            false,
-            Input::Read {
-                request: 'r',
-                key: 7,
-            },
-        );
-        assert_eq!(
-            outputs,
-            [Output::Reply {
-                request: 'r',
-                answer: SingleReply::Value(None)
-            }]
-        );
+        let outputs = step(&mut recovered, false, Input::Read { request: 'r', key: 7 });
+        assert_eq!(outputs, [Output::Reply { request: 'r', answer: SingleReply::Value(None) }]);
     }
 
     #[test]
     fn recovery_takes_the_last_record_of_a_key() {
         let mut store = Single::recover(&[RECORD, Record { key: 7, value: 43 }]);
-        let outputs = step(
-            &mut store,
-            true,
-            Input::Read {
-                request: 'r',
-                key: 7,
-            },
-        );
-        assert_eq!(
-            outputs,
-            [Output::Reply {
-                request: 'r',
-                answer: SingleReply::Value(Some(43))
-            }]
-        );
+        let outputs = step(&mut store, true, Input::Read { request: 'r', key: 7 });
+        assert_eq!(outputs, [Output::Reply { request: 'r', answer: SingleReply::Value(Some(43)) }]);
     }
 
     fn compare_and_set(expected: Option<u32>, value: u32) -> Input<char> {
-        Input::CompareAndSet {
-            request: 'c',
-            expected,
-            record: Record { key: 7, value },
-        }
+        Input::CompareAndSet { request: 'c', expected, record: Record { key: 7, value } }
     }
 
     fn reply(answer: SingleReply) -> Output<char> {
-        Output::Reply {
-            request: 'c',
-            answer,
-        }
+        Output::Reply { request: 'c', answer }
     }
 
     #[test]
@@ -346,15 +264,8 @@ mod tests {
         let mut store = Single::default();
         let outputs = step(&mut store, true, compare_and_set(Some(1), 42));
         assert_eq!(outputs, [reply(SingleReply::Differs)]);
-        let write_outputs = [
-            Output::Persist(RECORD),
-            Output::Sync,
-            reply(SingleReply::Written),
-        ];
-        assert_eq!(
-            step(&mut store, true, compare_and_set(None, 42)),
-            write_outputs
-        );
+        let write_outputs = [Output::Persist(RECORD), Output::Sync, reply(SingleReply::Written)];
+        assert_eq!(step(&mut store, true, compare_and_set(None, 42)), write_outputs);
         // A failed compare-and-set also waits, because a crash must not undo the value that it saw.
         let outputs = step(&mut store, true, compare_and_set(None, 43));
         assert_eq!(outputs, [Output::Sync, reply(SingleReply::Differs)]);

@@ -24,11 +24,7 @@ pub(super) struct WaitingReads<P, R> {
 
 impl<P, R> Default for WaitingReads<P, R> {
     fn default() -> Self {
-        Self {
-            reads: SortedMap::new(),
-            deadlines: VecDeque::new(),
-            next_sequence: 0,
-        }
+        Self { reads: SortedMap::new(), deadlines: VecDeque::new(), next_sequence: 0 }
     }
 }
 
@@ -83,14 +79,8 @@ mod tests {
         assert_eq!(waiting.take_first_in(0..=6), Some('b'));
         assert_eq!(waiting.take_first_in(0..=6), None);
         assert_eq!(waiting.take_timed_out(Instant(9)), (vec![], Some(Span(1))));
-        assert_eq!(
-            waiting.take_timed_out(Instant(10)),
-            (vec!['a'], Some(Span(10)))
-        );
-        assert_eq!(
-            waiting.take_timed_out(Instant(20)),
-            (vec![], Some(Span(10)))
-        );
+        assert_eq!(waiting.take_timed_out(Instant(10)), (vec!['a'], Some(Span(10))));
+        assert_eq!(waiting.take_timed_out(Instant(20)), (vec![], Some(Span(10))));
         assert_eq!(waiting.take_all().collect::<Vec<_>>(), [(7, 'c')]);
         assert_eq!(waiting.take_timed_out(Instant(30)), (vec![], None));
     }

@@ -112,13 +112,8 @@ mod tests {
 
     use super::*;
 
-    const JITTERS: [Jitter; 5] = [
-        Jitter::None,
-        Jitter::Full,
-        Jitter::Equal,
-        Jitter::Decorrelated,
-        Jitter::Additive,
-    ];
+    const JITTERS: [Jitter; 5] =
+        [Jitter::None, Jitter::Full, Jitter::Equal, Jitter::Decorrelated, Jitter::Additive];
 
     fn draw(key: u64) -> Draw {
         let key = DrawKey::ordinal(key);
@@ -128,10 +123,7 @@ mod tests {
     fn backoff(base: u64, cap: u64, jitter: Jitter) -> Backoff {
         let (base, cap) = (Span::from_millis(base), Span::from_millis(cap));
         let factor = 2.0;
-        Backoff {
-            growth: Growth::Exponential { base, cap, factor },
-            jitter,
-        }
+        Backoff { growth: Growth::Exponential { base, cap, factor }, jitter }
     }
 
     #[test]
@@ -141,19 +133,14 @@ mod tests {
             std::fs::read_to_string(crate::shared_data::path("vectors/backoff_resilience4j.csv"))
                 .unwrap();
         for line in text.lines().skip(1) {
-            let row: Vec<f64> = line
-                .split(',')
-                .map(|cell| cell.parse().expect("a number"))
-                .collect();
+            let row: Vec<f64> =
+                line.split(',').map(|cell| cell.parse().expect("a number")).collect();
             let growth = Growth::Exponential {
                 base: Span::from_secs(row[0] / 1000.0),
                 factor: row[1],
                 cap: Span::from_secs(row[2] / 1000.0),
             };
-            let backoff = Backoff {
-                growth,
-                jitter: Jitter::None,
-            };
+            let backoff = Backoff { growth, jitter: Jitter::None };
             let wait = backoff.wait(row[3] as u32, Span::ZERO, draw(0));
             assert_eq!(wait.as_millis(), row[4], "{line}");
         }
@@ -167,15 +154,8 @@ mod tests {
                 (0..1000).map(|key| backoff.wait(attempt, Span::ZERO, draw(key)).as_millis());
             let waits: Vec<f64> = waits.collect();
             let mean = waits.iter().sum::<f64>() / 1000.0;
-            assert!(
-                waits
-                    .iter()
-                    .all(|wait| (millis..=1.5 * millis).contains(wait))
-            );
-            assert!(
-                (mean / millis - 1.25).abs() < 0.02,
-                "attempt {attempt}: {mean} ms"
-            );
+            assert!(waits.iter().all(|wait| (millis..=1.5 * millis).contains(wait)));
+            assert!((mean / millis - 1.25).abs() < 0.02, "attempt {attempt}: {mean} ms");
         }
     }
 
@@ -192,15 +172,9 @@ mod tests {
             let backoff = backoff(10, 1_000, jitter);
             let waits = (0..4000).map(|key| backoff.wait(4, previous, draw(key)).as_millis());
             let waits: Vec<f64> = waits.collect();
-            assert!(
-                waits.iter().all(|wait| (min..=max).contains(wait)),
-                "{jitter:?}"
-            );
+            assert!(waits.iter().all(|wait| (min..=max).contains(wait)), "{jitter:?}");
             let mean = waits.iter().sum::<f64>() / 4000.0;
-            assert!(
-                (mean - f64::midpoint(min, max)).abs() < 2.0,
-                "{jitter:?}: {mean} ms"
-            );
+            assert!((mean - f64::midpoint(min, max)).abs() < 2.0, "{jitter:?}: {mean} ms");
         }
     }
 
@@ -217,10 +191,7 @@ mod tests {
     #[test]
     fn disabled_backoff_is_zero_and_high_attempts_do_not_overflow() {
         for jitter in JITTERS {
-            let no_backoff = Backoff {
-                growth: Growth::None,
-                jitter,
-            };
+            let no_backoff = Backoff { growth: Growth::None, jitter };
             assert_eq!(no_backoff.wait(3, Span::ZERO, draw(0)), Span::ZERO);
             let last_delay = backoff(100, 1_000, jitter).wait(u32::MAX, Span(u64::MAX), draw(0));
             assert!(last_delay <= Span::from_millis(1_500), "{jitter:?}");

@@ -23,11 +23,7 @@ pub struct BudgetSettings {
 
 impl Default for BudgetSettings {
     fn default() -> Self {
-        Self {
-            ratio: 200,
-            minimum: 10,
-            ttl: Span::from_millis(10_000),
-        }
+        Self { ratio: 200, minimum: 10, ttl: Span::from_millis(10_000) }
     }
 }
 
@@ -38,18 +34,12 @@ impl BudgetSettings {
     }
 
     fn credit_per_request(&self) -> i64 {
-        if self.ratio == 0 {
-            0
-        } else {
-            CREDIT_PER_REQUEST
-        }
+        if self.ratio == 0 { 0 } else { CREDIT_PER_REQUEST }
     }
 
     fn reserve_credit(&self) -> i64 {
         let retries = u128::from(self.minimum) * u128::from(self.ttl.0) / 1_000_000_000;
-        i64::try_from(retries)
-            .unwrap_or(i64::MAX)
-            .saturating_mul(self.retry_cost())
+        i64::try_from(retries).unwrap_or(i64::MAX).saturating_mul(self.retry_cost())
     }
 }
 
@@ -77,10 +67,7 @@ impl RetryBudget {
     /// Creates a budget with no request history. Until requests are recorded, it allows only the minimum retry rate.
     pub fn new(settings: BudgetSettings) -> Self {
         let recent = TimeWindowSum::new(settings.ttl, WINDOW_BUCKETS);
-        Self {
-            settings,
-            recent_credit: recent,
-        }
+        Self { settings, recent_credit: recent }
     }
 
     /// Replaces the settings. The recorded requests and retries are kept unless the window length (`ttl`) changes.
@@ -93,8 +80,7 @@ impl RetryBudget {
 
     /// Credits the budget for a new request. Call it for first attempts only, not for retries.
     pub fn deposit(&mut self, now: Instant) {
-        self.recent_credit
-            .add(now, self.settings.credit_per_request());
+        self.recent_credit.add(now, self.settings.credit_per_request());
     }
 
     /// Charges one retry to the budget. Returns false, and charges nothing, if the budget is exhausted.
@@ -108,10 +94,7 @@ impl RetryBudget {
 
     /// Number of retries that the budget currently allows.
     pub fn retries_left(&mut self, now: Instant) -> u32 {
-        let balance = self
-            .settings
-            .reserve_credit()
-            .saturating_add(self.recent_credit.total(now));
+        let balance = self.settings.reserve_credit().saturating_add(self.recent_credit.total(now));
         (balance.max(0) / self.settings.retry_cost()).min(i64::from(u32::MAX)) as u32
     }
 }
@@ -125,11 +108,7 @@ mod tests {
     }
 
     fn budget(ratio: u32, minimum: u32) -> RetryBudget {
-        RetryBudget::new(BudgetSettings {
-            ratio,
-            minimum,
-            ..BudgetSettings::default()
-        })
+        RetryBudget::new(BudgetSettings { ratio, minimum, ..BudgetSettings::default() })
     }
 
     /// Counts the retries that the budget allows when every request fails.
@@ -161,24 +140,16 @@ mod tests {
     #[test]
     fn the_reserve_sustains_exactly_the_minimum_retry_rate() {
         let mut reserve_only = budget(0, 10);
-        let allowed_retries = (0..60_000)
-            .filter(|millis| reserve_only.try_withdraw(at(*millis)))
-            .count();
-        assert!(
-            (600..=700).contains(&allowed_retries),
-            "{allowed_retries} in a minute"
-        );
+        let allowed_retries =
+            (0..60_000).filter(|millis| reserve_only.try_withdraw(at(*millis))).count();
+        assert!((600..=700).contains(&allowed_retries), "{allowed_retries} in a minute");
     }
 
     #[test]
     fn new_settings_keep_the_deposits() {
         let mut budget = budget(200, 0);
         (0..100).for_each(|_| budget.deposit(at(0)));
-        let half_ratio = BudgetSettings {
-            ratio: 500,
-            minimum: 0,
-            ..BudgetSettings::default()
-        };
+        let half_ratio = BudgetSettings { ratio: 500, minimum: 0, ..BudgetSettings::default() };
         budget.configure(half_ratio);
         assert_eq!(budget.retries_left(at(0)), 50);
         let ttl = Span::from_millis(1_000);

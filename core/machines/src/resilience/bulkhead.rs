@@ -53,11 +53,7 @@ pub struct Bulkhead<T> {
 impl<T: PartialEq> Bulkhead<T> {
     /// A bulkhead with all permits free.
     pub fn new(settings: BulkheadSettings) -> Self {
-        Self {
-            settings,
-            permits_in_use: 0,
-            waiters: VecDeque::new(),
-        }
+        Self { settings, permits_in_use: 0, waiters: VecDeque::new() }
     }
 
     /// Changes the settings. Permits in use stay in use.
@@ -82,10 +78,7 @@ impl<T: PartialEq> Bulkhead<T> {
     /// Releases a permit. Call [`Self::enter_next`] to pass it to a queued call.
     #[doc(alias = "release")]
     pub fn leave(&mut self) {
-        debug_assert!(
-            self.permits_in_use > 0,
-            "a permit came back that was not out"
-        );
+        debug_assert!(self.permits_in_use > 0, "a permit came back that was not out");
         self.permits_in_use = self.permits_in_use.saturating_sub(1);
     }
 
@@ -124,26 +117,14 @@ mod tests {
     const WAIT: Span = Span::from_millis(50);
 
     fn bulkhead(permits: u32, queue: u32) -> Bulkhead<u32> {
-        Bulkhead::new(BulkheadSettings {
-            permits,
-            queue,
-            wait: WAIT,
-        })
+        Bulkhead::new(BulkheadSettings { permits, queue, wait: WAIT })
     }
 
     #[test]
     fn calls_take_permits_then_queue_then_are_rejected() {
         let mut bulkhead = bulkhead(2, 1);
         let admissions: Vec<_> = (0..4).map(|call| bulkhead.enter(call)).collect();
-        assert_eq!(
-            admissions,
-            [
-                Entry::Entered,
-                Entry::Entered,
-                Entry::Queued(WAIT),
-                Entry::Full
-            ]
-        );
+        assert_eq!(admissions, [Entry::Entered, Entry::Entered, Entry::Queued(WAIT), Entry::Full]);
         assert_eq!((bulkhead.under_way(), bulkhead.waiting()), (2, 1));
         assert_eq!(bulkhead.enter_next(), None);
         bulkhead.leave();
@@ -178,11 +159,7 @@ mod tests {
         for call in 0..4 {
             bulkhead.enter(call);
         }
-        bulkhead.configure(BulkheadSettings {
-            permits: 1,
-            queue: 2,
-            wait: WAIT,
-        });
+        bulkhead.configure(BulkheadSettings { permits: 1, queue: 2, wait: WAIT });
         bulkhead.leave();
         bulkhead.leave();
         assert_eq!((bulkhead.under_way(), bulkhead.enter_next()), (1, None));

@@ -101,8 +101,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Warm-starts the pool with connections that are already open.
     pub fn resume(&mut self, connections: impl IntoIterator<Item = C>, now: Instant) {
         let connections = connections.into_iter();
-        self.idle
-            .extend(connections.map(|connection| (connection, now)));
+        self.idle.extend(connections.map(|connection| (connection, now)));
         self.is_starting = self.open() < self.least();
     }
 
@@ -183,8 +182,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Number of connections to keep open even when idle.
     fn min_open(&self) -> u32 {
         if self.is_starting {
-            self.least()
-                .max(self.settings.initial.min(self.settings.size))
+            self.least().max(self.settings.initial.min(self.settings.size))
         } else {
             self.least()
         }
@@ -241,13 +239,9 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Returns a call's connection to the pool. Pass `None` if the connection is no longer usable.
     pub fn give_back(&mut self, connection: Option<C>, now: Instant) {
-        debug_assert!(
-            self.busy_count > 0,
-            "a connection came back that was not out"
-        );
+        debug_assert!(self.busy_count > 0, "a connection came back that was not out");
         self.busy_count = self.busy_count.saturating_sub(1);
-        self.idle
-            .extend(connection.map(|connection| (connection, now)));
+        self.idle.extend(connection.map(|connection| (connection, now)));
     }
 
     /// Assigns a free connection to the call that has waited longest, and returns both; `None` if no connection is free or no call is queued.
@@ -282,11 +276,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
     /// Removes and returns a connection whose idle timeout has expired, if any.
     pub fn close_idle(&mut self, now: Instant) -> Option<C> {
         let idle_deadline = self.next_idle_expiry()?;
-        let (connection, _) = self
-            .idle
-            .front()
-            .copied()
-            .filter(|_| idle_deadline <= now)?;
+        let (connection, _) = self.idle.front().copied().filter(|_| idle_deadline <= now)?;
         self.idle.pop_front();
         Some(connection)
     }
@@ -304,10 +294,7 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
         let needs_retry =
             self.was_refused && self.opening_count == 0 && self.connections_needed() > 0;
         let retry_at = needs_retry.then_some(self.paused_until);
-        [self.next_idle_expiry(), retry_at]
-            .into_iter()
-            .flatten()
-            .min()
+        [self.next_idle_expiry(), retry_at].into_iter().flatten().min()
     }
 
     /// True once the pool has opened its initial connections.
@@ -370,10 +357,7 @@ mod tests {
     fn the_pool_opens_a_connection_per_waiter_up_to_its_size() {
         let mut pool = pool_with_waiter();
         pool.lease(14);
-        pool.configure(ConnectionSettings {
-            size: 5,
-            ..SETTINGS
-        });
+        pool.configure(ConnectionSettings { size: 5, ..SETTINGS });
         assert_eq!(pool.open_more(Instant(1)), 1);
     }
 
@@ -439,10 +423,7 @@ mod tests {
         pool.opened(0, Instant(5));
         pool.refused(Instant(5));
         pool.refused(Instant(6));
-        assert_eq!(
-            (pool.open_more(Instant(15)), pool.is_complete()),
-            (0, false)
-        );
+        assert_eq!((pool.open_more(Instant(15)), pool.is_complete()), (0, false));
         assert_eq!(pool.next_look(), Some(Instant(16)));
         assert_eq!(pool.open_more(Instant(16)), 1);
         assert_eq!(pool.open_more(Instant(17)), 0);

@@ -110,9 +110,7 @@ mod tests {
             let mut elapsed_ms = 0;
             for hop in 1..4 {
                 let local_ms = (hop - 1) * HOUR + elapsed_ms;
-                let remaining = deadline
-                    .to_send(at(local_ms), margin)
-                    .expect("time is left");
+                let remaining = deadline.to_send(at(local_ms), margin).expect("time is left");
                 elapsed_ms += 50;
                 deadline = Deadline::on_arrival(at(hop * HOUR + elapsed_ms), remaining);
             }

@@ -52,13 +52,7 @@ pub struct EjectionRules {
 
 impl Default for EjectionRules {
     fn default() -> Self {
-        Self {
-            window: Span::ZERO,
-            half_open: false,
-            interval: None,
-            always_one: true,
-            panic: None,
-        }
+        Self { window: Span::ZERO, half_open: false, interval: None, always_one: true, panic: None }
     }
 }
 
@@ -138,15 +132,13 @@ impl Ejection {
     #[doc(hidden)]
     pub fn set_unlisted(&mut self, unlisted: &[u32]) {
         self.listed_count = (self.histories.len() - unlisted.len()) as u32;
-        self.ejected
-            .retain(|process| unlisted.binary_search(process).is_err());
+        self.ejected.retain(|process| unlisted.binary_search(process).is_err());
     }
 
     /// The currently ejected processes, in ascending order.
     pub fn out(&mut self, now: Instant) -> &[u32] {
         let (first_id, records) = (self.first_backend, &self.histories);
-        self.ejected
-            .retain(|process| now < records[(process - first_id) as usize].back_at);
+        self.ejected.retain(|process| now < records[(process - first_id) as usize].back_at);
         &self.ejected
     }
 
@@ -244,16 +236,11 @@ impl BackendHistory {
         }
         self.failures = 0;
         self.ejection_count += 1;
-        self.half_open_state = if rules.half_open {
-            HalfOpenState::Due
-        } else {
-            HalfOpenState::NotNeeded
-        };
+        self.half_open_state =
+            if rules.half_open { HalfOpenState::Due } else { HalfOpenState::NotNeeded };
         let ejection_end =
             now + (settings.lasts * u64::from(self.ejection_count)).min(settings.longest);
-        interval.map_or(ejection_end, |interval| {
-            Instant(ejection_end.0.next_multiple_of(interval))
-        })
+        interval.map_or(ejection_end, |interval| Instant(ejection_end.0.next_multiple_of(interval)))
     }
 }
 
@@ -276,10 +263,7 @@ mod tests {
     }
 
     fn outlier_detector(processes: u32, max_ratio: u32) -> Ejection {
-        let settings = EjectionSettings {
-            most: max_ratio,
-            ..EjectionSettings::default()
-        };
+        let settings = EjectionSettings { most: max_ratio, ..EjectionSettings::default() };
         Ejection::new(settings, 10, processes)
     }
 
@@ -292,10 +276,7 @@ mod tests {
         assert_eq!(detector.out(at(30)), [12]);
         assert_eq!(detector.out(at(31)), [0; 0]);
         assert_eq!(record_failures(&mut detector, 12, 40, 5), Some(60));
-        assert_eq!(
-            (detector.out(at(99)).len(), detector.out(at(100)).len()),
-            (1, 0)
-        );
+        assert_eq!((detector.out(at(99)).len(), detector.out(at(100)).len()), (1, 0));
     }
 
     #[test]
@@ -313,10 +294,8 @@ mod tests {
     }
 
     fn with_rules(processes: u32, max_ratio: u32, change: fn(&mut EjectionRules)) -> Ejection {
-        let (mut detector, mut rules) = (
-            outlier_detector(processes, max_ratio),
-            EjectionRules::default(),
-        );
+        let (mut detector, mut rules) =
+            (outlier_detector(processes, max_ratio), EjectionRules::default());
         change(&mut rules);
         detector.set_rules(rules);
         detector
@@ -337,10 +316,7 @@ mod tests {
         record_failures(&mut detector, 10, 0, 5);
         assert_eq!(detector.avoided(at(0)), [10]);
         record_failures(&mut detector, 11, 0, 5);
-        assert_eq!(
-            (detector.out(at(0)).len(), detector.avoided(at(0)).len()),
-            (2, 0)
-        );
+        assert_eq!((detector.out(at(0)).len(), detector.avoided(at(0)).len()), (2, 0));
     }
 
     #[test]

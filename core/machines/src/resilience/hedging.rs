@@ -57,11 +57,7 @@ pub struct Hedging {
 }
 
 fn budget_settings(settings: HedgingSettings) -> BudgetSettings {
-    BudgetSettings {
-        ratio: settings.budget,
-        minimum: 0,
-        ..BudgetSettings::default()
-    }
+    BudgetSettings { ratio: settings.budget, minimum: 0, ..BudgetSettings::default() }
 }
 
 impl Hedging {
@@ -109,15 +105,11 @@ impl Hedging {
         if self.recent_latencies.len() == MAX_SAMPLES
             && let Some(oldest) = self.recent_latencies.pop_front()
         {
-            let index = self
-                .sorted_latencies
-                .partition_point(|sample| *sample < oldest);
+            let index = self.sorted_latencies.partition_point(|sample| *sample < oldest);
             self.sorted_latencies.remove(index);
         }
         self.recent_latencies.push_back(after);
-        let index = self
-            .sorted_latencies
-            .partition_point(|sample| *sample < after);
+        let index = self.sorted_latencies.partition_point(|sample| *sample < after);
         self.sorted_latencies.insert(index, after);
     }
 }
@@ -129,12 +121,7 @@ mod tests {
     const FIXED_DELAY: Span = Span::from_millis(50);
 
     fn hedging(quantile: Option<u32>, budget: u32) -> Hedging {
-        Hedging::new(HedgingSettings {
-            after: FIXED_DELAY,
-            quantile,
-            budget,
-            tied: false,
-        })
+        Hedging::new(HedgingSettings { after: FIXED_DELAY, quantile, budget, tied: false })
     }
 
     #[test]
@@ -160,10 +147,7 @@ mod tests {
             policy.answered(Span::from_millis(7));
         }
         assert_eq!(policy.delay(Instant::ZERO), Span::from_millis(7));
-        assert_eq!(
-            (policy.recent_latencies.len(), policy.sorted_latencies.len()),
-            (200, 200)
-        );
+        assert_eq!((policy.recent_latencies.len(), policy.sorted_latencies.len()), (200, 200));
     }
 
     #[test]
@@ -180,10 +164,7 @@ mod tests {
     #[test]
     fn a_tied_request_is_sent_only_while_the_first_is_queued() {
         let mut policy = hedging(None, 1000);
-        policy.configure(HedgingSettings {
-            tied: true,
-            ..policy.settings
-        });
+        policy.configure(HedgingSettings { tied: true, ..policy.settings });
         policy.delay(Instant::ZERO);
         assert!(!policy.try_second(true, Instant::ZERO));
         // The rejected hedge did not spend the budget.

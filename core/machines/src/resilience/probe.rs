@@ -143,14 +143,8 @@ mod tests {
             let action = probe.probed(false, Instant::ZERO, &SETTINGS);
             assert_eq!(action, Probed::Again(SETTINGS.period));
         }
-        assert_eq!(
-            probe.clone().probed(true, Instant::ZERO, &SETTINGS),
-            Probed::Serves
-        );
-        assert_eq!(
-            probe.probed(false, Instant::ZERO, &SETTINGS),
-            Probed::Restart(Span::ZERO)
-        );
+        assert_eq!(probe.clone().probed(true, Instant::ZERO, &SETTINGS), Probed::Serves);
+        assert_eq!(probe.probed(false, Instant::ZERO, &SETTINGS), Probed::Restart(Span::ZERO));
     }
 
     /// The backoffs before consecutive restarts.

@@ -71,8 +71,7 @@ impl<T: Copy + Default + AddAssign + SubAssign> TimeWindowSum<T> {
     /// The sum over the window that ends at `now`.
     pub(super) fn total(&mut self, now: Instant) -> T {
         let current_slot = now.0 / self.bucket_width.0;
-        self.sums
-            .drop_before((current_slot + 1).saturating_sub(self.bucket_count));
+        self.sums.drop_before((current_slot + 1).saturating_sub(self.bucket_count));
         self.sums.total()
     }
 }

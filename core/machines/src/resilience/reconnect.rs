@@ -21,10 +21,8 @@ impl ConnectBackoff {
     ///
     /// Every delay except the first is randomised by the fraction `jitter`: 0.2 means up to 20% shorter or longer.
     pub fn new(base: Span, cap: Span, factor: f64, jitter: f64) -> Self {
-        let backoff = Backoff {
-            growth: Growth::Exponential { base, cap, factor },
-            jitter: Jitter::None,
-        };
+        let backoff =
+            Backoff { growth: Growth::Exponential { base, cap, factor }, jitter: Jitter::None };
         Self { backoff, jitter }
     }
 

@@ -37,10 +37,7 @@ pub struct ActiveSettings {
 
 impl Default for ActiveSettings {
     fn default() -> Self {
-        Self {
-            share: 200,
-            minimum: 3,
-        }
+        Self { share: 200, minimum: 3 }
     }
 }
 
@@ -137,19 +134,12 @@ mod tests {
     const NOW: Instant = Instant::ZERO;
 
     fn limits(tokens: Option<TokenSettings>, active: Option<ActiveSettings>) -> RetryLimits {
-        RetryLimits::new(RetryLimitSettings {
-            budget: None,
-            tokens,
-            active,
-        })
+        RetryLimits::new(RetryLimitSettings { budget: None, tokens, active })
     }
 
     #[test]
     fn retries_need_more_than_half_of_the_tokens() {
-        let tokens = TokenSettings {
-            most: 10,
-            ratio: 100,
-        };
+        let tokens = TokenSettings { most: 10, ratio: 100 };
         let mut limiter = limits(Some(tokens), None);
         for failures in 1..=10 {
             limiter.attempt_ended(false, false);
@@ -193,10 +183,7 @@ mod tests {
         let mut limiter = limits(None, None);
         assert!((0..1000).all(|_| limiter.try_retry(NOW)));
         let active = Some(ActiveSettings::default());
-        limiter.configure(RetryLimitSettings {
-            active,
-            ..RetryLimitSettings::default()
-        });
+        limiter.configure(RetryLimitSettings { active, ..RetryLimitSettings::default() });
         assert!(!limiter.try_retry(NOW), "what is under way counts");
     }
 }

@@ -130,10 +130,7 @@ pub struct RetryRules {
 
 impl Default for RetryRules {
     fn default() -> Self {
-        Self {
-            transient_only: true,
-            idempotent_only: true,
-        }
+        Self { transient_only: true, idempotent_only: true }
     }
 }
 
@@ -142,10 +139,8 @@ impl RetryRules {
     /// `idempotent_only`.
     pub fn allow(self, failure: Failure, operation: CallKind) -> bool {
         let is_retryable = failure.is_transient() || !self.transient_only;
-        let had_no_effect = matches!(
-            failure,
-            Failure::Refused | Failure::Conflict | Failure::TooManyRequests
-        );
+        let had_no_effect =
+            matches!(failure, Failure::Refused | Failure::Conflict | Failure::TooManyRequests);
         let is_safe = operation.is_idempotent() || had_no_effect;
         is_retryable && (is_safe || !self.idempotent_only)
     }
@@ -180,11 +175,7 @@ pub struct Retry {
 
 impl Default for Retry {
     fn default() -> Self {
-        Self {
-            attempts: 3,
-            rules: RetryRules::default(),
-            backoff: Backoff::default(),
-        }
+        Self { attempts: 3, rules: RetryRules::default(), backoff: Backoff::default() }
     }
 }
 
@@ -235,15 +226,9 @@ mod tests {
         let is_retried = |failure: &Failure| {
             RetryRules::default().allow(*failure, call_kind(Method::Get, false))
         };
-        let codes: Vec<_> = Failure::ALL
-            .into_iter()
-            .filter(is_retried)
-            .map(Failure::status)
-            .collect();
-        assert_eq!(
-            codes,
-            [Some(429), Some(502), Some(503), Some(504), None, None]
-        );
+        let codes: Vec<_> =
+            Failure::ALL.into_iter().filter(is_retried).map(Failure::status).collect();
+        assert_eq!(codes, [Some(429), Some(502), Some(503), Some(504), None, None]);
     }
 
     #[test]
@@ -256,26 +241,16 @@ mod tests {
             (Method::Post, false, false),
             (Method::Post, true, true),
         ] {
-            assert_eq!(
-                rules.allow(Failure::Timeout, call_kind(method, keyed)),
-                is_retried
-            );
+            assert_eq!(rules.allow(Failure::Timeout, call_kind(method, keyed)), is_retried);
         }
         assert!(rules.allow(Failure::Refused, call_kind(Method::Post, false)));
     }
 
     #[test]
     fn without_rules_every_failure_is_retried() {
-        let rules = RetryRules {
-            transient_only: false,
-            idempotent_only: false,
-        };
+        let rules = RetryRules { transient_only: false, idempotent_only: false };
         let post = call_kind(Method::Post, false);
-        assert!(
-            Failure::ALL
-                .into_iter()
-                .all(|failure| rules.allow(failure, post))
-        );
+        assert!(Failure::ALL.into_iter().all(|failure| rules.allow(failure, post)));
     }
 
     #[test]
@@ -323,14 +298,10 @@ mod tests {
                 key += 1;
                 draw(7, key).chance(failure)
             };
-            let total: u32 = (0..20_000)
-                .map(|_| simulate_layered_retries(1, 4, &mut fails).0)
-                .sum();
+            let total: u32 =
+                (0..20_000).map(|_| simulate_layered_retries(1, 4, &mut fails).0).sum();
             let expected = expected_attempts(failure, 4);
-            assert!(
-                (f64::from(total) / 20_000.0 / expected - 1.0).abs() < 0.02,
-                "{failure}"
-            );
+            assert!((f64::from(total) / 20_000.0 / expected - 1.0).abs() < 0.02, "{failure}");
             let closed_form = (1.0 - failure * failure * failure * failure) / (1.0 - failure);
             assert!((expected - closed_form).abs() < 1e-12);
         }

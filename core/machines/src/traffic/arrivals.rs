@@ -57,30 +57,16 @@ impl RateCurve {
             start_rate: initial_rate,
             slope: (rate - initial_rate) / (end - at),
         };
-        let plateau = Segment {
-            start_secs: end,
-            end_secs: f64::INFINITY,
-            start_rate: rate,
-            slope: 0.0,
-        };
-        Self {
-            segments: self
-                .segments_between(0.0, at)
-                .chain([ramp, plateau])
-                .collect(),
-        }
+        let plateau =
+            Segment { start_secs: end, end_secs: f64::INFINITY, start_rate: rate, slope: 0.0 };
+        Self { segments: self.segments_between(0.0, at).chain([ramp, plateau]).collect() }
     }
 
     /// Adds a spike of `rate` arrivals per second, which starts at time offset `at` and has the duration `lasts`.
     #[must_use]
     pub fn spiked(self, rate: f64, at: Span, lasts: Span) -> Self {
         let (at, end) = (at.as_secs(), (at + lasts).as_secs());
-        let spike = Segment {
-            start_secs: at,
-            end_secs: end,
-            start_rate: rate,
-            slope: 0.0,
-        };
+        let spike = Segment { start_secs: at, end_secs: end, start_rate: rate, slope: 0.0 };
         let segments = self
             .segments_between(0.0, at)
             .chain([spike])
@@ -114,11 +100,7 @@ impl RateCurve {
         let mut remaining = count;
         let start = now.as_secs();
         let mut at = start;
-        for segment in self
-            .segments
-            .iter()
-            .filter(|segment| start < segment.end_secs)
-        {
+        for segment in self.segments.iter().filter(|segment| start < segment.end_secs) {
             match segment.time_to_reach(at, remaining) {
                 Ok(arrival_time) => return Instant::from_secs(arrival_time).max(now),
                 Err(segment_area) => (remaining, at) = (remaining - segment_area, segment.end_secs),
@@ -180,12 +162,7 @@ pub struct Gaps {
 impl Gaps {
     /// Creates the inter-arrival sequence of the traffic source `entity`. `luck` is the seeded source of randomness.
     pub fn new(luck: Luck, entity: Entity) -> Self {
-        Self {
-            rng: luck,
-            entity,
-            next_gap: draw_gap(luck, entity, 0),
-            ordinal: 0,
-        }
+        Self { rng: luck, entity, next_gap: draw_gap(luck, entity, 0), ordinal: 0 }
     }
 
     /// Returns the next inter-arrival time, exponentially distributed with mean 1.
@@ -230,10 +207,7 @@ mod tests {
 
     #[test]
     fn steady_arrivals_are_even() {
-        assert_eq!(
-            arrival_times(&RateCurve::steady(4.0), 1.0),
-            [0.25, 0.5, 0.75, 1.0]
-        );
+        assert_eq!(arrival_times(&RateCurve::steady(4.0), 1.0), [0.25, 0.5, 0.75, 1.0]);
     }
 
     #[test]
@@ -253,10 +227,7 @@ mod tests {
             RateCurve::steady(10.0).spiked(100.0, Span::from_millis(2000), Span::from_millis(1000));
         let times = arrival_times(&curve, 10.0);
         assert_eq!(times.iter().filter(|at| **at <= 2.0).count(), 20);
-        assert_eq!(
-            times.iter().filter(|at| **at > 2.0 && **at <= 3.0).count(),
-            100
-        );
+        assert_eq!(times.iter().filter(|at| **at > 2.0 && **at <= 3.0).count(), 100);
         assert!((curve.expected(Instant::from_secs(10.0)) - 190.0).abs() < 1e-9);
     }
 
@@ -276,14 +247,10 @@ mod tests {
     #[test]
     fn a_ramp_starts_from_the_current_rate() {
         let [second, two_seconds] = [1_000, 2_000].map(Span::from_millis);
-        let curve = RateCurve::steady(10.0)
-            .spiked(100.0, second, second)
-            .ramped(30.0, two_seconds, second);
+        let curve =
+            RateCurve::steady(10.0).spiked(100.0, second, second).ramped(30.0, two_seconds, second);
         let expected = |end| curve.expected(Instant::from_secs(end));
-        assert_eq!(
-            [1.0, 2.0, 3.0, 4.0].map(expected),
-            [10.0, 110.0, 130.0, 160.0]
-        );
+        assert_eq!([1.0, 2.0, 3.0, 4.0].map(expected), [10.0, 110.0, 130.0, 160.0]);
     }
 
     #[test]

@@ -103,8 +103,7 @@ impl LoadBalancer {
     ///
     /// `avoid` lists the backends to skip, in ascending order; it is ignored if it lists all of them.
     pub fn choose(&mut self, policy: Policy, draw: Draw, avoid: &[u32]) -> u32 {
-        self.choose_leader(avoid)
-            .unwrap_or_else(|| self.spread(policy, draw, avoid))
+        self.choose_leader(avoid).unwrap_or_else(|| self.spread(policy, draw, avoid))
     }
 
     /// Picks the backend known to be the leader, and records an outstanding request to it. Returns `None` if no leader is
@@ -112,10 +111,7 @@ impl LoadBalancer {
     #[inline]
     pub fn choose_leader(&mut self, avoid: &[u32]) -> Option<u32> {
         let leader = self.known_leader?;
-        if self
-            .effective_avoid_list(avoid)
-            .contains(&(self.first_backend + leader))
-        {
+        if self.effective_avoid_list(avoid).contains(&(self.first_backend + leader)) {
             return None;
         }
         self.adjust_outstanding(leader, 1);
@@ -125,11 +121,7 @@ impl LoadBalancer {
     /// Returns `avoid`, or an empty list if `avoid` would exclude every process.
     #[inline]
     fn effective_avoid_list<'a>(&self, avoid: &'a [u32]) -> &'a [u32] {
-        if avoid.len() < self.outstanding.len() {
-            avoid
-        } else {
-            &[]
-        }
+        if avoid.len() < self.outstanding.len() { avoid } else { &[] }
     }
 
     /// Picks a backend by `policy`, records an outstanding request to it, and returns its ID. Unlike [`Self::choose`], it does not prefer a
@@ -189,9 +181,7 @@ impl LoadBalancer {
     pub fn distrust(&mut self, process: u32) {
         let process = process - self.first_backend;
         self.known_leader = self.known_leader.filter(|&leader| leader != process);
-        let candidate = self
-            .leader_candidate
-            .filter(|&(candidate, _)| candidate != process);
+        let candidate = self.leader_candidate.filter(|&(candidate, _)| candidate != process);
         self.leader_candidate = candidate.map(|(candidate, _)| (candidate, true));
     }
 
@@ -206,10 +196,7 @@ impl LoadBalancer {
             self.distrust(chosen);
         }
         let chosen = chosen - self.first_backend;
-        debug_assert!(
-            self.outstanding[chosen as usize] > 0,
-            "answered more often than asked"
-        );
+        debug_assert!(self.outstanding[chosen as usize] > 0, "answered more often than asked");
         self.adjust_outstanding(chosen, -1);
     }
 
@@ -263,18 +250,13 @@ impl LoadBalancer {
     fn pick_least_outstanding(&mut self, avoid: &[u32]) -> u32 {
         let (count, first_id) = (self.outstanding.len() as u32, self.first_backend);
         let outstanding = &self.outstanding;
-        let min_tree = self
-            .min_tree
-            .get_or_insert_with(|| MinTree::build(outstanding));
+        let min_tree = self.min_tree.get_or_insert_with(|| MinTree::build(outstanding));
         for avoided in avoid {
             min_tree.set(avoided - first_id, u32::MAX);
         }
         let least_loaded = min_tree.next_min_index(self.round_robin_cursor);
         for avoided in avoid {
-            min_tree.set(
-                avoided - first_id,
-                outstanding[(avoided - first_id) as usize],
-            );
+            min_tree.set(avoided - first_id, outstanding[(avoided - first_id) as usize]);
         }
         self.round_robin_cursor = next_index(least_loaded, count);
         least_loaded
@@ -282,9 +264,9 @@ impl LoadBalancer {
 
     /// The process at index `index` among those not in `avoid`.
     fn nth_allowed(&self, avoid: &[u32], index: u32) -> u32 {
-        avoid.iter().fold(index, |index, avoided| {
-            index + u32::from(index >= avoided - self.first_backend)
-        })
+        avoid
+            .iter()
+            .fold(index, |index, avoided| index + u32::from(index >= avoided - self.first_backend))
     }
 }
 
@@ -308,18 +290,12 @@ mod tests {
     ];
 
     pub(super) fn draw(key: u64) -> Draw {
-        Luck::new(Seed(1)).draw(
-            Entity::named("test"),
-            Purpose::Balance,
-            DrawKey::ordinal(key),
-        )
+        Luck::new(Seed(1)).draw(Entity::named("test"), Purpose::Balance, DrawKey::ordinal(key))
     }
 
     fn picks(policy: Policy, avoid: &[u32], times: u64) -> Vec<u32> {
         let mut load_balancer = LoadBalancer::new(0..3);
-        (0..times)
-            .map(|key| load_balancer.choose(policy, draw(key), avoid))
-            .collect()
+        (0..times).map(|key| load_balancer.choose(policy, draw(key), avoid)).collect()
     }
 
     #[test]
@@ -357,10 +333,7 @@ mod tests {
             load_balancer.choose(Policy::LeastOutstanding, draw(0), &[]);
         }
         load_balancer.done(1, true);
-        assert_eq!(
-            load_balancer.choose(Policy::LeastOutstanding, draw(0), &[]),
-            1
-        );
+        assert_eq!(load_balancer.choose(Policy::LeastOutstanding, draw(0), &[]), 1);
     }
 
     /// Compares the picks with a linear scan, for small and large pools, including retries that avoid a process.
@@ -393,11 +366,7 @@ mod tests {
         picked_backends.sort_unstable();
         picked_backends.dedup();
         assert_eq!(picked_backends, [0, 1, 2]);
-        assert!(
-            picks(Policy::Random, &[2], 100)
-                .iter()
-                .all(|pick| *pick != 2)
-        );
+        assert!(picks(Policy::Random, &[2], 100).iter().all(|pick| *pick != 2));
     }
 
     #[test]
@@ -406,11 +375,7 @@ mod tests {
         load_balancer.outstanding = vec![2, 9, 1];
         let picks = |load_balancer: &LoadBalancer, avoid| -> Vec<u32> {
             let mut picks: Vec<_> = (0..100)
-                .map(|key| {
-                    load_balancer
-                        .clone()
-                        .choose(Policy::TwoChoices, draw(key), avoid)
-                })
+                .map(|key| load_balancer.clone().choose(Policy::TwoChoices, draw(key), avoid))
                 .collect();
             picks.sort_unstable();
             picks
@@ -419,10 +384,7 @@ mod tests {
         // The least loaded process wins two of the three pairs, and the second least loaded wins the third.
         let runner_up_picks = unrestricted_picks.iter().filter(|pick| **pick == 0).count();
         assert!((20..50).contains(&runner_up_picks), "{runner_up_picks}");
-        assert_eq!(
-            unrestricted_picks.iter().filter(|pick| **pick == 1).count(),
-            0
-        );
+        assert_eq!(unrestricted_picks.iter().filter(|pick| **pick == 1).count(), 0);
         // If only two backends are allowed, they are always the pair that is compared.
         assert_eq!(picks(&load_balancer, &[2]), [0; 100]);
         assert_eq!(picks(&load_balancer, &[0]), [2; 100]);
@@ -457,9 +419,8 @@ mod tests {
     fn a_request_counts_until_it_was_answered() {
         for policy in POLICIES {
             let mut load_balancer = LoadBalancer::new(0..3);
-            let chosen: Vec<u32> = (0..6)
-                .map(|key| load_balancer.choose(policy, draw(key), &[]))
-                .collect();
+            let chosen: Vec<u32> =
+                (0..6).map(|key| load_balancer.choose(policy, draw(key), &[])).collect();
             let request_count =
                 |process| chosen.iter().filter(|pick| **pick == process).count() as u32;
             let expected: Vec<u32> = (0..3).map(request_count).collect();
@@ -476,32 +437,17 @@ mod tests {
         for policy in POLICIES {
             let mut load_balancer = LoadBalancer::new(0..3);
             load_balancer.prefer(2);
-            assert_eq!(
-                load_balancer.outstanding,
-                [0, 0, 1],
-                "the request that found it"
-            );
+            assert_eq!(load_balancer.outstanding, [0, 0, 1], "the request that found it");
             for key in 0..5 {
-                assert_eq!(
-                    load_balancer.choose(policy, draw(key), &[]),
-                    2,
-                    "{policy:?}"
-                );
+                assert_eq!(load_balancer.choose(policy, draw(key), &[]), 2, "{policy:?}");
                 load_balancer.done(2, true);
             }
             let picks = (0..20).map(|key| load_balancer.clone().spread(policy, draw(key), &[2]));
-            assert!(
-                picks.into_iter().all(|pick| pick != 2),
-                "{policy:?}: whoever leads"
-            );
+            assert!(picks.into_iter().all(|pick| pick != 2), "{policy:?}: whoever leads");
             let retry = load_balancer.choose(policy, draw(5), &[2]);
             assert_ne!(retry, 2, "{policy:?}: a retry goes elsewhere");
             load_balancer.done(retry, false);
-            assert_eq!(
-                load_balancer.choose(policy, draw(6), &[]),
-                2,
-                "another failed"
-            );
+            assert_eq!(load_balancer.choose(policy, draw(6), &[]), 2, "another failed");
             load_balancer.done(2, false);
             let picks = (0..20).map(|key| load_balancer.choose(policy, draw(key), &[]));
             assert!(picks.into_iter().any(|pick| pick != 2), "{policy:?}");
@@ -536,10 +482,6 @@ mod tests {
         assert_eq!([0; 4].map(|_| choose(&[])), [11, 13, 11, 13]);
         assert_eq!((choose(&[11]), choose(&[11]), choose(&[])), (13, 13, 11));
         assert_eq!((choose(&[11, 13]), choose(&[11, 12, 13])), (12, 10));
-        assert_eq!(
-            choose(&[10, 11, 12, 13]),
-            13,
-            "as if there were none to avoid"
-        );
+        assert_eq!(choose(&[10, 11, 12, 13]), 13, "as if there were none to avoid");
     }
 }

@@ -120,11 +120,7 @@ impl<T> Cache<T> {
         self.next_load_id += 1;
         // If several loads of a key overlap, the load time is measured from the start of the earliest.
         if !self.is_loading(now, key) {
-            let load = Load {
-                id: load_id,
-                started_at: now,
-                waiters: Vec::new(),
-            };
+            let load = Load { id: load_id, started_at: now, waiters: Vec::new() };
             self.loads.insert(key, load);
         }
     }
@@ -153,9 +149,7 @@ impl<T> Cache<T> {
         if load.is_none() && self.settings.coalesce {
             return Vec::new();
         }
-        let load_time = load
-            .as_ref()
-            .map_or(Span::ZERO, |load| now - load.started_at);
+        let load_time = load.as_ref().map_or(Span::ZERO, |load| now - load.started_at);
         self.put(now, key, value, (load_time, random));
         load.map_or_else(Vec::new, |load| load.waiters)
     }
@@ -282,14 +276,8 @@ mod tests {
         let mut cache = warm_cache(BASE_SETTINGS);
         assert_eq!(cache.look_up(at(109), 1, 0.5, 'b'), Lookup::Hit(7));
         assert_eq!(cache.look_up(at(110), 1, 0.5, 'b'), Lookup::Load);
-        let no_expiry = CacheSettings {
-            ttl: None,
-            ..BASE_SETTINGS
-        };
-        assert_eq!(
-            warm_cache(no_expiry).look_up(at(1 << 60), 1, 0.5, 'b'),
-            Lookup::Hit(7)
-        );
+        let no_expiry = CacheSettings { ttl: None, ..BASE_SETTINGS };
+        assert_eq!(warm_cache(no_expiry).look_up(at(1 << 60), 1, 0.5, 'b'), Lookup::Hit(7));
     }
 
     #[test]
@@ -305,10 +293,7 @@ mod tests {
 
     #[test]
     fn jitter_shortens_the_time_to_live() {
-        let jittered = CacheSettings {
-            jitter: 0.4,
-            ..BASE_SETTINGS
-        };
+        let jittered = CacheSettings { jitter: 0.4, ..BASE_SETTINGS };
         let mut cache = warm_cache(jittered);
         assert_eq!(cache.look_up(at(89), 1, 0.5, 'b'), Lookup::Hit(7));
         assert_eq!(cache.look_up(at(90), 1, 0.5, 'b'), Lookup::Load);
@@ -316,10 +301,7 @@ mod tests {
 
     #[test]
     fn concurrent_misses_share_one_load_if_coalescing_is_enabled() {
-        let coalescing = CacheSettings {
-            coalesce: true,
-            ..BASE_SETTINGS
-        };
+        let coalescing = CacheSettings { coalesce: true, ..BASE_SETTINGS };
         let mut cache = Cache::new(coalescing);
         assert_eq!(cache.look_up(at(0), 1, 0.5, 'a'), Lookup::Load);
         assert_eq!(cache.look_up(at(1), 1, 0.5, 'b'), Lookup::Wait);
@@ -331,10 +313,7 @@ mod tests {
 
     #[test]
     fn a_key_invalidated_during_its_load_is_not_cached() {
-        let coalescing = CacheSettings {
-            coalesce: true,
-            ..BASE_SETTINGS
-        };
+        let coalescing = CacheSettings { coalesce: true, ..BASE_SETTINGS };
         for (settings, expected) in [(coalescing, Lookup::Load), (BASE_SETTINGS, Lookup::Hit(7))] {
             let mut cache = Cache::new(settings);
             cache.look_up(at(0), 1, 0.5, 'a');
@@ -346,27 +325,18 @@ mod tests {
 
     #[test]
     fn an_abandoned_load_releases_its_waiters() {
-        let mut cache = Cache::new(CacheSettings {
-            coalesce: true,
-            ..BASE_SETTINGS
-        });
+        let mut cache = Cache::new(CacheSettings { coalesce: true, ..BASE_SETTINGS });
         cache.look_up(at(0), 1, 0.5, 'a');
         cache.look_up(at(1), 1, 0.5, 'b');
         assert_eq!(cache.load(1), Some(0));
         assert_eq!(cache.give_up_load(1), ['b']);
-        assert_eq!(
-            (cache.load(1), cache.look_up(at(2), 1, 0.5, 'b')),
-            (None, Lookup::Load)
-        );
+        assert_eq!((cache.load(1), cache.look_up(at(2), 1, 0.5, 'b')), (None, Lookup::Load));
         assert_eq!(cache.load(1), Some(1));
     }
 
     #[test]
     fn one_request_refreshes_early_while_the_others_hit() {
-        let early_refresh = CacheSettings {
-            eagerness: 1.0,
-            ..BASE_SETTINGS
-        };
+        let early_refresh = CacheSettings { eagerness: 1.0, ..BASE_SETTINGS };
         let mut cache = warm_cache(early_refresh);
         // The load took 10 and the TTL has 20 left, so a draw above 1 - e^-2 triggers a refresh.
         assert_eq!(cache.look_up(at(90), 1, 0.86, 'b'), Lookup::Hit(7));

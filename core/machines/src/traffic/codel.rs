@@ -13,10 +13,7 @@ pub struct CoDelSettings {
 
 impl Default for CoDelSettings {
     fn default() -> Self {
-        Self {
-            target: Span::from_millis(5),
-            interval: Span::from_millis(100),
-        }
+        Self { target: Span::from_millis(5), interval: Span::from_millis(100) }
     }
 }
 
@@ -90,11 +87,7 @@ impl CoDel {
     fn start_dropping(&mut self, now: Instant, interval: Span) {
         let previous_drops = self.drop_count - self.last_count;
         let dropped_recently = now - self.next_drop_at < interval * RESUME_INTERVALS;
-        self.drop_count = if dropped_recently && previous_drops > 1 {
-            previous_drops
-        } else {
-            1
-        };
+        self.drop_count = if dropped_recently && previous_drops > 1 { previous_drops } else { 1 };
         self.last_count = self.drop_count;
         self.next_drop_at = self.next_drop_time(now, interval);
     }
@@ -120,10 +113,7 @@ mod tests {
                 times.push(now);
             }
         }
-        times
-            .iter()
-            .map(|at| (*at - times[0]).as_millis())
-            .collect()
+        times.iter().map(|at| (*at - times[0]).as_millis()).collect()
     }
 
     #[test]
@@ -138,10 +128,7 @@ mod tests {
         }
         for (drop_index, expected) in [(20, 759.526), (50, 1275.237), (100, 1858.960)] {
             let actual = times[drop_index];
-            assert!(
-                (actual - expected).abs() < 0.1,
-                "{drop_index}: {actual}, not {expected}"
-            );
+            assert!((actual - expected).abs() < 0.1, "{drop_index}: {actual}, not {expected}");
         }
     }
 
@@ -160,12 +147,7 @@ mod tests {
     fn dropping_resumes_at_the_previous_rate_after_a_short_break() {
         let mut codel = CoDel::default();
         let initial_drops = drop_times(&mut codel, 0, 1000);
-        codel.drops(
-            Instant(1000 * MS),
-            Span::ZERO,
-            false,
-            CoDelSettings::default(),
-        );
+        codel.drops(Instant(1000 * MS), Span::ZERO, false, CoDelSettings::default());
         let resumed_drops = drop_times(&mut codel, 1001, 2000);
         assert!(
             resumed_drops.len() > initial_drops.len() + 10,

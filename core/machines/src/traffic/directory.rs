@@ -72,21 +72,14 @@ struct ActiveKey<T> {
 
 impl<T> Default for ActiveKey<T> {
     fn default() -> Self {
-        Self {
-            in_flight: 0,
-            is_migrating: false,
-            waiters: Vec::new(),
-        }
+        Self { in_flight: 0, is_migrating: false, waiters: Vec::new() }
     }
 }
 
 impl<T> Directory<T> {
     /// Creates a directory in which key `k` is on shard `places[k]`.
     pub fn new(places: Vec<u16>) -> Self {
-        let shard_count = places
-            .iter()
-            .max()
-            .map_or(0, |max_shard| *max_shard as usize + 1);
+        let shard_count = places.iter().max().map_or(0, |max_shard| *max_shard as usize + 1);
         let mut keys_per_shard = vec![0; shard_count];
         for shard in &places {
             keys_per_shard[*shard as usize] += 1;
@@ -186,9 +179,7 @@ impl<T> Directory<T> {
     /// The shards that have keys.
     pub fn shards(&self) -> impl Iterator<Item = u16> + '_ {
         let counts = (0..).zip(&self.keys_per_shard);
-        counts
-            .filter(|(_, count)| **count > 0)
-            .map(|(shard, _)| shard)
+        counts.filter(|(_, count)| **count > 0).map(|(shard, _)| shard)
     }
 
     /// Number of keys that are migrating or waiting to migrate.
@@ -211,11 +202,7 @@ impl<T> Directory<T> {
     }
 
     fn migration(&self, key: u32) -> Move {
-        Move {
-            key,
-            from: self.shard_by_key[key as usize],
-            to: self.target_shards[key as usize],
-        }
+        Move { key, from: self.shard_by_key[key as usize], to: self.target_shards[key as usize] }
     }
 
     fn is_misplaced(&self, key: u32) -> bool {
@@ -223,9 +210,7 @@ impl<T> Directory<T> {
     }
 
     fn is_migrating(&self, key: u32) -> bool {
-        self.active_keys
-            .get(&key)
-            .is_some_and(|active_key| active_key.is_migrating)
+        self.active_keys.get(&key).is_some_and(|active_key| active_key.is_migrating)
     }
 }
 
@@ -246,11 +231,7 @@ mod tests {
         assert_eq!(directory.misplaced(), 1);
         assert_eq!(directory.choose(), None, "a is still there");
         assert_eq!(directory.ask(1, 'b'), Asked::Waits);
-        assert_eq!(
-            directory.ask(0, 'c'),
-            Asked::At(0),
-            "other keys do not wait"
-        );
+        assert_eq!(directory.ask(0, 'c'), Asked::At(0), "other keys do not wait");
         assert_eq!(directory.done(1), Some(migration(1, 0, 2)));
         assert_eq!(directory.arrive(migration(1, 0, 2)), ['b']);
         assert_eq!(directory.ask(1, 'b'), Asked::At(2));
@@ -313,11 +294,7 @@ mod tests {
             }
             frontier.extend(successors);
         }
-        assert!(
-            seen.len() > 100 && terminal_states > 0,
-            "{} states",
-            seen.len()
-        );
+        assert!(seen.len() > 100 && terminal_states > 0, "{} states", seen.len());
     }
 
     #[derive(Clone, Debug)]
@@ -349,14 +326,9 @@ mod tests {
         }
 
         fn assert_invariants(&self) {
+            assert!(self.active_move.is_none() || self.request_shards.is_empty(), "{self:?}");
             assert!(
-                self.active_move.is_none() || self.request_shards.is_empty(),
-                "{self:?}"
-            );
-            assert!(
-                self.request_shards
-                    .iter()
-                    .all(|shard| *shard == self.directory.shard_by_key[0])
+                self.request_shards.iter().all(|shard| *shard == self.directory.shard_by_key[0])
             );
         }
 

@@ -18,9 +18,7 @@ impl Listing {
 
 impl FromIterator<u32> for Listing {
     fn from_iter<I: IntoIterator<Item = u32>>(instances: I) -> Self {
-        let bits = instances
-            .into_iter()
-            .filter_map(|instance| 1_u32.checked_shl(instance));
+        let bits = instances.into_iter().filter_map(|instance| 1_u32.checked_shl(instance));
         Self(bits.fold(0, |mask, bit| mask | bit))
     }
 }
@@ -83,26 +81,17 @@ impl Endpoints {
     /// Creates an instance cache that is due for its first refresh. Until the service registry responds, every instance is assumed to be
     /// registered.
     pub fn new(now: Instant) -> Self {
-        Self {
-            cached_instances: None,
-            asks_at: now,
-            is_asking: false,
-            lookup_count: 0,
-        }
+        Self { cached_instances: None, asks_at: now, is_asking: false, lookup_count: 0 }
     }
 
     /// The cached instance list as a bit mask, which covers only indices 0 to 31.
     pub fn listed(&self) -> Listing {
-        (0..Listing::MOST)
-            .filter(|instance| self.contains(*instance))
-            .collect()
+        (0..Listing::MOST).filter(|instance| self.contains(*instance)).collect()
     }
 
     /// True if the cached list contains `instance`, or if no list has been received yet.
     pub fn contains(&self, instance: u32) -> bool {
-        self.cached_instances
-            .as_ref()
-            .is_none_or(|listed| listed.contains(instance))
+        self.cached_instances.as_ref().is_none_or(|listed| listed.contains(instance))
     }
 
     /// Starts a refresh from the service registry, and returns its sequence number. Returns `None` if the cached list has not expired or a
@@ -119,22 +108,15 @@ impl Endpoints {
     /// Returns the state after a client restart: the cached list is kept, but is due for a refresh.
     #[must_use]
     pub fn restarted(self, now: Instant) -> Self {
-        Self {
-            asks_at: now,
-            is_asking: false,
-            ..self
-        }
+        Self { asks_at: now, is_asking: false, ..self }
     }
 
     /// Completes a refresh, and schedules the next one for `asks_at`. `listed` is `None` if the lookup failed.
     ///
     /// A failed lookup keeps the old list. So does an empty result, which more likely indicates a registry fault.
     pub fn learn(&mut self, listed: Option<Listing>, asks_at: Instant) {
-        let instances = |listed: Listing| {
-            (0..Listing::MOST)
-                .filter(|instance| listed.has(*instance))
-                .collect()
-        };
+        let instances =
+            |listed: Listing| (0..Listing::MOST).filter(|instance| listed.has(*instance)).collect();
         self.update(listed.map(instances), asks_at);
     }
 
@@ -168,9 +150,7 @@ mod tests {
         let mut endpoints = Endpoints::new(at(0));
         assert!(endpoints.contains(999));
         endpoints.update(Some([999, 0, 31, 32].into_iter().collect()), at(1));
-        let listed: Vec<_> = (0..2000)
-            .filter(|instance| endpoints.contains(*instance))
-            .collect();
+        let listed: Vec<_> = (0..2000).filter(|instance| endpoints.contains(*instance)).collect();
         assert_eq!(listed, [0, 31, 32, 999]);
     }
 
@@ -178,28 +158,18 @@ mod tests {
     fn a_caller_keeps_a_stale_list_until_its_lookup_succeeds() {
         let mut endpoints = Endpoints::new(at(5));
         assert_eq!(
-            (
-                endpoints.ask(at(4)),
-                endpoints.ask(at(5)),
-                endpoints.ask(at(6))
-            ),
+            (endpoints.ask(at(4)), endpoints.ask(at(5)), endpoints.ask(at(6))),
             (None, Some(1), None)
         );
         assert!(endpoints.listed().has(7));
         endpoints.learn(Some(Listing(0b101)), at(10));
-        assert_eq!(
-            (endpoints.ask(at(9)), endpoints.ask(at(10))),
-            (None, Some(2))
-        );
+        assert_eq!((endpoints.ask(at(9)), endpoints.ask(at(10))), (None, Some(2)));
         for failed_or_empty in [None, Some(Listing(0))] {
             endpoints.learn(failed_or_empty, at(10));
             assert_eq!(endpoints.listed(), Listing(0b101));
         }
         assert_eq!(endpoints.ask(at(10)), Some(3));
         let mut endpoints = endpoints.restarted(at(11));
-        assert_eq!(
-            (endpoints.listed(), endpoints.ask(at(12))),
-            (Listing(0b101), Some(4))
-        );
+        assert_eq!((endpoints.listed(), endpoints.ask(at(12))), (Listing(0b101), Some(4)));
     }
 }

@@ -111,10 +111,7 @@ impl Handovers {
 
     /// Simulates a crash: drops the migrations in progress, but keeps the ID counter.
     pub fn crash(&mut self) {
-        *self = Self {
-            last_id: self.last_id,
-            ..Self::default()
-        };
+        *self = Self { last_id: self.last_id, ..Self::default() };
     }
 }
 
@@ -160,11 +157,7 @@ impl FrozenKeys {
 mod tests {
     use super::*;
 
-    const MOVE: Move = Move {
-        key: 7,
-        from: 0,
-        to: 1,
-    };
+    const MOVE: Move = Move { key: 7, from: 0, to: 1 };
 
     #[test]
     fn a_key_moves_once_every_router_has_drained_it() {

@@ -81,10 +81,7 @@ mod tests {
     #[test]
     fn ties_for_the_minimum_are_broken_round_robin() {
         let mut minima = MinTree::build(&[4, 2, 3, 2, 7]);
-        assert_eq!(
-            [0, 2, 4].map(|start| minima.next_min_index(start)),
-            [1, 3, 1]
-        );
+        assert_eq!([0, 2, 4].map(|start| minima.next_min_index(start)), [1, 3, 1]);
         minima.set(1, 9);
         assert_eq!(minima.next_min_index(0), 3);
         minima.set(4, 0);

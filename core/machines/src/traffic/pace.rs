@@ -32,11 +32,8 @@ impl Pace {
         let other_requests = f64::from(at_work.saturating_sub(1));
         let contention_factor =
             1.0 + self.linear * other_requests + self.quadratic * other_requests * other_requests;
-        let warm_up_progress = if up_for < self.warm_up {
-            up_for.as_secs() / self.warm_up.as_secs()
-        } else {
-            1.0
-        };
+        let warm_up_progress =
+            if up_for < self.warm_up { up_for.as_secs() / self.warm_up.as_secs() } else { 1.0 };
         contention_factor * (self.cold + (1.0 - self.cold) * warm_up_progress)
     }
 }
@@ -45,12 +42,7 @@ impl Pace {
 mod tests {
     use super::*;
 
-    const PACE: Pace = Pace {
-        linear: 0.0,
-        quadratic: 0.0,
-        warm_up: Span::ZERO,
-        cold: 1.0,
-    };
+    const PACE: Pace = Pace { linear: 0.0, quadratic: 0.0, warm_up: Span::ZERO, cold: 1.0 };
 
     /// The throughput with `concurrency` requests in flight, each of which takes one second when run alone.
     fn throughput(pace: &Pace, concurrency: u32) -> f64 {
@@ -60,11 +52,7 @@ mod tests {
     #[test]
     fn throughput_is_that_of_the_scalability_law() {
         // SPEC SDM91 on a SPARCcenter 2000: one user runs 89.9952 scripts per hour, and throughput peaks at 96.5 users.
-        let pace = Pace {
-            linear: 0.027_728_5,
-            quadratic: 0.000_104_4,
-            ..PACE
-        };
+        let pace = Pace { linear: 0.027_728_5, quadratic: 0.000_104_4, ..PACE };
         let scripts_per_hour = |users| {
             // The universal scalability law counts ordered pairs, of which there are `n * (n - 1)`.
             let concurrency = f64::from(users);
@@ -73,27 +61,16 @@ mod tests {
                     + pace.linear * (concurrency - 1.0)
                     + pace.quadratic * concurrency * (concurrency - 1.0))
         };
-        assert!(
-            (scripts_per_hour(72) - 1850.1).abs() < 1.0,
-            "{}",
-            scripts_per_hour(72)
-        );
+        assert!((scripts_per_hour(72) - 1850.1).abs() < 1.0, "{}", scripts_per_hour(72));
         assert!((throughput(&pace, 72) * 89.995_2 / scripts_per_hour(72) - 1.0).abs() < 0.01);
         let peak_concurrency =
             (1..300).max_by(|a, b| throughput(&pace, *a).total_cmp(&throughput(&pace, *b)));
-        assert!(
-            (90..=100).contains(&peak_concurrency.unwrap()),
-            "{peak_concurrency:?}"
-        );
+        assert!((90..=100).contains(&peak_concurrency.unwrap()), "{peak_concurrency:?}");
     }
 
     #[test]
     fn a_new_process_warms_up() {
-        let pace = Pace {
-            warm_up: Span::from_millis(1000),
-            cold: 5.0,
-            ..PACE
-        };
+        let pace = Pace { warm_up: Span::from_millis(1000), cold: 5.0, ..PACE };
         for (millis, expected) in [(0, 5.0), (500, 3.0), (1000, 1.0), (9000, 1.0)] {
             let factor = pace.factor(1, Span::from_millis(millis));
             assert!((factor - expected).abs() < 1e-9, "{millis} ms: {factor}");

@@ -44,14 +44,10 @@ impl Placement {
     pub fn places(&self, keys: u32, shards: &[u16]) -> Vec<u16> {
         let shard_count = shards.len() as u64;
         match self {
-            Self::Modulo => (0..keys)
-                .map(|key| shards[(u64::from(key) % shard_count) as usize])
-                .collect(),
-            Self::Ring {
-                points,
-                bound,
-                salt,
-            } => {
+            Self::Modulo => {
+                (0..keys).map(|key| shards[(u64::from(key) % shard_count) as usize]).collect()
+            }
+            Self::Ring { points, bound, salt } => {
                 let capacity = bound.map(|bound| shard_capacity(keys, shards, bound));
                 Ring::new(shards, *points, *salt).assign_keys(keys, capacity)
             }
@@ -99,14 +95,8 @@ impl Ring {
 
     /// The shard of each key. A full shard leaves the ring, so later keys go to the next shard with capacity.
     fn assign_keys(mut self, keys: u32, capacity: Option<u32>) -> Vec<u16> {
-        let mut keys_per_shard = vec![
-            0;
-            self.0
-                .iter()
-                .map(|(_, shard)| *shard as usize + 1)
-                .max()
-                .unwrap_or(0)
-        ];
+        let mut keys_per_shard =
+            vec![0; self.0.iter().map(|(_, shard)| *shard as usize + 1).max().unwrap_or(0)];
         let mut key_shards = Vec::with_capacity(keys as usize);
         for key in 0..keys {
             let shard = self.shard_at(ring_position(key));
@@ -139,19 +129,13 @@ mod tests {
     /// The fraction of keys that move when the number of shards changes.
     fn moved_fraction(placement: &Placement, from: u16, to: u16) -> f64 {
         let [before, after] = [from, to].map(|count| placement.places(KEYS, &shards(count)));
-        let moved_keys = before
-            .iter()
-            .zip(&after)
-            .filter(|(old_shard, new_shard)| old_shard != new_shard);
+        let moved_keys =
+            before.iter().zip(&after).filter(|(old_shard, new_shard)| old_shard != new_shard);
         moved_keys.count() as f64 / f64::from(KEYS)
     }
 
     fn ring(points: u32, salt: u64) -> Placement {
-        Placement::Ring {
-            points,
-            bound: None,
-            salt,
-        }
+        Placement::Ring { points, bound: None, salt }
     }
 
     /// The key counts of the fullest and the emptiest shard, relative to the mean.
@@ -173,25 +157,16 @@ mod tests {
     #[test]
     fn a_key_belongs_to_the_first_virtual_node_at_or_after_its_hash() {
         let ring = Ring(vec![(10, 0), (20, 1)]);
-        assert_eq!(
-            [9, 10, 11, 20, 21].map(|position| ring.shard_at(position)),
-            [0, 0, 1, 1, 0]
-        );
+        assert_eq!([9, 10, 11, 20, 21].map(|position| ring.shard_at(position)), [0, 0, 1, 1, 0]);
     }
 
     #[test]
     fn modulo_moves_nearly_all_keys() {
-        for (from, to, expected) in [
-            (10, 11, 10.0 / 11.0),
-            (10, 12, 5.0 / 6.0),
-            (4, 5, 0.8),
-            (8, 16, 0.5),
-        ] {
+        for (from, to, expected) in
+            [(10, 11, 10.0 / 11.0), (10, 12, 5.0 / 6.0), (4, 5, 0.8), (8, 16, 0.5)]
+        {
             let actual = moved_fraction(&Placement::Modulo, from, to);
-            assert!(
-                (actual - expected).abs() < 0.001,
-                "{from} to {to}: {actual}"
-            );
+            assert!((actual - expected).abs() < 0.001, "{from} to {to}: {actual}");
         }
     }
 
@@ -234,21 +209,11 @@ mod tests {
     #[test]
     fn no_shard_has_more_than_its_bound() {
         for bound in [1.0, 1.05, 1.25, 2.0] {
-            let placement = Placement::Ring {
-                points: 3,
-                bound: Some(bound),
-                salt: 5,
-            };
+            let placement = Placement::Ring { points: 3, bound: Some(bound), salt: 5 };
             let (max_load, _) = load_extremes(&placement, 7);
-            assert!(
-                max_load <= bound + 0.001,
-                "{max_load} with a bound of {bound}"
-            );
+            assert!(max_load <= bound + 0.001, "{max_load} with a bound of {bound}");
         }
-        assert!(
-            load_extremes(&ring(3, 5), 7).0 > 1.25,
-            "without one it has more"
-        );
+        assert!(load_extremes(&ring(3, 5), 7).0 > 1.25, "without one it has more");
     }
 
     #[test]

@@ -131,9 +131,7 @@ impl<T> Pool<T> {
             Order::Priority | Order::Shares => usize::from(priority),
             Order::Fifo | Order::Lifo | Order::Adaptive => 0,
         };
-        let is_full = settings
-            .queue
-            .is_some_and(|queue| self.queued_count >= queue);
+        let is_full = settings.queue.is_some_and(|queue| self.queued_count >= queue);
         let displaced = match settings.order {
             _ if !is_full => None,
             Order::Shares => self.displace_from_longest(queue_index),
@@ -194,10 +192,7 @@ impl<T> Pool<T> {
 
     /// Dequeues a request if a worker is free. The request either starts or is shed by `CoDel`.
     pub fn next(&mut self, now: Instant, settings: &PoolSettings) -> Option<Next<T>> {
-        if self.queued_count == 0
-            || settings
-                .slots
-                .is_some_and(|slots| self.busy_threads >= slots)
+        if self.queued_count == 0 || settings.slots.is_some_and(|slots| self.busy_threads >= slots)
         {
             return None;
         }
@@ -206,9 +201,7 @@ impl<T> Pool<T> {
             Order::Lifo => true,
             Order::Adaptive => now - self.non_empty_since >= STANDING,
         };
-        let must_shed = settings
-            .codel
-            .is_some_and(|codel| self.should_shed(now, codel));
+        let must_shed = settings.codel.is_some_and(|codel| self.should_shed(now, codel));
         self.queued_count -= 1;
         if must_shed {
             // Shed the oldest request of the lowest priority.
@@ -217,11 +210,7 @@ impl<T> Pool<T> {
         }
         let lane = self.pick_queue(settings.order)?;
         let lane = &mut self.queues[lane];
-        let next = if newest_first {
-            lane.pop_back()
-        } else {
-            lane.pop_front()
-        };
+        let next = if newest_first { lane.pop_back() } else { lane.pop_front() };
         self.busy_threads += 1;
         next.map(|next| Next::Starts(next.request))
     }
@@ -242,12 +231,7 @@ impl<T> Pool<T> {
         let lane_heads = self.queues.iter().filter_map(VecDeque::front);
         let max_delay = lane_heads.map(|oldest| now - oldest.queued_at).max();
         let is_only_request = self.queued_count == 1;
-        self.codel.drops(
-            now,
-            max_delay.unwrap_or_default(),
-            is_only_request,
-            settings,
-        )
+        self.codel.drops(now, max_delay.unwrap_or_default(), is_only_request, settings)
     }
 
     /// Number of running requests.
@@ -266,12 +250,8 @@ mod tests {
     use super::Admission::{Displaced, Queued, Rejected, Started};
     use super::*;
 
-    const SETTINGS: PoolSettings = PoolSettings {
-        slots: Some(1),
-        queue: None,
-        order: Order::Fifo,
-        codel: None,
-    };
+    const SETTINGS: PoolSettings =
+        PoolSettings { slots: Some(1), queue: None, order: Order::Fifo, codel: None };
 
     fn at(millis: u64) -> Instant {
         Instant(millis * 1_000_000)
@@ -300,17 +280,10 @@ mod tests {
 
     #[test]
     fn requests_take_threads_then_queue_then_are_rejected() {
-        let settings = PoolSettings {
-            slots: Some(2),
-            queue: Some(1),
-            ..SETTINGS
-        };
+        let settings = PoolSettings { slots: Some(2), queue: Some(1), ..SETTINGS };
         let mut pool = Pool::default();
         let arrive = |request| pool.arrive(request, at(0), 0, &settings);
-        assert_eq!(
-            [0, 1, 2, 3].map(arrive),
-            [Started, Started, Queued, Rejected]
-        );
+        assert_eq!([0, 1, 2, 3].map(arrive), [Started, Started, Queued, Rejected]);
         assert_eq!((pool.busy(), pool.queued()), (2, 1));
         assert_eq!(pool.next(at(0), &settings), None);
         pool.leave();
@@ -320,11 +293,7 @@ mod tests {
 
     #[test]
     fn an_unlimited_pool_queues_no_request() {
-        let settings = PoolSettings {
-            slots: None,
-            queue: Some(0),
-            ..SETTINGS
-        };
+        let settings = PoolSettings { slots: None, queue: Some(0), ..SETTINGS };
         let mut pool = Pool::default();
         assert!((0..1000).all(|request| pool.arrive(request, at(0), 0, &settings) == Started));
     }
@@ -332,15 +301,9 @@ mod tests {
     #[test]
     fn added_threads_start_queued_requests() {
         let mut pool = pool_with_queue(&[0; 4], &SETTINGS);
-        let three_workers = PoolSettings {
-            slots: Some(3),
-            ..SETTINGS
-        };
+        let three_workers = PoolSettings { slots: Some(3), ..SETTINGS };
         let started = [0; 3].map(|_| pool.next(at(5), &three_workers));
-        assert_eq!(
-            started,
-            [Some(Next::Starts(0)), Some(Next::Starts(1)), None]
-        );
+        assert_eq!(started, [Some(Next::Starts(0)), Some(Next::Starts(1)), None]);
     }
 
     #[test]
@@ -355,26 +318,15 @@ mod tests {
             // Priority 5 has five times the weight of priorities 0 and 1.
             (Order::Shares, 10, [1, 2, 0, 3]),
         ] {
-            let settings = PoolSettings {
-                order: discipline,
-                ..SETTINGS
-            };
+            let settings = PoolSettings { order: discipline, ..SETTINGS };
             let pool = pool_with_queue(&[0, 5, 1, 5], &settings);
-            assert_eq!(
-                dequeue_order(pool, now, &settings),
-                expected,
-                "{discipline:?} at {now}"
-            );
+            assert_eq!(dequeue_order(pool, now, &settings), expected, "{discipline:?} at {now}");
         }
     }
 
     #[test]
     fn a_full_queue_sheds_the_lowest_priority() {
-        let settings = PoolSettings {
-            queue: Some(2),
-            order: Order::Priority,
-            ..SETTINGS
-        };
+        let settings = PoolSettings { queue: Some(2), order: Order::Priority, ..SETTINGS };
         let mut pool = pool_with_queue(&[1, 0], &settings);
         let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(2, 0), Rejected);
@@ -386,11 +338,7 @@ mod tests {
 
     #[test]
     fn a_full_queue_sheds_the_class_that_exceeds_its_weight() {
-        let settings = PoolSettings {
-            queue: Some(4),
-            order: Order::Shares,
-            ..SETTINGS
-        };
+        let settings = PoolSettings { queue: Some(4), order: Order::Shares, ..SETTINGS };
         let mut pool = pool_with_queue(&[1, 1, 1, 1], &settings);
         let mut arrive = |request, priority| pool.arrive(request, at(9), priority, &settings);
         assert_eq!(arrive(4, 1), Rejected);
@@ -404,10 +352,7 @@ mod tests {
 
     #[test]
     fn an_overdue_request_is_shed_and_the_next_starts() {
-        let settings = PoolSettings {
-            codel: Some(CoDelSettings::default()),
-            ..SETTINGS
-        };
+        let settings = PoolSettings { codel: Some(CoDelSettings::default()), ..SETTINGS };
         let mut pool = pool_with_queue(&[0; 5], &settings);
         pool.leave();
         assert_eq!(pool.next(at(50), &settings), Some(Next::Starts(0)));

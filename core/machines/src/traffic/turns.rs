@@ -63,10 +63,7 @@ mod tests {
         let mut turns = Turns::default();
         (0..3).for_each(|queue| turns.join(queue));
         let weighted_queues = [(0, 1), (1, 2), (2, 7)];
-        assert_eq!(
-            count_turns(&mut turns, &weighted_queues, 1000),
-            [100, 200, 700]
-        );
+        assert_eq!(count_turns(&mut turns, &weighted_queues, 1000), [100, 200, 700]);
     }
 
     #[test]

@@ -49,11 +49,7 @@ struct HeldLock<T> {
 
 impl<T> Default for Leases<T> {
     fn default() -> Self {
-        Self {
-            held_locks: SortedMap::new(),
-            last_token: 0,
-            grace_queue: None,
-        }
+        Self { held_locks: SortedMap::new(), last_token: 0, grace_queue: None }
     }
 }
 
@@ -64,11 +60,7 @@ impl<T> Leases<T> {
             let waiters = VecDeque::new();
             (key, HeldLock { token, waiters })
         };
-        Self {
-            held_locks: held.into_iter().map(lock).collect(),
-            last_token,
-            grace_queue: None,
-        }
+        Self { held_locks: held.into_iter().map(lock).collect(), last_token, grace_queue: None }
     }
 
     /// Grants a lock, or queues the request and returns `None`.
@@ -87,9 +79,7 @@ impl<T> Leases<T> {
     /// Releases or expires the lease with this token, and grants the lock to the next waiter, if any. A stale token has no effect.
     #[doc(alias = "release")]
     pub fn end(&mut self, key: u32, token: u32) -> Option<Grant<T>> {
-        self.held_locks
-            .get(&key)
-            .filter(|lock| lock.token == token)?;
+        self.held_locks.get(&key).filter(|lock| lock.token == token)?;
         let mut waiters = self.held_locks.remove(&key)?.waiters;
         let next_owner = waiters.pop_front()?;
         Some(self.grant(key, next_owner, waiters))
@@ -110,13 +100,7 @@ impl<T> Leases<T> {
     fn grant(&mut self, key: u32, owner: T, waiting: VecDeque<T>) -> Grant<T> {
         self.last_token += 1;
         let token = self.last_token;
-        self.held_locks.insert(
-            key,
-            HeldLock {
-                token,
-                waiters: waiting,
-            },
-        );
+        self.held_locks.insert(key, HeldLock { token, waiters: waiting });
         Grant { owner, key, token }
     }
 
@@ -129,9 +113,7 @@ impl<T> Leases<T> {
     /// Ends the grace period after a crash, once all earlier leases have expired. Returns the grants to queued requests.
     pub fn open(&mut self) -> Vec<Grant<T>> {
         let grace_queue = self.grace_queue.take().unwrap_or_default().into_iter();
-        grace_queue
-            .filter_map(|(key, owner)| self.acquire(key, owner))
-            .collect()
+        grace_queue.filter_map(|(key, owner)| self.acquire(key, owner)).collect()
     }
 
     /// Number of held locks.
@@ -185,11 +167,7 @@ mod tests {
         assert_eq!(leases.acquire(7, 'a'), Some(grant('a', 7, 1)));
         assert_eq!(leases.acquire(7, 'b'), None);
         assert_eq!(leases.acquire(7, 'c'), None);
-        assert_eq!(
-            leases.acquire(8, 'd'),
-            Some(grant('d', 8, 2)),
-            "another lock"
-        );
+        assert_eq!(leases.acquire(8, 'd'), Some(grant('d', 8, 2)), "another lock");
         assert_eq!((leases.held(), leases.waiting()), (2, 2));
         assert_eq!(leases.end(7, 1), Some(grant('b', 7, 3)));
         assert_eq!(leases.end(7, 3), Some(grant('c', 7, 4)));

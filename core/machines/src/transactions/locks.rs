@@ -91,10 +91,7 @@ impl Locks {
         let skips_queue = held_mode.is_some() || lock.queue.is_empty();
         if skips_queue && lock.allows(transaction, mode) {
             if lock.grant(transaction, mode) {
-                self.items_by_holder
-                    .entry(transaction)
-                    .or_default()
-                    .push(item);
+                self.items_by_holder.entry(transaction).or_default().push(item);
             }
             return LockResult::Granted;
         }
@@ -174,11 +171,7 @@ impl Locks {
         if let Some(&item) = self.waits_for.get(&transaction) {
             self.release_one(transaction, item, &mut woken);
         }
-        for item in self
-            .items_by_holder
-            .remove(&transaction)
-            .unwrap_or_default()
-        {
+        for item in self.items_by_holder.remove(&transaction).unwrap_or_default() {
             self.release_one(transaction, item, &mut woken);
         }
         woken
@@ -198,10 +191,7 @@ impl Locks {
         {
             lock.queue.pop_front();
             if lock.grant(next_waiter, mode) {
-                self.items_by_holder
-                    .entry(next_waiter)
-                    .or_default()
-                    .push(item);
+                self.items_by_holder.entry(next_waiter).or_default().push(item);
             }
             self.waits_for.remove(&next_waiter);
             woken.push(next_waiter);
@@ -234,11 +224,7 @@ mod tests {
         assert_eq!(locks.acquire(1, ITEM_A, Shared), LockResult::Granted);
         assert_eq!(locks.acquire(2, ITEM_A, Shared), LockResult::Granted);
         assert_eq!(locks.acquire(3, ITEM_A, Exclusive), LockResult::Waits);
-        assert_eq!(
-            locks.acquire(4, ITEM_A, Shared),
-            LockResult::Waits,
-            "behind the writer"
-        );
+        assert_eq!(locks.acquire(4, ITEM_A, Shared), LockResult::Waits, "behind the writer");
         assert_eq!(locks.waiter_count(), 2);
         assert!(locks.release_all(1).is_empty());
         assert_eq!(locks.release_all(2), [3]);
@@ -282,10 +268,7 @@ mod tests {
 
     #[test]
     fn deferred_detection_finds_only_the_members_of_a_cycle() {
-        let mut locks = Locks {
-            defers_detection: true,
-            ..Locks::default()
-        };
+        let mut locks = Locks { defers_detection: true, ..Locks::default() };
         locks.acquire(1, ITEM_A, Exclusive);
         locks.acquire(2, ITEM_B, Exclusive);
         assert_eq!(locks.acquire(1, ITEM_B, Exclusive), LockResult::Waits);
@@ -301,17 +284,9 @@ mod tests {
 
     #[test]
     fn the_head_of_a_queue_is_part_of_the_cycle_behind_it() {
-        let mut locks = Locks {
-            defers_detection: true,
-            ..Locks::default()
-        };
-        for (transaction, item) in [
-            (1, ITEM_A),
-            (2, ITEM_B),
-            (3, ITEM_A),
-            (1, ITEM_B),
-            (2, ITEM_A),
-        ] {
+        let mut locks = Locks { defers_detection: true, ..Locks::default() };
+        for (transaction, item) in [(1, ITEM_A), (2, ITEM_B), (3, ITEM_A), (1, ITEM_B), (2, ITEM_A)]
+        {
             locks.acquire(transaction, item, Exclusive);
         }
         assert!(locks.is_deadlocked(3));
@@ -337,11 +312,7 @@ mod tests {
         }
         assert_eq!(locks.acquire(1, ITEM_B, Exclusive), LockResult::Waits);
         assert_eq!(locks.acquire(2, 30, Shared), LockResult::Waits);
-        assert_eq!(
-            locks.acquire(4, ITEM_A, Shared),
-            LockResult::Waits,
-            "not in the circle"
-        );
+        assert_eq!(locks.acquire(4, ITEM_A, Shared), LockResult::Waits, "not in the circle");
         assert_eq!(locks.acquire(3, ITEM_A, Shared), LockResult::Deadlock);
         assert_eq!(locks.release_all(3), [2]);
         assert_eq!(locks.release_all(2), [1]);

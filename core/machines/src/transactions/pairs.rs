@@ -204,12 +204,7 @@ impl<T: Copy> Pairs<T> {
 
     fn enqueue(&mut self, request: Option<T>, work: Work, old_values: [u32; 2]) {
         self.last_ticket += 1;
-        let state = OpenRequest {
-            request,
-            work,
-            old_values,
-            is_half_done: false,
-        };
+        let state = OpenRequest { request, work, old_values, is_half_done: false };
         self.open_requests.insert(self.last_ticket, state);
         self.runnable_tickets.push_back(self.last_ticket);
     }
@@ -236,10 +231,7 @@ impl<T: Copy> Pairs<T> {
                 self.release_and_reply(ticket, Some(0), out);
             }
             Work::Read(pair) | Work::Write(pair) => {
-                out.extend(
-                    pair.keys
-                        .map(|key| Output::Read(request, Part { ticket, key })),
-                );
+                out.extend(pair.keys.map(|key| Output::Read(request, Part { ticket, key })));
             }
         }
     }
@@ -258,11 +250,7 @@ impl<T: Copy> Pairs<T> {
     }
 
     fn decide(&mut self, ticket: u32, out: &mut Vec<Output<T>>) {
-        let OpenRequest {
-            work,
-            old_values: found,
-            ..
-        } = self.open_requests[&ticket];
+        let OpenRequest { work, old_values: found, .. } = self.open_requests[&ticket];
         let Work::Write(pair) = work else {
             return self.release_and_reply(ticket, Some(found[0]), out);
         };
@@ -286,10 +274,7 @@ mod tests {
     use super::Output::{Admit, Found, Persist, Read, Reply, Swap};
     use super::*;
 
-    const PAIR: Pair = Pair {
-        request: 9,
-        keys: [5, 2],
-    };
+    const PAIR: Pair = Pair { request: 9, keys: [5, 2] };
     const COMMIT_RECORD: Record = Record::Committed(PAIR, [50, 20]);
     const PARTS: [Part; 2] = [Part { ticket: 1, key: 5 }, Part { ticket: 1, key: 2 }];
 
@@ -324,9 +309,6 @@ mod tests {
         pairs.written(1, out);
         let end_record = Record::Ended(PAIR);
         Pairs::recover(&[COMMIT_RECORD, end_record], out);
-        assert_eq!(
-            out[2..],
-            [Persist(end_record, 1), Reply('a', Some(0)), Admit('b', 3)]
-        );
+        assert_eq!(out[2..], [Persist(end_record, 1), Reply('a', Some(0)), Admit('b', 3)]);
     }
 }

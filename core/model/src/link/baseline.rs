@@ -16,15 +16,11 @@ const FIRST_FAULTS_PARAMETER: &str = "first.faults";
 
 /// The scenario and seed of the run that a link compares with, pinned or not.
 pub fn reference_run(link: &Link) -> Option<(Document, u32)> {
-    link.decode_baseline(link.shown("baseline").or(link.shown(CHANGED_FROM))?)
-        .ok()
+    link.decode_baseline(link.shown("baseline").or(link.shown(CHANGED_FROM))?).ok()
 }
 
 fn faults(document: &Document) -> &[Value] {
-    document
-        .get("faults")
-        .and_then(Value::as_array)
-        .map_or(&[], Vec::as_slice)
+    document.get("faults").and_then(Value::as_array).map_or(&[], Vec::as_slice)
 }
 
 /// A copy of the document with only its first `count` faults; `None` if that would remove no fault.
@@ -41,9 +37,8 @@ impl Link {
     pub fn compared_with(mut self, document: &Document, seed: u32) -> Self {
         let fault_count = faults(document).len();
         let truncated_base = with_first_faults(self.base_document(), fault_count);
-        let prefix = truncated_base
-            .is_some()
-            .then(|| (FIRST_FAULTS_PARAMETER, fault_count.to_string()));
+        let prefix =
+            truncated_base.is_some().then(|| (FIRST_FAULTS_PARAMETER, fault_count.to_string()));
         let baseline = Self {
             original: truncated_base.unwrap_or_else(|| self.base_document().clone()),
             seed,
@@ -69,9 +64,8 @@ impl Link {
     /// Decodes the scenario and seed of a baseline run.
     pub(super) fn decode_baseline(&self, settings: &str) -> Result<(Document, u32), Issues> {
         let baseline = if let Some(packed_and_seed) = settings.strip_prefix("s1=") {
-            let (packed, seed_query) = packed_and_seed
-                .split_once('&')
-                .unwrap_or((packed_and_seed, ""));
+            let (packed, seed_query) =
+                packed_and_seed.split_once('&').unwrap_or((packed_and_seed, ""));
             Self::open(seed_query, &format!("s1={packed}"))
         } else {
             let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
@@ -135,19 +129,14 @@ mod tests {
     fn a_custom_scenario_can_have_its_earlier_version_as_baseline() {
         let mut document = Link::open("lab=start", "").document;
         let before = document.clone();
-        document
-            .set("nodes.extra", json!({ "kind": "store" }))
-            .unwrap();
+        document.set("nodes.extra", json!({ "kind": "store" })).unwrap();
         let opened = round_trip(&Link::to(document).compared_with(&before, 1));
         assert_eq!(opened.baseline(), Some((before, 1)));
     }
 
     #[test]
     fn the_baseline_before_an_injected_fault_has_a_short_encoding() {
-        for faults in [
-            json!([{ "at": "1s", "fault": "crash", "target": "app/1" }]),
-            Value::Null,
-        ] {
+        for faults in [json!([{ "at": "1s", "fault": "crash", "target": "app/1" }]), Value::Null] {
             let mut before = Link::open("lab=start", "").document;
             before.set("faults", faults).unwrap();
             let mut after = before.clone();

@@ -18,18 +18,13 @@ fn split_time(text: &str) -> Option<(Span, Option<&str>)> {
 /// Parses the value of [`FOLLOW`].
 pub fn read_follow(text: &str) -> Option<Focus> {
     let (time, request) = split_time(text)?;
-    Some(Focus {
-        at: Instant(time.0),
-        request: request.map(str::parse).transpose().ok()?,
-    })
+    Some(Focus { at: Instant(time.0), request: request.map(str::parse).transpose().ok()? })
 }
 
 /// Formats the value of [`FOLLOW`].
 pub fn write_follow(focus: Focus) -> String {
     let time = Span(focus.at.0);
-    focus
-        .request
-        .map_or_else(|| time.to_string(), |request| format!("{time},{request}"))
+    focus.request.map_or_else(|| time.to_string(), |request| format!("{time},{request}"))
 }
 
 /// Parses the value of [`ACTED`] into seconds and the request.
@@ -42,10 +37,8 @@ pub fn read_acted(text: &str) -> Option<(f64, Option<Focus>)> {
 /// Formats the value of [`ACTED`].
 pub fn write_acted((seconds, drawn_request): (f64, Option<Focus>)) -> String {
     let time = Span::from_secs(seconds);
-    drawn_request.map_or_else(
-        || time.to_string(),
-        |focus| format!("{time},{}", write_follow(focus)),
-    )
+    drawn_request
+        .map_or_else(|| time.to_string(), |focus| format!("{time},{}", write_follow(focus)))
 }
 
 #[cfg(test)]
@@ -55,14 +48,7 @@ mod tests {
     #[test]
     fn values_round_trip_and_malformed_ones_are_rejected() {
         let at = Instant(3_400_000_001);
-        for focus in [
-            None,
-            Some(Focus::instant(at)),
-            Some(Focus {
-                at,
-                request: Some(7),
-            }),
-        ] {
+        for focus in [None, Some(Focus::instant(at)), Some(Focus { at, request: Some(7) })] {
             assert_eq!(read_acted(&write_acted((3.5, focus))), Some((3.5, focus)));
         }
         for text in ["", "soon", "1s,", "1s,2s,-1", "1s,2s,3,4"] {

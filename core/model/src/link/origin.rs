@@ -122,15 +122,11 @@ impl Link {
             Ok(engine) => format!(
                 "expected engine {ENGINE} or older, found engine {engine}: this link was made by a newer Netsplit; upgrade Netsplit, or remove the `e` parameter from the link to run it with possibly different results"
             ),
-            Err(_) => format!(
-                "expected an engine version such as {ENGINE}, found \"{}\"",
-                shorten(value)
-            ),
+            Err(_) => {
+                format!("expected an engine version such as {ENGINE}, found \"{}\"", shorten(value))
+            }
         };
-        self.problems.push(Issue {
-            path: "e".to_owned(),
-            problem,
-        });
+        self.problems.push(Issue { path: "e".to_owned(), problem });
     }
 }
 

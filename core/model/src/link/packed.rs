@@ -17,10 +17,7 @@ const DAMAGED_LINK: &str =
 
 /// Encodes a JSON value for use in a URL: compressed with DEFLATE, then encoded as base64url.
 pub fn pack(value: &Value) -> String {
-    BASE64.encode(miniz_oxide::deflate::compress_to_vec(
-        value.to_string().as_bytes(),
-        9,
-    ))
+    BASE64.encode(miniz_oxide::deflate::compress_to_vec(value.to_string().as_bytes(), 9))
 }
 
 /// Decodes the output of [`pack`].
@@ -28,9 +25,8 @@ pub fn pack(value: &Value) -> String {
 /// # Errors
 /// If the text is truncated or corrupt, or decompresses beyond the size limit.
 pub fn unpack(packed: &str) -> Result<Value, Issues> {
-    let bytes = BASE64
-        .decode(packed.trim_end_matches('='))
-        .map_err(|_| Issue::whole(DAMAGED_LINK))?;
+    let bytes =
+        BASE64.decode(packed.trim_end_matches('=')).map_err(|_| Issue::whole(DAMAGED_LINK))?;
     read_json(&inflate_bounded(&bytes).map_err(Issue::whole)?)
 }
 
@@ -85,11 +81,7 @@ mod tests {
 
     #[test]
     fn packing_round_trips_and_trailing_data_is_reported() {
-        for value in [
-            json!(null),
-            json!({ "a": "b".repeat(100_000) }),
-            json!([1, 2, 3]),
-        ] {
+        for value in [json!(null), json!({ "a": "b".repeat(100_000) }), json!([1, 2, 3])] {
             let packed = pack(&value);
             assert_eq!(unpack(&packed), Ok(value));
             let mut bytes = BASE64.decode(&packed).unwrap();

@@ -25,10 +25,7 @@ impl Link {
         if let Some(link) = self.prepared_for_encoding() {
             return link.stem();
         }
-        let lab_and_settings = self
-            .lab
-            .clone()
-            .and_then(|lab| Some((lab, self.override_pairs()?)));
+        let lab_and_settings = self.lab.clone().and_then(|lab| Some((lab, self.override_pairs()?)));
         let revision = self.revision().filter(|_| lab_and_settings.is_some());
         let (settings, fragment) = match lab_and_settings {
             Some((lab, mut settings)) => {
@@ -37,12 +34,7 @@ impl Link {
             }
             None => (Vec::new(), format!("#s1={}", pack(self.document.value()))),
         };
-        Stem {
-            settings,
-            view: self.view.clone(),
-            fragment,
-            revision,
-        }
+        Stem { settings, view: self.view.clone(), fragment, revision }
     }
 }
 
@@ -70,9 +62,8 @@ impl Stem {
         query.extend_pairs(view.iter().chain(&self.view));
         // These characters need no escape in a query, and links should be readable.
         let needless_escapes = [("%2F", "/"), ("%3A", ":"), ("%2C", ",")].iter();
-        let query = needless_escapes.fold(query.finish(), |query, (escaped, character)| {
-            query.replace(escaped, character)
-        });
+        let query = needless_escapes
+            .fold(query.finish(), |query, (escaped, character)| query.replace(escaped, character));
         format!("?{query}{}", self.fragment)
     }
 }

@@ -51,8 +51,7 @@ impl Link {
     /// Prepares a link whose `step` was applied for encoding. The result has only `step` if the scenario still matches the step, and otherwise every
     /// setting plus `in-step`.
     pub(super) fn prepared_for_encoding(&self) -> Option<Self> {
-        self.shown("step")
-            .filter(|_| Origin::of(&self.original).applies_step)?;
+        self.shown("step").filter(|_| Origin::of(&self.original).applies_step)?;
         let step_document = changed(&self.original, &linked_step(self)?.1.set).ok()?;
         let mut link = self.clone();
         Origin::of_mut(&mut link.original).applies_step = false;
@@ -106,10 +105,7 @@ mod tests {
             let lab = open_link(&format!("?lab={}", preset.id));
             for (number, step) in (1..).zip(&lab.document.scenario().unwrap().story.tries.0) {
                 let document = changed(&lab.original, &step.set).unwrap();
-                let explicit_link = Link {
-                    document,
-                    ..lab.clone()
-                };
+                let explicit_link = Link { document, ..lab.clone() };
                 for address in [lab.address(), explicit_link.address()] {
                     let link = open_link(&address.replacen('?', &format!("?step={number}&"), 1));
                     assert!(

@@ -124,28 +124,23 @@ impl Link {
         let are_known = requested_names
             .all(|name| known_names.iter().any(|control| control == name) || is_path(name));
         (!are_known).then(|| {
-            format!(
-                "a list of {} or parameter paths, or an empty value",
-                known_names.join(", ")
-            )
+            format!("a list of {} or parameter paths, or an empty value", known_names.join(", "))
         })
     }
 
     /// Validates a story step number. Steps count from 1, as on the page.
     fn validate_step(&self, number: &str) -> Option<String> {
         let step_count = self.document.scenario().ok()?.story.tries.0.len();
-        let is_known = number
-            .parse()
-            .is_ok_and(|number| (1..=step_count).contains(&number));
+        let is_known = number.parse().is_ok_and(|number| (1..=step_count).contains(&number));
         (!is_known).then(|| format!("the number of a suggested experiment, from 1 to {step_count}"))
     }
 
     fn validate_selection(&self, name: &str) -> Option<String> {
         let scenario = self.document.scenario().ok()?;
         let is_known = match (name.split_once("->"), name.split_once('/')) {
-            (Some((caller, callee)), _) => [caller, callee]
-                .iter()
-                .all(|node| scenario.nodes.contains_key(*node)),
+            (Some((caller, callee)), _) => {
+                [caller, callee].iter().all(|node| scenario.nodes.contains_key(*node))
+            }
             (None, Some((node, process))) => {
                 let number = process.strip_prefix('c').unwrap_or(process).parse();
                 scenario.nodes.get(node).is_some_and(|definition| {
@@ -168,10 +163,7 @@ impl Link {
         {
             let problem = format!("expected a time after `from` ({from}), found {to}");
             self.view.retain(|(name, _)| name != "to");
-            self.problems.push(Issue {
-                path: "to".to_owned(),
-                problem,
-            });
+            self.problems.push(Issue { path: "to".to_owned(), problem });
         }
     }
 }
@@ -206,25 +198,15 @@ mod tests {
             ("step=9", "a suggested experiment"),
             ("in-step=0", "a suggested experiment"),
             ("changed-from=colour", "valid settings"),
-            (
-                &format!("name-a={}", "a".repeat(41)),
-                "at most 40 characters",
-            ),
+            (&format!("name-a={}", "a".repeat(41)), "at most 40 characters"),
         ] {
             let link = Link::open(&format!("lab=start&{query}"), "");
             let [problem] = link.problems.as_slice() else {
                 panic!("{query}: {:?}", link.problems);
             };
-            assert!(
-                problem.problem.contains(expected_text),
-                "{query}: {problem}"
-            );
-            let (name, value) = query
-                .rsplit_once('&')
-                .unwrap_or(("", query))
-                .1
-                .split_once('=')
-                .unwrap();
+            assert!(problem.problem.contains(expected_text), "{query}: {problem}");
+            let (name, value) =
+                query.rsplit_once('&').unwrap_or(("", query)).1.split_once('=').unwrap();
             assert!(!link.view.contains(&(name.to_owned(), value.to_owned())));
         }
     }

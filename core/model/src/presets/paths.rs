@@ -24,29 +24,17 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
             "bulkhead",
         ],
         challenges: &[
-            (
-                "challenge-slow-dependency",
-                "Recover from a slow dependency",
-            ),
+            ("challenge-slow-dependency", "Recover from a slow dependency"),
             ("challenge-retry-storm", "Stop a retry storm"),
             ("challenge-black-friday", "Survive Black Friday"),
         ],
     },
     LearningPath {
         title: "Replication",
-        labs: &[
-            "leader-follower",
-            "quorum",
-            "cap",
-            "multi-leader",
-            "vector-clocks",
-        ],
+        labs: &["leader-follower", "quorum", "cap", "multi-leader", "vector-clocks"],
         challenges: &[
             ("challenge-lost-writes", "Fail over without losing writes"),
-            (
-                "challenge-fresh-reads",
-                "Read fresh data with two replicas down",
-            ),
+            ("challenge-fresh-reads", "Read fresh data with two replicas down"),
             ("challenge-read-heavy", "Scale reads and keep every write"),
         ],
     },
@@ -61,10 +49,7 @@ pub const LEARNING_PATHS: [LearningPath; 4] = [
         ],
         challenges: &[
             ("challenge-majority", "Keep a majority"),
-            (
-                "challenge-stale-leader",
-                "Stop stale reads from an old leader",
-            ),
+            ("challenge-stale-leader", "Stop stale reads from an old leader"),
             ("challenge-region-outage", "Survive a region outage"),
         ],
     },

@@ -8,17 +8,11 @@ use super::Listed;
 
 /// Common user questions, each paired with the id of the lab (built-in example scenario) that answers it.
 pub const QUESTIONS: [(&str, &str); 12] = [
-    (
-        "Should I retry three times or use a retry budget?",
-        "metastable-retry",
-    ),
+    ("Should I retry three times or use a retry budget?", "metastable-retry"),
     ("What does one slow server do to my p99?", "hedged-requests"),
     ("Do quorums give strong consistency?", "quorum"),
     ("What do I lose in a failover?", "leader-follower"),
-    (
-        "Can a network partition cause split brain?",
-        "raft-partition",
-    ),
+    ("Can a network partition cause split brain?", "raft-partition"),
     ("What if a cached key expires?", "cache-stampede"),
     ("Synchronous calls or events?", "sync-or-events"),
     ("A saga, or two-phase commit?", "two-phase-commit"),
@@ -86,11 +80,7 @@ fn significant_words(text: &str) -> Vec<&str> {
     let tokens: Vec<&str> = tokenize(text).filter(|word| !word.is_empty()).collect();
     let mut significant = tokens.clone();
     significant.retain(|word| !STOP_WORDS.contains(&format!(" {word} ")));
-    if significant.is_empty() {
-        tokens
-    } else {
-        significant
-    }
+    if significant.is_empty() { tokens } else { significant }
 }
 
 fn tokenize(text: &str) -> impl Iterator<Item = &str> {
@@ -107,22 +97,12 @@ fn best_matches<'a>(
 ) -> Vec<&'a Listed> {
     let scored = labs.iter().enumerate().map(|(index, lab)| {
         let keywords = keywords.get(index).map_or(&[][..], Vec::as_slice);
-        let word_scores = query
-            .iter()
-            .map(|word| lab_score(lab, keywords, word, scorer));
+        let word_scores = query.iter().map(|word| lab_score(lab, keywords, word, scorer));
         let scores: Vec<u32> = word_scores.filter(|score| *score > 0).collect();
-        (
-            scores.len(),
-            scores.iter().sum::<u32>() + phrase_score(lab, keywords, phrase),
-            lab,
-        )
+        (scores.len(), scores.iter().sum::<u32>() + phrase_score(lab, keywords, phrase), lab)
     });
     let mut scored: Vec<_> = scored.collect();
-    let max_matched = scored
-        .iter()
-        .map(|&(match_count, _, _)| match_count)
-        .max()
-        .unwrap_or(0);
+    let max_matched = scored.iter().map(|&(match_count, _, _)| match_count).max().unwrap_or(0);
     scored.retain(|&(match_count, _, _)| max_matched > 0 && match_count == max_matched);
     sort::by_key(&mut scored, |&(_, score, _)| Reverse(score));
     scored.into_iter().map(|(_, _, lab)| lab).collect()
@@ -137,10 +117,7 @@ fn stemmed_phrase(text: &str) -> String {
 
 /// The score of the whole query as a phrase. It outweighs the same words scattered over a lab's text.
 fn phrase_score(lab: &Listed, keywords: &[String], query: &str) -> u32 {
-    let keywords: Vec<_> = keywords
-        .iter()
-        .map(|keyword| stemmed_phrase(keyword))
-        .collect();
+    let keywords: Vec<_> = keywords.iter().map(|keyword| stemmed_phrase(keyword)).collect();
     let title = stemmed_phrase(&lab.title);
     let matches = [
         (2000, stemmed_phrase(&lab.id) == query),
@@ -150,10 +127,7 @@ fn phrase_score(lab: &Listed, keywords: &[String], query: &str) -> u32 {
         (300, keywords.iter().any(|keyword| keyword.contains(query))),
         (100, stemmed_phrase(&lab.claim).contains(query)),
     ];
-    matches
-        .iter()
-        .map(|(score, is_found)| score * u32::from(*is_found))
-        .sum()
+    matches.iter().map(|(score, is_found)| score * u32::from(*is_found)).sum()
 }
 
 /// Scores one query word against a lab. A match in the title counts more than a match in a metric name.
@@ -184,10 +158,7 @@ fn match_score(query: &str, word: &str) -> u32 {
         EXACT_SCORE
     } else if word.starts_with(stem) {
         PREFIX_SCORE
-    } else if SYNONYMS
-        .iter()
-        .any(|group| has_prefix(group, stem) && has_whole_word(group, word))
-    {
+    } else if SYNONYMS.iter().any(|group| has_prefix(group, stem) && has_whole_word(group, word)) {
         SYNONYM_SCORE
     } else {
         0
@@ -213,11 +184,7 @@ fn stem(word: &str) -> &str {
 
 /// Scores a word that differs from the query word by a typo.
 fn typo_score(query: &str, word: &str) -> u32 {
-    let max_typos = if query.len() < 4 {
-        0
-    } else {
-        1 + query.len() / 9
-    };
+    let max_typos = if query.len() < 4 { 0 } else { 1 + query.len() / 9 };
     let is_similar = word.len().abs_diff(query.len()) <= max_typos
         && strsim::osa_distance(word, query) <= max_typos;
     if is_similar { TYPO_SCORE } else { 0 }

@@ -85,10 +85,7 @@ fn a_broker_crash_loses_events_that_are_only_in_memory() {
         .map(|storage| run_checked(&broker_scenario(&json!({}), storage, &faults)));
     assert!(metric_value(&memory, "events_lost") > 50.0);
     assert!(verdict_passed(&disk, "no-event-lost"));
-    assert!(
-        metric_value(&disk, "events_twice") > 0.0,
-        "the events in flight"
-    );
+    assert!(metric_value(&disk, "events_twice") > 0.0, "the events in flight");
     assert!(metric_value(&disk, "backlog") > 50.0);
 }
 
@@ -109,16 +106,10 @@ fn a_broker_crash_loses_committed_but_undelivered_events() {
 #[test]
 fn a_lost_acknowledgement_causes_a_redelivery() {
     let loss = json!([{ "fault": "loss", "at": "5s", "lasts": "5s", "from": ["worker"], "to": ["events"], "share": "20%" }]);
-    let mut document = broker_scenario(
-        &json!({ "delivery": "queue", "parallel": 1000 }),
-        "disk",
-        &loss,
-    );
+    let mut document =
+        broker_scenario(&json!({ "delivery": "queue", "parallel": 1000 }), "disk", &loss);
     document
-        .set(
-            "network.links",
-            json!({ "events->worker": { "transport": "datagram" } }),
-        )
+        .set("network.links", json!({ "events->worker": { "transport": "datagram" } }))
         .unwrap();
     let run = run_checked(&document);
     assert!(verdict_passed(&run, "no-event-lost"));
@@ -132,9 +123,7 @@ fn a_lost_acknowledgement_causes_a_redelivery() {
 fn a_poison_message_is_dead_lettered() {
     let mut document = broker_scenario(&json!({ "deliveries": 3 }), "disk", &json!([]));
     let failing_handler = json!([{ "fail": { "400": "2%" } }, { "work": "1ms" }]);
-    document
-        .set("nodes.worker.handlers.jobs", failing_handler)
-        .unwrap();
+    document.set("nodes.worker.handlers.jobs", failing_handler).unwrap();
     let run = run_checked(&document);
     assert!(verdict_passed(&run, "no-event-lost"));
     let dead_letters = metric_value(&run, "dead_letters");
@@ -143,33 +132,18 @@ fn a_poison_message_is_dead_lettered() {
 
 #[test]
 fn a_queue_may_reorder_events() {
-    let run = run_checked(&broker_scenario(
-        &json!({ "delivery": "queue" }),
-        "disk",
-        &json!([]),
-    ));
+    let run = run_checked(&broker_scenario(&json!({ "delivery": "queue" }), "disk", &json!([])));
     assert!(!verdict_passed(&run, "events-in-order"));
 }
 
 #[test]
 fn events_reach_every_subscriber_including_the_publisher() {
     let mut document = broker_scenario(&json!({ "to": ["worker", "shop"] }), "disk", &json!([]));
-    document
-        .set("nodes.shop.handlers.jobs", json!([{ "work": "1ms" }]))
-        .unwrap();
+    document.set("nodes.shop.handlers.jobs", json!([{ "work": "1ms" }])).unwrap();
     let run = run_checked(&document);
     assert!(verdict_passed(&run, "no-event-lost"));
-    let chart = run
-        .summary
-        .charts
-        .iter()
-        .find(|chart| chart.id == "backlog");
-    let lines: Vec<_> = chart
-        .unwrap()
-        .lines
-        .iter()
-        .map(|line| &*line.name)
-        .collect();
+    let chart = run.summary.charts.iter().find(|chart| chart.id == "backlog");
+    let lines: Vec<_> = chart.unwrap().lines.iter().map(|line| &*line.name).collect();
     assert_eq!(lines, ["all", "shop", "worker"]);
 }
 
@@ -203,10 +177,7 @@ fn events_expire_while_their_subscriber_is_down() {
     let count_lost = |retention: &str| {
         let topic = json!({ "delivery": "queue", "parallel": 100, "retention": retention });
         let run = run_checked(&broker_scenario(&topic, "disk", &crash_fault("worker")));
-        assert_eq!(
-            verdict_passed(&run, "no-event-lost"),
-            metric_value(&run, "events_lost") == 0.0
-        );
+        assert_eq!(verdict_passed(&run, "no-event-lost"), metric_value(&run, "events_lost") == 0.0);
         metric_value(&run, "events_lost")
     };
     // Retention keeps the last 500 ms of the 2 s outage, minus events whose delivery fails again.
@@ -221,11 +192,7 @@ fn a_restarted_broker_drops_expired_events() {
         { "fault": "crash", "at": "7s", "lasts": "5s", "target": "worker" },
         { "fault": "crash", "at": "8s", "lasts": "3s", "target": "events" }
     ]);
-    let run = run_checked(&broker_scenario(
-        &json!({ "retention": "2s" }),
-        "disk",
-        &faults,
-    ));
+    let run = run_checked(&broker_scenario(&json!({ "retention": "2s" }), "disk", &faults));
     // The lost events were published in the second between the worker's crash and the broker's crash.
     let lost_events = metric_value(&run, "events_lost");
     assert!((170.0..230.0).contains(&lost_events), "{lost_events}");
@@ -237,14 +204,8 @@ fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
     let count_duplicates = |storage: &str, idempotent: bool| {
         let mut document = broker_scenario(&json!({}), storage, &loss);
         for (path, value) in [
-            (
-                "network.links",
-                json!({ "shop->events": { "transport": "datagram" } }),
-            ),
-            (
-                "calls.shop->events",
-                json!({ "timeout": "100ms", "retry": { "attempts": 10 } }),
-            ),
+            ("network.links", json!({ "shop->events": { "transport": "datagram" } })),
+            ("calls.shop->events", json!({ "timeout": "100ms", "retry": { "attempts": 10 } })),
             ("nodes.events.idempotent", json!(idempotent)),
         ] {
             document.set(path, value).unwrap();
@@ -256,10 +217,7 @@ fn a_retried_publish_is_duplicated_unless_the_broker_is_idempotent() {
     for storage in ["disk", "memory"] {
         // A fifth of the 1,000 events are published again.
         let duplicates = count_duplicates(storage, false);
-        assert!(
-            (150.0..250.0).contains(&duplicates),
-            "{storage}: {duplicates}"
-        );
+        assert!((150.0..250.0).contains(&duplicates), "{storage}: {duplicates}");
         assert_eq!(count_duplicates(storage, true), 0.0, "{storage}");
     }
 }
@@ -272,10 +230,9 @@ fn log_cleanup_keeps_unacknowledged_events() {
         "disk",
         &crash_fault("events"),
     );
-    for (path, value) in [
-        ("workload.users.rate", json!("1500/s")),
-        ("nodes.worker.concurrency", json!(100)),
-    ] {
+    for (path, value) in
+        [("workload.users.rate", json!("1500/s")), ("nodes.worker.concurrency", json!(100))]
+    {
         document.set(path, value).unwrap();
     }
     let run = run_checked(&document);
@@ -292,21 +249,9 @@ fn invalid_topics_are_rejected() {
         runner::run(&document, 1).unwrap_err().to_string()
     };
     for (path, value, message) in [
-        (
-            "nodes.events.topics.jobs.to",
-            json!([]),
-            "expected at least one subscriber",
-        ),
-        (
-            "nodes.events.topics.jobs.to",
-            json!(["users"]),
-            "expected a service (shop, worker)",
-        ),
-        (
-            "nodes.events.topics.jobs.to",
-            json!(["worker", "worker"]),
-            "each subscriber once",
-        ),
+        ("nodes.events.topics.jobs.to", json!([]), "expected at least one subscriber"),
+        ("nodes.events.topics.jobs.to", json!(["users"]), "expected a service (shop, worker)"),
+        ("nodes.events.topics.jobs.to", json!(["worker", "worker"]), "each subscriber once"),
         ("nodes.events.topics", json!({}), "in total, found 0"),
         (
             "nodes.events.topics.any",
@@ -323,21 +268,13 @@ fn invalid_topics_are_rejected() {
             json!([{ "publish": "jobs", "to": "worker" }]),
             "the broker that hosts this topic",
         ),
-        (
-            "nodes.shop.handlers.any",
-            json!([{ "call": "events" }]),
-            "a broker only accepts events",
-        ),
+        ("nodes.shop.handlers.any", json!([{ "call": "events" }]), "a broker only accepts events"),
         (
             "nodes.worker.handlers.news",
             json!([]),
             "handler name \"news\"; expected one of read, write, any, jobs",
         ),
-        (
-            "requests",
-            json!({ "jobs": {} }),
-            "found the name of a request type",
-        ),
+        ("requests", json!({ "jobs": {} }), "found the name of a request type"),
     ] {
         let error = error_for(path, value);
         assert!(error.contains(message), "{path}: {error}");

@@ -25,11 +25,7 @@ fn run_scenario(cache: &Value, handler: &Value, faults: &Value, mix: &Value) -> 
     let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     for verdict in &run.summary.verdicts {
         let must_pass = verdict.id != "nothing-lost";
-        assert!(
-            !must_pass || verdict.holds == Holds::Yes,
-            "{}",
-            verdict.says
-        );
+        assert!(!must_pass || verdict.holds == Holds::Yes, "{}", verdict.says);
     }
     run
 }
@@ -50,17 +46,9 @@ fn read_only_mix() -> Value {
 #[test]
 fn cache_aside_serves_repeated_reads_without_the_store() {
     let cache = json!({ "kind": "cache" });
-    let run = run_scenario(
-        &cache,
-        &cache_aside_handler("invalidate"),
-        &json!([]),
-        &read_only_mix(),
-    );
-    assert!(
-        (10..=30).contains(&store_call_count(&run)),
-        "{}",
-        store_call_count(&run)
-    );
+    let run =
+        run_scenario(&cache, &cache_aside_handler("invalidate"), &json!([]), &read_only_mix());
+    assert!((10..=30).contains(&store_call_count(&run)), "{}", store_call_count(&run));
     assert_eq!(metric_value(&run, "hit_ratio"), 1.0);
     assert!(metric_value(&run, "p50") < 0.006);
 }
@@ -68,18 +56,10 @@ fn cache_aside_serves_repeated_reads_without_the_store() {
 #[test]
 fn an_expired_entry_is_reloaded() {
     let cache = json!({ "kind": "cache", "ttl": "1s" });
-    let run = run_scenario(
-        &cache,
-        &cache_aside_handler("invalidate"),
-        &json!([]),
-        &read_only_mix(),
-    );
+    let run =
+        run_scenario(&cache, &cache_aside_handler("invalidate"), &json!([]), &read_only_mix());
     // Each of the ten keys is reloaded about once per second.
-    assert!(
-        (180..=280).contains(&store_call_count(&run)),
-        "{}",
-        store_call_count(&run)
-    );
+    assert!((180..=280).contains(&store_call_count(&run)), "{}", store_call_count(&run));
 }
 
 #[test]
@@ -92,10 +72,7 @@ fn a_cache_without_invalidation_serves_stale_reads() {
     };
     let [invalidated, updated, never_invalidated] =
         ["invalidate", "update", "nothing"].map(stale_ratio);
-    assert!(
-        invalidated < 0.03 && updated < 0.03,
-        "{invalidated} {updated}"
-    );
+    assert!(invalidated < 0.03 && updated < 0.03, "{invalidated} {updated}");
     assert!(never_invalidated > 0.9, "{never_invalidated}");
 }
 
@@ -106,23 +83,10 @@ fn a_crash_and_a_flush_leave_a_cold_cache() {
         { "fault": "flush", "at": "5s", "target": "cache" },
         { "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }
     ]);
-    let run = run_scenario(
-        &cache,
-        &cache_aside_handler("invalidate"),
-        &faults,
-        &read_only_mix(),
-    );
-    assert_eq!(
-        metric_value(&run, "availability"),
-        1.0,
-        "the store answers meanwhile"
-    );
+    let run = run_scenario(&cache, &cache_aside_handler("invalidate"), &faults, &read_only_mix());
+    assert_eq!(metric_value(&run, "availability"), 1.0, "the store answers meanwhile");
     // Each of the ten keys is loaded three times, and every read misses for one second.
-    assert!(
-        (200..=320).contains(&store_call_count(&run)),
-        "{}",
-        store_call_count(&run)
-    );
+    assert!((200..=320).contains(&store_call_count(&run)), "{}", store_call_count(&run));
 }
 
 #[test]
@@ -149,12 +113,7 @@ fn a_waiter_loads_the_key_itself_when_a_coalesced_load_fails() {
     let faults =
         json!([{ "fault": "errors", "at": "5s", "lasts": "3s", "target": "db", "share": "100%" }]);
     let hot_key_mix = json!({ "reads": "100%", "keys": 1 });
-    let run = run_scenario(
-        &cache,
-        &cache_aside_handler("invalidate"),
-        &faults,
-        &hot_key_mix,
-    );
+    let run = run_scenario(&cache, &cache_aside_handler("invalidate"), &faults, &hot_key_mix);
     let availability = metric_value(&run, "availability");
     assert!((0.95..0.995).contains(&availability), "{availability}");
 }
@@ -180,10 +139,8 @@ fn an_inline_cache_reads_and_writes_its_store() {
 #[test]
 fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
     let crash = json!([{ "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }]);
-    let (write_through, write_behind) = (
-        run_inline_cache("through", &crash),
-        run_inline_cache("behind", &crash),
-    );
+    let (write_through, write_behind) =
+        (run_inline_cache("through", &crash), run_inline_cache("behind", &crash));
     assert!(store_call_count(&write_behind) < store_call_count(&write_through));
     assert!(metric_value(&write_behind, "mean") < metric_value(&write_through, "mean"));
     assert_eq!(
@@ -195,15 +152,9 @@ fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
     assert!((20.0..=60.0).contains(&lost_writes), "{lost_writes}");
     assert!(write_through.summary.metric("writes_lost").is_none());
     let mut verdicts = write_behind.summary.verdicts.iter();
-    let verdict = verdicts
-        .find(|verdict| verdict.id == "nothing-lost")
-        .unwrap();
+    let verdict = verdicts.find(|verdict| verdict.id == "nothing-lost").unwrap();
     assert_eq!(verdict.holds, Holds::No);
-    assert!(
-        verdict.says.contains("was lost at 10.000 s"),
-        "{}",
-        verdict.says
-    );
+    assert!(verdict.says.contains("was lost at 10.000 s"), "{}", verdict.says);
 }
 
 #[test]
@@ -231,15 +182,9 @@ fn a_cache_or_store_of_the_wrong_node_kind_is_rejected() {
         "{message}"
     );
     let message = error_for(nodes("cache", "db"), json!([]));
-    assert!(
-        message.contains("without a backing `store`, found cache"),
-        "{message}"
-    );
+    assert!(message.contains("without a backing `store`, found cache"), "{message}");
     let message = error_for(nodes("aside", "app"), json!([]));
-    assert!(
-        message.contains("expected a store, found app (kind service)"),
-        "{message}"
-    );
+    assert!(message.contains("expected a store, found app (kind service)"), "{message}");
     let flush = json!([{ "fault": "flush", "at": "1s", "target": "db" }]);
     let message = error_for(nodes("aside", "db"), flush);
     assert!(message.contains("expected a cache, found db"), "{message}");

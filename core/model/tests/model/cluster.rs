@@ -33,11 +33,8 @@ fn the_next_member_leads_once_a_crash_is_detected() {
         for scope in ["process", "host"] {
             let crash =
                 json!([{ "fault": "crash", "at": "10s", "target": "cluster/1", "scope": scope }]);
-            let run = run(
-                &cluster_scenario(&json!({ "by": detector }), &[("faults", crash)]),
-                1,
-            )
-            .unwrap();
+            let run = run(&cluster_scenario(&json!({ "by": detector }), &[("faults", crash)]), 1)
+                .unwrap();
             let detection = metric_value(&run, "detection");
             assert!((0.5..6.0).contains(&detection), "{detector}: {detection}");
             assert!(metric_value(&run, "all_know") >= detection);
@@ -60,11 +57,8 @@ fn a_long_pause_causes_a_false_positive_and_split_brain() {
     for detector in DETECTORS {
         for (duration, expects_alarm) in [("300ms", false), ("12s", true)] {
             let pause = json!([{ "fault": "pause", "at": "10s", "lasts": duration, "target": "cluster/1" }]);
-            let run = run(
-                &cluster_scenario(&json!({ "by": detector }), &[("faults", pause)]),
-                1,
-            )
-            .unwrap();
+            let run = run(&cluster_scenario(&json!({ "by": detector }), &[("faults", pause)]), 1)
+                .unwrap();
             assert_eq!(
                 metric_value(&run, "false_alarms") > 0.0,
                 expects_alarm,
@@ -85,23 +79,15 @@ fn a_longer_timeout_trades_false_positives_for_detection_time() {
     let fault =
         |kind| json!([{ "fault": kind, "at": "10s", "lasts": "6s", "target": "cluster/2" }]);
     let measure = |kind, grace: &str, id| {
-        let changes = [
-            ("faults", fault(kind)),
-            ("nodes.cluster.grace", json!(grace)),
-        ];
+        let changes = [("faults", fault(kind)), ("nodes.cluster.grace", json!(grace))];
         let run = run(&cluster_scenario(&json!({ "by": "timeout" }), &changes), 1).unwrap();
         metric_value(&run, id)
     };
     assert_eq!(measure("pause", "0s", "false_alarms"), 1.0);
     assert_eq!(measure("pause", "5s", "false_alarms"), 0.0);
-    let (without_grace, with_grace) = (
-        measure("crash", "0s", "detection"),
-        measure("crash", "2s", "detection"),
-    );
-    assert!(
-        (with_grace - without_grace - 2.0).abs() < 0.01,
-        "{without_grace} {with_grace}"
-    );
+    let (without_grace, with_grace) =
+        (measure("crash", "0s", "detection"), measure("crash", "2s", "detection"));
+    assert!((with_grace - without_grace - 2.0).abs() < 0.01, "{without_grace} {with_grace}");
 }
 
 /// Heartbeats and probes go to every peer; a SWIM member sends the same number of messages in a group of any size.
@@ -112,20 +98,11 @@ fn only_swim_overhead_is_independent_of_cluster_size() {
         let run = run(&cluster_scenario(&json!({ "by": detector }), &changes), 1).unwrap();
         metric_value(&run, "member_messages")
     };
-    for (detector, small_group_rate, large_group_rate) in [
-        ("timeout", 5.0, 19.0),
-        ("phi", 5.0, 19.0),
-        ("probe", 10.0, 38.0),
-        ("swim", 2.0, 2.0),
-    ] {
-        assert!(
-            (message_rate(detector, 6) - small_group_rate).abs() < 0.5,
-            "{detector}"
-        );
-        assert!(
-            (message_rate(detector, 20) - large_group_rate).abs() < 1.0,
-            "{detector}"
-        );
+    for (detector, small_group_rate, large_group_rate) in
+        [("timeout", 5.0, 19.0), ("phi", 5.0, 19.0), ("probe", 10.0, 38.0), ("swim", 2.0, 2.0)]
+    {
+        assert!((message_rate(detector, 6) - small_group_rate).abs() < 0.5, "{detector}");
+        assert!((message_rate(detector, 20) - large_group_rate).abs() < 1.0, "{detector}");
     }
 }
 
@@ -136,11 +113,8 @@ fn detector_settings_can_change_during_a_run() {
             { "fault": "set", "at": "5s", "path": "nodes.cluster.grace", "value": "20s" },
             { "fault": "pause", "at": "10s", "lasts": "10s", "target": "cluster/2" }
         ]);
-        let run = run(
-            &cluster_scenario(&json!({ "by": detector }), &[("faults", faults)]),
-            1,
-        )
-        .unwrap();
+        let run =
+            run(&cluster_scenario(&json!({ "by": detector }), &[("faults", faults)]), 1).unwrap();
         assert_eq!(metric_value(&run, "false_alarms"), 0.0, "{detector}");
     }
 }

@@ -27,19 +27,9 @@ fn bank_scenario(changes: &[(&str, Value)]) -> Document {
             { "write": { account: format!("{account} + 100"), wallet: format!("{wallet} - 100") } }
         ])
     };
-    let request_types = [
-        "ann-deposits",
-        "ann-withdraws",
-        "bob-deposits",
-        "bob-withdraws",
-    ];
+    let request_types = ["ann-deposits", "ann-withdraws", "bob-deposits", "bob-withdraws"];
     let handlers: Value = request_types
-        .map(|kind| {
-            (
-                kind.to_owned(),
-                json!([{ "transaction": kind, "at": "bank" }]),
-            )
-        })
+        .map(|kind| (kind.to_owned(), json!([{ "transaction": kind, "at": "bank" }])))
         .into_iter()
         .collect();
     let requests: Value = request_types
@@ -83,24 +73,9 @@ fn verdict_and_message(run: &Run, id: &str) -> (Holds, String) {
 fn each_isolation_level_keeps_its_guarantees() {
     for (isolation, serializable, anomaly, broken_invariant) in [
         ("read-committed", Holds::No, "a lost update", ""),
-        (
-            "snapshot",
-            Holds::No,
-            "write skew",
-            "checking + savings >= 0",
-        ),
-        (
-            "serializable",
-            Holds::Yes,
-            "equivalent to a serial execution",
-            "",
-        ),
-        (
-            "serializable-snapshot",
-            Holds::Yes,
-            "equivalent to a serial execution",
-            "",
-        ),
+        ("snapshot", Holds::No, "write skew", "checking + savings >= 0"),
+        ("serializable", Holds::Yes, "equivalent to a serial execution", ""),
+        ("serializable-snapshot", Holds::Yes, "equivalent to a serial execution", ""),
     ] {
         let changes = [("nodes.bank.isolation", json!(isolation))];
         let run = run(&bank_scenario(&changes), 1).unwrap();
@@ -110,10 +85,7 @@ fn each_isolation_level_keeps_its_guarantees() {
         let (holds, message) = verdict_and_message(&run, "rules-hold");
         assert_eq!(holds, serializable, "{isolation}: {message}");
         assert!(message.contains(broken_invariant), "{isolation}: {message}");
-        assert_eq!(
-            metric_value(&run, "anomalies") > 0.0,
-            serializable == Holds::No
-        );
+        assert_eq!(metric_value(&run, "anomalies") > 0.0, serializable == Holds::No);
         assert_eq!(verdict_and_message(&run, "conservation").0, Holds::Yes);
         assert!(run.ended(Outcome::Declined) > 100, "{isolation}");
     }
@@ -220,9 +192,7 @@ fn unknown_database_references_are_rejected_with_their_path() {
 /// Each case is a path, a value, an error path suffix and a message. Asserts that setting the value produces that error.
 fn assert_rejected(cases: &[(String, Value, &str, &str)]) {
     for (path, value, path_suffix, message) in cases {
-        let issues = plan(&bank_scenario(&[(path, value.clone())]))
-            .map(drop)
-            .unwrap_err();
+        let issues = plan(&bank_scenario(&[(path, value.clone())])).map(drop).unwrap_err();
         let is_reported = issues
             .0
             .iter()

@@ -107,10 +107,7 @@ fn random_interleavings_show_the_anomalies_that_each_level_allows() {
     use Anomaly::{AntiDependencyCycle, LostUpdate, ReadSkew, WriteSkew};
     let (no_anomalies, skews): (&[_], &[_]) = (&[], &[WriteSkew, AntiDependencyCycle]);
     for (isolation, allowed) in [
-        (
-            Isolation::ReadCommitted,
-            &[LostUpdate, ReadSkew, WriteSkew, AntiDependencyCycle][..],
-        ),
+        (Isolation::ReadCommitted, &[LostUpdate, ReadSkew, WriteSkew, AntiDependencyCycle][..]),
         (Isolation::Snapshot, skews),
         (Isolation::Serializable, no_anomalies),
         (Isolation::SerializableSnapshot, no_anomalies),
@@ -120,16 +117,11 @@ fn random_interleavings_show_the_anomalies_that_each_level_allows() {
             let ended_transactions = run_interleaved(isolation, &mut rng);
             if let Some(finding) = isolation::check(&history(&ended_transactions)).finding {
                 let anomaly = finding.anomaly;
-                assert!(
-                    allowed.contains(&anomaly),
-                    "{isolation:?}: {ended_transactions:?}"
-                );
+                assert!(allowed.contains(&anomaly), "{isolation:?}: {ended_transactions:?}");
                 seen_anomalies.push(anomaly);
             }
         }
-        let missing = allowed
-            .iter()
-            .filter(|anomaly| !seen_anomalies.contains(anomaly));
+        let missing = allowed.iter().filter(|anomaly| !seen_anomalies.contains(anomaly));
         assert_eq!(missing.count(), 0, "{isolation:?}: {seen_anomalies:?}");
     }
 }

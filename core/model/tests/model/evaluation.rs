@@ -25,11 +25,7 @@ fn general_metrics_are_listed_first() {
     let general_ids = ["availability", "goodput", "p50", "p99", "amplification"];
     assert_eq!(ids[..general_ids.len()], general_ids);
     let other_metrics = metrics().skip_while(|metric| metric.shown == Shown::First);
-    assert!(
-        other_metrics
-            .into_iter()
-            .all(|metric| metric.shown == Shown::Later)
-    );
+    assert!(other_metrics.into_iter().all(|metric| metric.shown == Shown::Later));
 }
 
 #[test]
@@ -41,11 +37,7 @@ fn the_chart_line_of_every_metric_exists() {
             let Some((chart, line)) = &metric.line else {
                 continue;
             };
-            let chart = run
-                .summary
-                .charts
-                .iter()
-                .find(|candidate| candidate.id == *chart);
+            let chart = run.summary.charts.iter().find(|candidate| candidate.id == *chart);
             let lines = chart.map(|chart| chart.lines.iter().map(|line| &line.name));
             let has_line = lines.is_some_and(|mut lines| lines.any(|name| name == line));
             assert!(has_line, "{}: {} of {}", preset.id, line, metric.id);
@@ -79,16 +71,10 @@ fn only_applicable_verdicts_are_checked() {
         "web": { "kind": "service", "handlers": { "any": [{ "work": "1ms" }] } }
     });
     let universal_ids = ["conservation", "littles-law"];
-    assert_eq!(
-        verdict_ids(&service_nodes, &json!({}), "web"),
-        universal_ids
-    );
+    assert_eq!(verdict_ids(&service_nodes, &json!({}), "web"), universal_ids);
     let with_breaker = json!({ "users->web": { "breaker": { "failures": 2 } } });
     let checked_ids = verdict_ids(&service_nodes, &with_breaker, "web");
-    assert_eq!(
-        checked_ids,
-        [&["breaker-legal"][..], &universal_ids].concat()
-    );
+    assert_eq!(checked_ids, [&["breaker-legal"][..], &universal_ids].concat());
     let store_nodes = json!({
         "users": { "kind": "client" },
         "db": { "kind": "store", "replication": { "mode": "raft", "replicas": 3 } }

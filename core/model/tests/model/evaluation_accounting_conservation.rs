@@ -10,11 +10,7 @@ use netsplit_engine::recording::{ClientRequest, Recording};
 fn recording(completion_counts: &[u8], in_flight: u64) -> Recording {
     let client_request = |completions: &u8| ClientRequest {
         arrived: Instant(1),
-        completed: if *completions > 0 {
-            Instant(2)
-        } else {
-            Instant::NEVER
-        },
+        completed: if *completions > 0 { Instant(2) } else { Instant::NEVER },
         client: 0,
         user: 0,
         kind: Verb::Read,

@@ -38,24 +38,9 @@ fn an_ambiguous_call_has_an_unknown_outcome() {
     for (kind, outcome, attempts, expected) in [
         (Write, Some(Outcome::Success), 1, Completion::Done),
         (CompareAndSet, Some(Outcome::Success), 3, Completion::Done),
-        (
-            Read,
-            Some(Outcome::Success),
-            2,
-            Completion::Returned(value(5)),
-        ),
-        (
-            CompareAndSet,
-            Some(Outcome::Conflict),
-            1,
-            Completion::Mismatch,
-        ),
-        (
-            CompareAndSet,
-            Some(Outcome::Conflict),
-            2,
-            Completion::Unknown,
-        ),
+        (Read, Some(Outcome::Success), 2, Completion::Returned(value(5))),
+        (CompareAndSet, Some(Outcome::Conflict), 1, Completion::Mismatch),
+        (CompareAndSet, Some(Outcome::Conflict), 2, Completion::Unknown),
         (Read, Some(Outcome::Unavailable), 2, Completion::Failed),
         (Write, Some(Outcome::Unavailable), 1, Completion::Unknown),
         (Write, Some(Outcome::Rejected), 1, Completion::Failed),
@@ -70,11 +55,7 @@ fn an_ambiguous_call_has_an_unknown_outcome() {
 
 #[test]
 fn a_history_has_the_keys_in_order_and_each_call_with_its_time() {
-    let other_key = StoreCall {
-        key: 1,
-        expected: 4,
-        ..store_call(CompareAndSet, None, 1)
-    };
+    let other_key = StoreCall { key: 1, expected: 4, ..store_call(CompareAndSet, None, 1) };
     let calls = [store_call(Read, Some(Outcome::Success), 1), other_key];
     let history = for_checker(&calls, 0..);
     assert_eq!(history.keys, [Value::Int(1), Value::Int(3)]);
@@ -112,11 +93,8 @@ fn two_store_plan() -> Plan {
 #[test]
 fn the_non_linearizable_store_is_reported_among_several() {
     let plan = two_store_plan();
-    let read = |store, value| StoreCall {
-        store,
-        value,
-        ..store_call(Read, Some(Outcome::Success), 1)
-    };
+    let read =
+        |store, value| StoreCall { store, value, ..store_call(Read, Some(Outcome::Success), 1) };
     for (faulty_store, processes) in [(0, [0, 1, 2]), (1, [3, 4, 5])] {
         let recording = Recording {
             store_calls: vec![read(faulty_store, 5), read(1 - faulty_store, 0)],
@@ -127,10 +105,7 @@ fn the_non_linearizable_store_is_reported_among_several() {
         let label = ["left: ", "right: "][usize::from(faulty_store)];
         assert!(verdict.says.starts_with(label), "{}", verdict.says);
         let evidence = verdict.evidence.expect("what is wrong is shown");
-        assert_eq!(
-            (evidence.requests, evidence.processes),
-            (vec![7], processes.to_vec())
-        );
+        assert_eq!((evidence.requests, evidence.processes), (vec![7], processes.to_vec()));
     }
 }
 

@@ -45,10 +45,7 @@ fn closed_loop_workload() -> Value {
 #[test]
 fn switching_replicas_can_violate_session_guarantees() {
     let multi_leader = json!({ "mode": "multi-leader", "lag": "500ms" });
-    assert_eq!(
-        session_verdicts(&multi_leader, "random", &closed_loop_workload()),
-        [Holds::No; 2]
-    );
+    assert_eq!(session_verdicts(&multi_leader, "random", &closed_loop_workload()), [Holds::No; 2]);
     assert_eq!(
         session_verdicts(&multi_leader, "nearest", &closed_loop_workload()),
         [Holds::Yes; 2]
@@ -59,10 +56,7 @@ fn switching_replicas_can_violate_session_guarantees() {
         [Holds::No; 2]
     );
     let leader_reads = json!({ "mode": "leader-follower", "reads": "leader", "lag": "500ms" });
-    assert_eq!(
-        session_verdicts(&leader_reads, "random", &closed_loop_workload()),
-        [Holds::Yes; 2]
-    );
+    assert_eq!(session_verdicts(&leader_reads, "random", &closed_loop_workload()), [Holds::Yes; 2]);
 }
 
 #[test]
@@ -106,29 +100,18 @@ fn a_state_timeline_shows_how_long_each_guarantee_held() {
         guarantees.map_or_else(Vec::new, |guarantees| guarantees.rows.clone())
     };
     let objectives = json!([{ "want": "read-your-writes" }, { "want": "monotonic-reads" }]);
-    let lagging_run = summary(
-        &json!({ "mode": "multi-leader", "lag": "500ms" }),
-        &objectives,
-    );
+    let lagging_run = summary(&json!({ "mode": "multi-leader", "lag": "500ms" }), &objectives);
     assert_eq!(guarantee_rows_of(&lagging_run).len(), 3);
     for row in guarantee_rows_of(&lagging_run) {
         let mut verdicts = lagging_run.verdicts.iter();
         let verdict = verdicts.find(|verdict| verdict.name == row.label).unwrap();
         let violated_at = verdict.evidence.as_ref().unwrap().at;
         let intervals: Vec<_> = row.spans.iter().map(|span| (span.from, span.to)).collect();
-        assert_eq!(
-            intervals,
-            [(0.0, violated_at), (violated_at, 10.0)],
-            "{}",
-            row.label
-        );
+        assert_eq!(intervals, [(0.0, violated_at), (violated_at, 10.0)], "{}", row.label);
     }
     let single_node = json!({ "mode": "single" });
-    for (slos, count) in [
-        (objectives, 3),
-        (json!([{ "want": "linearizable" }]), 1),
-        (json!([]), 0),
-    ] {
+    for (slos, count) in [(objectives, 3), (json!([{ "want": "linearizable" }]), 1), (json!([]), 0)]
+    {
         let rows = guarantee_rows_of(&summary(&single_node, &slos));
         let unbroken_rows = rows.iter().filter(|row| row.spans.len() == 1).count();
         assert_eq!((rows.len(), unbroken_rows), (count, count), "{slos}");
@@ -139,10 +122,7 @@ fn a_state_timeline_shows_how_long_each_guarantee_held() {
 fn session_guarantees_are_undecided_without_sessions() {
     let open_loop = json!({ "loop": "open", "rate": "50/s" });
     let multi_leader = json!({ "mode": "multi-leader", "lag": "500ms" });
-    assert_eq!(
-        session_verdicts(&multi_leader, "random", &open_loop),
-        [Holds::Undecided; 2]
-    );
+    assert_eq!(session_verdicts(&multi_leader, "random", &open_loop), [Holds::Undecided; 2]);
 }
 
 #[test]
@@ -155,10 +135,6 @@ fn the_linear_budget_decides_long_runs_of_many_users() {
             "workload": { "users": { "loop": "open", "to": "db", "rate": "400/s", "users": users, "mix": { "reads": "60%", "keys": keys } } }
         });
         let run = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
-        assert_eq!(
-            run.summary.verdict("sequential").unwrap().holds,
-            Holds::Yes,
-            "{users} users"
-        );
+        assert_eq!(run.summary.verdict("sequential").unwrap().holds, Holds::Yes, "{users} users");
     }
 }

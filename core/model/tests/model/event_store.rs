@@ -28,10 +28,7 @@ fn run_checked(value: Value) -> Run {
     let run = runner::run(&Document::from_value(value).unwrap(), 1).unwrap();
     assert!(verdict_passed(&run, "littles-law"));
     // If a projection serves all reads, the event store has no reads to check.
-    assert!(measured::passed_or_had_no_case(measured::verdict(
-        &run,
-        "linearizable"
-    )));
+    assert!(measured::passed_or_had_no_case(measured::verdict(&run, "linearizable")));
     run
 }
 
@@ -192,14 +189,8 @@ fn an_invalid_projection_source_is_rejected() {
         "{message}"
     );
     let call_policy = json!({ "view->orders": { "timeout": "1s" } });
-    let message = error_for(
-        json!({ "kind": "projection", "follows": "orders" }),
-        call_policy,
-    );
-    assert!(
-        message.contains("polls with its own `timeout`"),
-        "{message}"
-    );
+    let message = error_for(json!({ "kind": "projection", "follows": "orders" }), call_policy);
+    assert!(message.contains("polls with its own `timeout`"), "{message}");
 }
 
 #[test]
@@ -219,10 +210,7 @@ fn a_projection_is_rebuilt_from_any_past_checkpoint() {
         let full_rebuild = rebuild_time(None);
         for (checkpoint, expected) in [("3s", 0.7), ("8s", 0.2), ("15s", 1.0)] {
             let rebuild_ratio = rebuild_time(Some(checkpoint)) / full_rebuild;
-            assert!(
-                (rebuild_ratio - expected).abs() < 0.1,
-                "{checkpoint}: {rebuild_ratio}"
-            );
+            assert!((rebuild_ratio - expected).abs() < 0.1, "{checkpoint}: {rebuild_ratio}");
         }
     }
 }
@@ -233,10 +221,5 @@ fn a_projection_that_cannot_be_rebuilt_is_behind_by_all_events() {
         { "fault": "cut", "at": "17s", "from": ["view"], "to": ["orders"] },
         { "fault": "flush", "at": "17s", "target": "view" }
     ]);
-    assert!(
-        metric_value(
-            &run_shop(&json!({}), &json!({}), &faults),
-            "projection_behind"
-        ) > 1500.0
-    );
+    assert!(metric_value(&run_shop(&json!({}), &json!({}), &faults), "projection_behind") > 1500.0);
 }

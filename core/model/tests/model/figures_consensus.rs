@@ -25,13 +25,7 @@ fn consensus_at(replay: &Replay, seconds: f64) -> Consensus {
 fn a_split_vote_has_several_candidates_and_no_majority() {
     let state = consensus_at(&lab_replay("raft-election"), 5.16);
     assert!(state.caption.headline.starts_with("Split vote"));
-    let count = |role| {
-        state
-            .members
-            .iter()
-            .filter(|member| member.role == role)
-            .count()
-    };
+    let count = |role| state.members.iter().filter(|member| member.role == role).count();
     assert_eq!((count("leader"), count("down")), (0, 1));
     assert!(count("candidate") > 1);
     let events = state.timeline.events.iter();
@@ -51,11 +45,7 @@ fn every_timer_that_fires_has_run_for_a_configured_timeout() {
             for (before, after) in before.members.iter().zip(&after.members) {
                 if after.role == "candidate" && before.term != after.term {
                     let timeout_millis = 1.0 / before.timer.unwrap();
-                    assert!(
-                        timeout_millis >= 149.9,
-                        "{timeout_millis} ms at {:?}",
-                        observation.at
-                    );
+                    assert!(timeout_millis >= 149.9, "{timeout_millis} ms at {:?}", observation.at);
                     fired_count += usize::from(timeout_millis <= 155.1);
                 }
             }
@@ -76,20 +66,10 @@ fn a_partition_leaves_two_leaders_of_which_one_commits() {
 #[test]
 fn duelling_proposers_choose_nothing() {
     let replay = lab_replay("paxos");
-    assert_eq!(
-        consensus_at(&replay, 0.0).caption.headline,
-        "No proposal yet"
-    );
+    assert_eq!(consensus_at(&replay, 0.0).caption.headline, "No proposal yet");
     let state = consensus_at(&replay, 6.0);
     assert!(state.caption.headline.ends_with("no value chosen"));
-    assert_eq!(
-        state
-            .members
-            .iter()
-            .filter(|member| member.is_proposer)
-            .count(),
-        4
-    );
+    assert_eq!(state.members.iter().filter(|member| member.is_proposer).count(), 4);
 }
 
 /// Reproduces Figure 8 of the Raft paper with three replicas. Restarts reset the election timers, which determines each leader.

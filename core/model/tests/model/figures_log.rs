@@ -44,10 +44,7 @@ fn work_time_setting(time: &str) -> (&'static str, Value) {
 }
 
 fn crash_setting(target: &str) -> (&'static str, Value) {
-    (
-        "faults",
-        json!([{ "fault": "crash", "at": "3s", "lasts": "5s", "target": target }]),
-    )
+    ("faults", json!([{ "fault": "crash", "at": "3s", "lasts": "5s", "target": target }]))
 }
 
 fn subscription_at(replay: &Replay, seconds: f64) -> Subscription {
@@ -55,10 +52,7 @@ fn subscription_at(replay: &Replay, seconds: f64) -> Subscription {
     let Body::Log(mut log) = figure.body else {
         panic!("{figure:?}");
     };
-    let mut partitions = log
-        .subscriptions
-        .iter()
-        .flat_map(|subscription| &subscription.partitions);
+    let mut partitions = log.subscriptions.iter().flat_map(|subscription| &subscription.partitions);
     assert!(
         partitions
             .all(|partition| partition.lag <= log.scale && partition.in_flight <= partition.lag)
@@ -67,11 +61,7 @@ fn subscription_at(replay: &Replay, seconds: f64) -> Subscription {
 }
 
 fn total_lag(subscription: &Subscription) -> u32 {
-    subscription
-        .partitions
-        .iter()
-        .map(|partition| partition.lag)
-        .sum()
+    subscription.partitions.iter().map(|partition| partition.lag).sum()
 }
 
 #[test]
@@ -80,17 +70,9 @@ fn a_fast_consumer_keeps_up() {
     assert_eq!(subscription_at(&replay, 0.0).status, "no events yet");
     let subscription = subscription_at(&replay, 5.0);
     assert_eq!(subscription.status, "keeping up");
-    let owners: Vec<_> = subscription
-        .partitions
-        .iter()
-        .map(|partition| partition.owner)
-        .collect();
+    let owners: Vec<_> = subscription.partitions.iter().map(|partition| partition.owner).collect();
     assert_eq!(owners, [0, 1, 0, 1].map(Some));
-    let total_events: u32 = subscription
-        .partitions
-        .iter()
-        .map(|partition| partition.end)
-        .sum();
+    let total_events: u32 = subscription.partitions.iter().map(|partition| partition.end).sum();
     assert!((499..=500).contains(&total_events), "{total_events}");
     assert!(
         subscription
@@ -105,40 +87,19 @@ fn a_slow_consumer_lags_by_the_difference_of_the_rates() {
     // Four partitions consume 10 events per second each, so the lag grows by 60 per second.
     let subscription = subscription_at(&broker_replay(&[work_time_setting("100ms")]), 5.0);
     assert_eq!(subscription.status, "worker is slower than its producer");
-    assert!(
-        (300..315).contains(&total_lag(&subscription)),
-        "{subscription:?}"
-    );
-    assert!(
-        subscription
-            .partitions
-            .iter()
-            .all(|partition| partition.in_flight == 1)
-    );
+    assert!((300..315).contains(&total_lag(&subscription)), "{subscription:?}");
+    assert!(subscription.partitions.iter().all(|partition| partition.in_flight == 1));
 }
 
 #[test]
 fn a_crashed_consumer_keeps_its_partitions_until_the_session_times_out() {
     let replay = broker_replay(&[crash_setting("worker/2")]);
     let before_timeout = subscription_at(&replay, 4.0);
-    assert_eq!(
-        before_timeout.status,
-        "partitions await reassignment: worker/2 is down"
-    );
+    assert_eq!(before_timeout.status, "partitions await reassignment: worker/2 is down");
     assert_eq!(before_timeout.consumers[1].state, "down");
     let after_timeout = subscription_at(&replay, 7.5);
-    assert!(
-        after_timeout
-            .partitions
-            .iter()
-            .all(|partition| partition.owner == Some(0))
-    );
-    assert!(
-        after_timeout
-            .counters
-            .iter()
-            .any(|counter| counter.0 == "1 rebalance")
-    );
+    assert!(after_timeout.partitions.iter().all(|partition| partition.owner == Some(0)));
+    assert!(after_timeout.counters.iter().any(|counter| counter.0 == "1 rebalance"));
 }
 
 #[test]
@@ -161,16 +122,11 @@ fn the_status_describes_each_outage() {
 
 #[test]
 fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
-    let failing_handler = (
-        "nodes.worker.handlers.jobs",
-        json!([{ "fail": { "400": "2%" } }]),
-    );
+    let failing_handler = ("nodes.worker.handlers.jobs", json!([{ "fail": { "400": "2%" } }]));
     let without_limit =
         subscription_at(&broker_replay(std::slice::from_ref(&failing_handler)), 9.0);
     assert!(
-        without_limit
-            .status
-            .contains("one event keeps failing at worker"),
+        without_limit.status.contains("one event keeps failing at worker"),
         "{without_limit:?}"
     );
     let worst_partition = without_limit.most_lagging(1)[0];
@@ -180,49 +136,28 @@ fn a_poison_message_blocks_its_partition_unless_it_is_dead_lettered() {
     );
     let delivery_limit = ("nodes.events.topics.jobs.deliveries", json!(2));
     let with_limit = subscription_at(&broker_replay(&[failing_handler, delivery_limit]), 9.0);
-    assert!(
-        with_limit.counters[0].0.ends_with("dead letters"),
-        "{with_limit:?}"
-    );
+    assert!(with_limit.counters[0].0.ends_with("dead letters"), "{with_limit:?}");
     assert!(total_lag(&with_limit) * 5 < total_lag(&without_limit));
 }
 
 #[test]
 fn one_key_makes_a_hot_partition() {
     let subscription = subscription_at(
-        &broker_replay(&[
-            work_time_setting("20ms"),
-            ("workload.users.mix.keys", json!(1)),
-        ]),
+        &broker_replay(&[work_time_setting("20ms"), ("workload.users.mix.keys", json!(1))]),
         5.0,
     );
-    assert_eq!(
-        subscription.status,
-        "hot partition P1 gets 100 % of events and lags"
-    );
-    assert!(
-        (249..=252).contains(&subscription.partitions[0].lag),
-        "{subscription:?}"
-    );
+    assert_eq!(subscription.status, "hot partition P1 gets 100 % of events and lags");
+    assert!((249..=252).contains(&subscription.partitions[0].lag), "{subscription:?}");
 }
 
 #[test]
 fn consumers_beyond_the_number_of_partitions_are_idle() {
     let subscription = subscription_at(
-        &broker_replay(&[
-            work_time_setting("98ms"),
-            ("nodes.worker.replicas", json!(6)),
-        ]),
+        &broker_replay(&[work_time_setting("98ms"), ("nodes.worker.replicas", json!(6))]),
         5.0,
     );
-    assert_eq!(
-        subscription.status,
-        "worker lags with 2 unassigned consumers"
-    );
-    let idle_consumers = subscription
-        .consumers
-        .iter()
-        .filter(|consumer| consumer.state == "idle");
+    assert_eq!(subscription.status, "worker lags with 2 unassigned consumers");
+    let idle_consumers = subscription.consumers.iter().filter(|consumer| consumer.state == "idle");
     assert_eq!(idle_consumers.count(), 2);
 }
 

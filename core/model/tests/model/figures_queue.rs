@@ -48,16 +48,10 @@ fn gate_state_at(replay: &Replay, id: &str, seconds: f64) -> GateState {
 fn ages_follow_the_queue_discipline() {
     let call_policy = json!({ "timeout": "1s" });
     let replica_state = |order| {
-        queue_at(&overload_replay(order, &call_policy), "queue:app", 2.58)
-            .node
-            .replicas
-            .remove(0)
+        queue_at(&overload_replay(order, &call_policy), "queue:app", 2.58).node.replicas.remove(0)
     };
     let (fifo, lifo) = (replica_state("fifo"), replica_state("lifo"));
-    assert_eq!(
-        (fifo.queued, fifo.ages.len()),
-        (lifo.queued, lifo.queued as usize)
-    );
+    assert_eq!((fifo.queued, fifo.ages.len()), (lifo.queued, lifo.queued as usize));
     // Three requests have started. FIFO took the first three; LIFO left the second one waiting.
     assert!((lifo.ages[0].0 - fifo.ages[0].0 - 0.2).abs() < 1e-6);
     // Only the ten requests from the last second have not timed out.
@@ -68,10 +62,7 @@ fn ages_follow_the_queue_discipline() {
 #[test]
 fn bulkheads_limiters_and_pools_show_their_usage() {
     let bulkhead = overload_replay("fifo", &json!({ "bulkhead": { "permits": 3 } }));
-    assert_eq!(
-        gate_state_at(&bulkhead, "queue:users->app", 0.9),
-        GateState::Permits(3, 0, 3)
-    );
+    assert_eq!(gate_state_at(&bulkhead, "queue:users->app", 0.9), GateState::Permits(3, 0, 3));
     let limit = json!({ "limit": { "by": "token-bucket", "rate": "1/s", "burst": 20 } });
     let limiter_replay = overload_replay("fifo", &limit);
     let tokens_used = queue_at(&limiter_replay, "queue", 0.58)
@@ -81,10 +72,7 @@ fn bulkheads_limiters_and_pools_show_their_usage() {
         gate_state_at(&limiter_replay, "queue", 0.58),
         GateState::Tokens(20 - tokens_used, 20)
     );
-    assert_eq!(
-        gate_state_at(&limiter_replay, "queue", 4.0),
-        GateState::Tokens(0, 20)
-    );
+    assert_eq!(gate_state_at(&limiter_replay, "queue", 4.0), GateState::Tokens(0, 20));
     let stampede = lab_replay("connection-stampede");
     let GateState::Permits(used, idle, capacity) = gate_state_at(&stampede, "queue:db", 60.0)
     else {
@@ -96,19 +84,11 @@ fn bulkheads_limiters_and_pools_show_their_usage() {
 #[test]
 fn a_breaker_goes_through_its_states() {
     let replay = lab_replay("circuit-breaker");
-    let status = |seconds| {
-        queue_at(&replay, "queue:a->b", seconds)
-            .gate
-            .unwrap()
-            .status
-    };
+    let status = |seconds| queue_at(&replay, "queue:a->b", seconds).gate.unwrap().status;
     assert_eq!(status(5.0), "closed, 0 of 5 failures in a row");
     assert!(status(20.0).starts_with("open, next probe in 25."));
     assert_eq!(status(48.0), "half-open, probing");
-    assert_eq!(
-        queue_at(&replay, "queue:a", 14.0).node.replicas[0].blocked[0],
-        20
-    );
+    assert_eq!(queue_at(&replay, "queue:a", 14.0).node.replicas[0].blocked[0], 20);
 }
 
 #[test]
@@ -130,10 +110,7 @@ fn an_expired_entry_sends_its_readers_to_the_database() {
 fn a_crashed_replica_fails_its_requests() {
     let queue = queue_at(&lab_replay("start"), "queue:app", 15.0);
     let has_message = |replica: usize, kind| {
-        queue.node.replicas[replica]
-            .messages
-            .iter()
-            .any(|&(message, _)| message == kind)
+        queue.node.replicas[replica].messages.iter().any(|&(message, _)| message == kind)
     };
     assert_eq!(queue.node.replicas[1].fault, "crashed");
     assert!(has_message(1, Message::Failure) && !has_message(1, Message::Success));

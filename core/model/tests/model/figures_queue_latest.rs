@@ -10,10 +10,7 @@ fn a_full_table_agrees_with_a_map() {
         let key = |number: usize| (number as u32 % 3, number as u32 / 6, (number % 2) as u16);
         for index in 0..4 * capacity {
             let message_key = key(index * 7 % capacity);
-            assert_eq!(
-                table.insert(message_key, index),
-                map.insert(message_key, index)
-            );
+            assert_eq!(table.insert(message_key, index), map.insert(message_key, index));
         }
         for number in 0..2 * capacity {
             assert_eq!(table.get(key(number)), map.get(&key(number)).copied());

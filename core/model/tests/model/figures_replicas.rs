@@ -31,10 +31,8 @@ fn replica_frames(lab: &str, settings: &[(&str, &str)]) -> Vec<Replicas> {
 #[test]
 fn a_stale_read_has_disjoint_quorums() {
     let frames = replica_frames("quorum", &[]);
-    let stale_frames: Vec<_> = frames
-        .iter()
-        .filter(|figure| figure.caption.starts_with("Stale"))
-        .collect();
+    let stale_frames: Vec<_> =
+        frames.iter().filter(|figure| figure.caption.starts_with("Stale")).collect();
     assert!(!stale_frames.is_empty());
     for figure in stale_frames {
         let [write, read] = [0, 1].map(|lane| &figure.lanes[lane].cells);
@@ -48,10 +46,7 @@ fn a_stale_read_has_disjoint_quorums() {
 fn majority_quorums_always_overlap() {
     let frames = replica_frames("quorum", &[("r", "3")]);
     assert!(frames[0].lanes.is_empty());
-    for figure in frames[4..]
-        .iter()
-        .filter(|figure| figure.lanes[1].cells.len() == 3)
-    {
+    for figure in frames[4..].iter().filter(|figure| figure.lanes[1].cells.len() == 3) {
         assert!(!figure.overlap.is_empty());
         assert_eq!(figure.tone, Tone::Good);
     }
@@ -70,10 +65,8 @@ fn a_ring_shows_quorums_among_the_replicas_of_the_key() {
             ("nodes.db.replication.coordinator_hints", "true"),
         ],
     );
-    let frames_with_lanes: Vec<_> = frames
-        .iter()
-        .filter(|figure| !figure.lanes.is_empty())
-        .collect();
+    let frames_with_lanes: Vec<_> =
+        frames.iter().filter(|figure| !figure.lanes.is_empty()).collect();
     assert!(frames_with_lanes.len() > frames.len() / 2);
     for figure in frames_with_lanes {
         let stores_key = |node: u32| !figure.replicas[node as usize].values.is_empty();
@@ -89,11 +82,7 @@ fn the_minority_side_of_a_partition_gets_no_quorum() {
     let during_partition = &replica_frames("cap", &[])[24];
     assert_eq!(during_partition.partitions, [(0, 1), (1, 2)]);
     assert_eq!(during_partition.tone, Tone::Bad);
-    let readers: Vec<_> = during_partition.lanes[1]
-        .cells
-        .iter()
-        .map(|cell| cell.0)
-        .collect();
+    let readers: Vec<_> = during_partition.lanes[1].cells.iter().map(|cell| cell.0).collect();
     assert_eq!(readers, [1]);
 }
 
@@ -102,35 +91,17 @@ fn a_failover_drops_the_unreplicated_end_of_the_log() {
     let frames = replica_frames("leader-follower", &[]);
     let unmatched_entries = |figure: &Replicas| figure.logs[0].length - figure.logs[0].matched;
     // The lab loses 8 acknowledged writes; the old leader discards them when it returns at 16 s.
-    assert_eq!(
-        [28, 44, 72].map(|quarter| unmatched_entries(&frames[quarter])),
-        [0, 8, 0]
-    );
+    assert_eq!([28, 44, 72].map(|quarter| unmatched_entries(&frames[quarter])), [0, 8, 0]);
 }
 
 #[test]
 fn partitioned_leaders_diverge_and_then_converge() {
     let frames = replica_frames("multi-leader", &[]);
     let during_partition = &frames[32];
-    assert_ne!(
-        during_partition.replicas[0].values,
-        during_partition.replicas[1].values
-    );
+    assert_ne!(during_partition.replicas[0].values, during_partition.replicas[1].values);
     assert!(
-        during_partition
-            .replicas
-            .iter()
-            .all(|replica| replica.state.ends_with("writes behind"))
+        during_partition.replicas.iter().all(|replica| replica.state.ends_with("writes behind"))
     );
-    assert!(
-        frames[0]
-            .replicas
-            .iter()
-            .all(|replica| replica.tone == Tone::Good)
-    );
-    assert!(
-        frames[44].lanes[1..]
-            .iter()
-            .all(|lane| lane.detail == "converged")
-    );
+    assert!(frames[0].replicas.iter().all(|replica| replica.tone == Tone::Good));
+    assert!(frames[44].lanes[1..].iter().all(|lane| lane.detail == "converged"));
 }

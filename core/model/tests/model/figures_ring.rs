@@ -16,22 +16,17 @@ fn migration_frames(placement: &str) -> [Ring; 3] {
     scenario::apply(&mut document, "by", placement).unwrap();
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan, run.recording);
-    [0.0, 7.0, 25.0].map(
-        |at| match replay.figure("ring", Instant::from_secs(at)).unwrap().body {
-            Body::Ring(figure) => figure,
-            other => panic!("{other:?}"),
-        },
-    )
+    [0.0, 7.0, 25.0].map(|at| match replay.figure("ring", Instant::from_secs(at)).unwrap().body {
+        Body::Ring(figure) => figure,
+        other => panic!("{other:?}"),
+    })
 }
 
 #[test]
 fn modulo_hashing_moves_every_key_whose_remainder_changes() {
     let [before, during, after] = migration_frames("by remainder");
     let keys_to_move = (0..1000).filter(|key| key % 3 != key % 4).count() as u32;
-    assert_eq!(
-        (before.moving, during.moving, after.moved),
-        (0, keys_to_move, keys_to_move)
-    );
+    assert_eq!((before.moving, during.moving, after.moved), (0, keys_to_move, keys_to_move));
     assert!((1..keys_to_move).contains(&during.moved));
     assert_eq!(during.flows.len(), 9);
     assert!(after.shards.iter().all(|shard| shard.keys == 250));
@@ -49,12 +44,7 @@ fn consistent_hashing_moves_one_arc_to_the_new_shard() {
 #[test]
 fn ring_positions_match_the_placement() {
     let (points, bound, salt) = (1, None, 7);
-    let shard_by_key = Placement::Ring {
-        points,
-        bound,
-        salt,
-    }
-    .places(1000, &[0, 1, 2]);
+    let shard_by_key = Placement::Ring { points, bound, salt }.places(1000, &[0, 1, 2]);
     let mut keys: Vec<u32> = (0..1000).collect();
     keys.sort_by_key(|key| ring_position(*key));
     let arcs =

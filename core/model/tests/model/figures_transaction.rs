@@ -22,21 +22,16 @@ fn figures_with<const N: usize>(
     }
     let run = runner::run(&document, 1).unwrap();
     let replay = Replay::new(run.plan, run.recording);
-    instants.map(
-        |at| match replay.figure(id, Instant::from_secs(at)).unwrap().body {
-            Body::Transaction(state) => state,
-            other => panic!("{other:?}"),
-        },
-    )
+    instants.map(|at| match replay.figure(id, Instant::from_secs(at)).unwrap().body {
+        Body::Transaction(state) => state,
+        other => panic!("{other:?}"),
+    })
 }
 
 #[test]
 fn participants_block_while_the_coordinator_is_down() {
-    let [start, blocked, end] = figures_at(
-        "two-phase-commit",
-        "transaction:transfer",
-        [0.0, 10.0, 24.0],
-    );
+    let [start, blocked, end] =
+        figures_at("two-phase-commit", "transaction:transfer", [0.0, 10.0, 24.0]);
     assert!(start.lanes.is_empty());
     assert!(blocked.caption.headline.starts_with("Blocked"));
     assert_eq!(blocked.lanes[0].fault, "down");
@@ -44,14 +39,7 @@ fn participants_block_while_the_coordinator_is_down() {
         assert!(lane.locks > 0);
         assert_eq!(lane.states.last().unwrap().label, "in doubt, locked");
     }
-    assert_eq!(
-        blocked
-            .arrows
-            .iter()
-            .filter(|arrow| arrow.label == "yes")
-            .count(),
-        2
-    );
+    assert_eq!(blocked.arrows.iter().filter(|arrow| arrow.label == "yes").count(), 2);
     assert!(!end.caption.headline.starts_with("Blocked"));
 }
 

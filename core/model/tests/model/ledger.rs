@@ -108,10 +108,7 @@ fn a_guard_that_drops_an_early_event_leaves_a_phantom() {
     assert!(!is_consistent(with_state_machine("state", &[])));
     assert!(is_consistent(with_state_machine("sequence", &[])));
     let allow_early_event = ("transitions.1.from", json!(["new", "held"]));
-    assert!(is_consistent(with_state_machine(
-        "state",
-        &[allow_early_event]
-    )));
+    assert!(is_consistent(with_state_machine("state", &[allow_early_event])));
 }
 
 #[test]
@@ -152,46 +149,18 @@ fn an_invalid_state_machine_is_rejected_with_its_path() {
             "transitions.1.from: expected a reachable state (new, void), found held; no sequence of events leads from new to held",
         ),
         ("transitions.1.from", json!(["void"]), "from new to void"),
-        (
-            "transitions.1.from",
-            json!([]),
-            "expected at least one state",
-        ),
-        (
-            "transitions.1.from",
-            json!(["x"]),
-            "from: found the unknown state",
-        ),
-        (
-            "transitions.1.into",
-            json!("x"),
-            "into: found the unknown state",
-        ),
-        (
-            "transitions.1.on",
-            json!("x"),
-            "on: found the unknown topic",
-        ),
+        ("transitions.1.from", json!([]), "expected at least one state"),
+        ("transitions.1.from", json!(["x"]), "from: found the unknown state"),
+        ("transitions.1.into", json!("x"), "into: found the unknown state"),
+        ("transitions.1.on", json!("x"), "on: found the unknown topic"),
         (
             "transitions.1",
             duplicate_transition,
             "transition 0 already handles this event in that state",
         ),
-        (
-            "transitions",
-            json!([]),
-            "transitions: expected 1 to 100 items, found 0",
-        ),
-        (
-            "states",
-            json!(too_many_states),
-            "states: expected 1 to 32 items, found 33",
-        ),
-        (
-            "states.1",
-            json!("new"),
-            "states: expected each state only once, found new twice",
-        ),
+        ("transitions", json!([]), "transitions: expected 1 to 100 items, found 0"),
+        ("states", json!(too_many_states), "states: expected 1 to 32 items, found 33"),
+        ("states.1", json!("new"), "states: expected each state only once, found new twice"),
         ("takes", json!("created"), "one of the two forms"),
     ] {
         let error = runner::plan(&with_state_machine("state", &[(path, value)])).unwrap_err();
@@ -240,9 +209,6 @@ fn a_restart_under_another_rule_keeps_earlier_transitions() {
 fn sequence_numbers_survive_crashes() {
     for target in ["payment", "stock", "events"] {
         let crash = json!([{ "fault": "crash", "at": "8s", "lasts": "1s", "target": target }]);
-        assert!(
-            verdict_passed(&run_scenario("sequence", &crash), "orders-whole"),
-            "{target}"
-        );
+        assert!(verdict_passed(&run_scenario("sequence", &crash), "orders-whole"), "{target}");
     }
 }

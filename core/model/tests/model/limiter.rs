@@ -20,10 +20,9 @@ fn limiter_scenario(limiter: &Value, calls: &Value) -> Document {
         "network": { "latency": "100us" },
         "workload": { "users": { "loop": "open", "to": "app", "rate": "100/s", "arrivals": "constant", "mix": { "keys": 10 } } }
     });
-    if let (Some(settings), Some(overrides)) = (
-        scenario_json["nodes"]["limiter"].as_object_mut(),
-        limiter.as_object(),
-    ) {
+    if let (Some(settings), Some(overrides)) =
+        (scenario_json["nodes"]["limiter"].as_object_mut(), limiter.as_object())
+    {
         settings.extend(overrides.clone());
     }
     Document::from_value(scenario_json).unwrap()
@@ -33,15 +32,10 @@ fn limiter_scenario(limiter: &Value, calls: &Value) -> Document {
 fn all_processes_share_one_limit() {
     let limit = json!({ "limit": { "by": "token-bucket", "rate": "20/s", "burst": 10 } });
     let run = run(&limiter_scenario(&limit, &json!({})), 1).unwrap();
-    let (success_count, rejected_count) = (
-        run.ended(Outcome::Success),
-        run.ended(Outcome::TooManyRequests),
-    );
+    let (success_count, rejected_count) =
+        (run.ended(Outcome::Success), run.ended(Outcome::TooManyRequests));
     assert!((205..=211).contains(&success_count), "{success_count}");
-    assert!(
-        success_count + rejected_count >= 998,
-        "{success_count} + {rejected_count}"
-    );
+    assert!(success_count + rejected_count >= 998, "{success_count} + {rejected_count}");
 }
 
 #[test]
@@ -81,11 +75,6 @@ fn callers_honour_retry_after() {
 #[test]
 fn a_limiter_node_rejects_a_client_side_limit() {
     let limit = json!({ "limit": { "by": "aimd" } });
-    let issues = plan(&limiter_scenario(&limit, &json!({})))
-        .unwrap_err()
-        .to_string();
-    assert!(
-        issues.contains("nodes.limiter.limit.by") && issues.contains("found aimd"),
-        "{issues}"
-    );
+    let issues = plan(&limiter_scenario(&limit, &json!({}))).unwrap_err().to_string();
+    assert!(issues.contains("nodes.limiter.limit.by") && issues.contains("found aimd"), "{issues}");
 }

@@ -80,10 +80,7 @@ fn without_a_lock_both_payments_succeed() {
     let steps = steps.unwrap();
     document.set("nodes.payments.handlers.any", steps).unwrap();
     let run = run(&document, 1).unwrap();
-    assert_eq!(
-        VERDICTS.map(|id| verdict_passed(&run, id)),
-        [false, false, true, true]
-    );
+    assert_eq!(VERDICTS.map(|id| verdict_passed(&run, id)), [false, false, true, true]);
     let message = &run.summary.verdict("mutual-exclusion").unwrap().says;
     assert!(message.starts_with("Nothing to check"), "{message}");
 }
@@ -131,22 +128,10 @@ fn only_lock_services_grant_locks_and_one_at_a_time() {
     let locked_step =
         |lock_service: &str, body: Value| json!([{ "locked": lock_service, "do": body }]);
     for (steps, message) in [
-        (
-            locked_step("bank", json!([])),
-            "a node of kind `locks`), found bank",
-        ),
-        (
-            locked_step("nowhere", json!([])),
-            "found the unknown node \"nowhere\"",
-        ),
-        (
-            locked_step("locks", locked_step("locks", json!([]))),
-            "nested locks are not supported",
-        ),
-        (
-            json!([{ "call": "locks" }]),
-            "a lock service only grants locks",
-        ),
+        (locked_step("bank", json!([])), "a node of kind `locks`), found bank"),
+        (locked_step("nowhere", json!([])), "found the unknown node \"nowhere\""),
+        (locked_step("locks", locked_step("locks", json!([]))), "nested locks are not supported"),
+        (json!([{ "call": "locks" }]), "a lock service only grants locks"),
     ] {
         let changes = [("nodes.payments.handlers.any", steps)];
         let issues = plan(&payments_scenario(&changes)).unwrap_err().to_string();

@@ -25,12 +25,7 @@ pub(crate) fn verdict_passed(run: &Run, id: &str) -> bool {
 /// Returns true if the verdict passed, or was inconclusive because the run gave it nothing to check.
 pub(crate) fn passed_or_had_no_case(verdict: &Verdict) -> bool {
     let nothing_to_check = verdict.says.starts_with("Nothing to check");
-    verdict.holds
-        == if nothing_to_check {
-            Holds::Undecided
-        } else {
-            Holds::Yes
-        }
+    verdict.holds == if nothing_to_check { Holds::Undecided } else { Holds::Yes }
 }
 
 /// Asserts that every verdict passed or had nothing to check. `case` identifies the run in the failure message.
@@ -51,9 +46,7 @@ pub(crate) trait Counts {
 impl Counts for Run {
     fn ended(&self, outcome: Outcome) -> usize {
         let requests = self.recording.operations.iter();
-        requests
-            .filter(|request| request.outcome == Some(outcome))
-            .count()
+        requests.filter(|request| request.outcome == Some(outcome)).count()
     }
 
     fn attempts(&self, route: &str, outcome: Outcome) -> u64 {

@@ -5,11 +5,9 @@ use netsplit_model::{presets, runner};
 
 #[test]
 fn time_bins_have_round_widths_and_a_bounded_count() {
-    for (duration, bin) in [
-        ("30s", Span::from_millis(200)),
-        ("60s", Span::from_millis(500)),
-        ("1ms", Span(10_000)),
-    ] {
+    for (duration, bin) in
+        [("30s", Span::from_millis(200)), ("60s", Span::from_millis(500)), ("1ms", Span(10_000))]
+    {
         let scenario = serde_json::json!({
             "v": 1, "duration": duration, "cool_down": "0s",
             "nodes": { "users": { "kind": "client" }, "db": { "kind": "store" } },

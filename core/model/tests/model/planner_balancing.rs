@@ -50,14 +50,8 @@ fn consistent_hashing_gives_each_cache_its_own_keys() {
 fn settings_that_cannot_be_honoured_are_refused_or_reported() {
     let plan = |call| runner::plan(&balancer_scenario(&call, &three_replica_service()));
     for (call, expected_message) in [
-        (
-            json!({ "balance": "weighted", "weights": [1, 0] }),
-            "to 1000, found 0",
-        ),
-        (
-            json!({ "balance": "weighted", "weights": [1, 1, 1, 1] }),
-            "(3), found 4",
-        ),
+        (json!({ "balance": "weighted", "weights": [1, 0] }), "to 1000, found 0"),
+        (json!({ "balance": "weighted", "weights": [1, 1, 1, 1] }), "(3), found 4"),
     ] {
         let error = plan(call).err().unwrap().to_string();
         assert!(error.contains(expected_message), "{error}");

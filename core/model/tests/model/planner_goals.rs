@@ -13,11 +13,7 @@ fn slos_parse_in_common_notations() {
     let goal = parse("p99 <= 250ms").unwrap();
     assert_eq!(
         goal,
-        Goal::Metric {
-            id: "p99".to_owned(),
-            comparison: Comparison::AtMost,
-            bound: 0.25
-        }
+        Goal::Metric { id: "p99".to_owned(), comparison: Comparison::AtMost, bound: 0.25 }
     );
     assert!(parse("availability >= 99.9%").is_ok());
     assert!(parse("conservation").is_ok());

@@ -62,11 +62,7 @@ fn a_probe_keeps_its_retries_if_the_breaker_counts_calls() {
     // The second call starts at 1.61 s as a probe. Its fourth attempt, 0.7 s later, finds the service up.
     let run = run_with_breaker("calls", 1, "50ms");
     let states: Vec<_> = transitions(&run).into_iter().map(|(to, _)| to).collect();
-    let expected = [
-        BreakerState::Open,
-        BreakerState::HalfOpen,
-        BreakerState::Closed,
-    ];
+    let expected = [BreakerState::Open, BreakerState::HalfOpen, BreakerState::Closed];
     assert_eq!(states, expected);
     assert_eq!(run.ended(Outcome::Success), 2);
 }

@@ -84,11 +84,7 @@ impl History {
             at: at(seconds),
             local: at(seconds),
             turn: sequence_number,
-            shows: if success {
-                Feedback::Success
-            } else {
-                Feedback::Failure
-            },
+            shows: if success { Feedback::Success } else { Feedback::Failure },
         });
     }
 
@@ -276,10 +272,8 @@ fn changed_settings_apply_from_the_time_of_the_change() {
     let setting_change = serde_json::json!([
         { "fault": "set", "at": "5s", "path": "calls.users->a.breaker.open", "value": "1s" }
     ]);
-    let plan = plan_with_faults(
-        &serde_json::json!({ "failures": 2, "open": "10s" }),
-        &setting_change,
-    );
+    let plan =
+        plan_with_faults(&serde_json::json!({ "failures": 2, "open": "10s" }), &setting_change);
     for (probe_time, expected) in [(4, Holds::No), (5, Holds::Yes), (6, Holds::Yes)] {
         let mut history = History::opened();
         history.record_transition(probe_time, HalfOpen, Cause::Time);

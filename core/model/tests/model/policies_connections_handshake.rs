@@ -48,14 +48,8 @@ fn only_a_new_connection_pays_for_the_handshake() {
 #[test]
 fn a_restart_during_the_handshake_refuses_the_connection() {
     // The second round trip is refused at 40 ms. After the 100 ms pause, a new connection and the request take 68 ms.
-    let start = run_three_requests("tls-1.3", true, &json!([]))
-        .recording
-        .operations[0]
-        .arrived;
+    let start = run_three_requests("tls-1.3", true, &json!([])).recording.operations[0].arrived;
     let crash_time = format!("{}us", start.0 / 1000 + 15_000);
     let crash = json!([{ "fault": "crash", "at": crash_time, "lasts": "5ms", "target": "app" }]);
-    assert_eq!(
-        latencies_ms(&run_three_requests("tls-1.3", true, &crash)),
-        [208, 25, 25]
-    );
+    assert_eq!(latencies_ms(&run_three_requests("tls-1.3", true, &crash)), [208, 25, 25]);
 }

@@ -32,15 +32,10 @@ fn host_crash(target: &str, duration: &str) -> Value {
 
 #[test]
 fn a_crashed_instance_receives_calls_until_every_list_drops_it() {
-    let run = run(
-        &registry_scenario(&[("faults", json!([host_crash("app/2", "30s")]))]),
-        1,
-    )
-    .unwrap();
-    let (delisting_time, propagation_time) = (
-        metric_value(&run, "delisted"),
-        metric_value(&run, "forgotten"),
-    );
+    let run =
+        run(&registry_scenario(&[("faults", json!([host_crash("app/2", "30s")]))]), 1).unwrap();
+    let (delisting_time, propagation_time) =
+        (metric_value(&run, "delisted"), metric_value(&run, "forgotten"));
     assert!((4.0..5.01).contains(&delisting_time), "{delisting_time}");
     assert!(
         (delisting_time - 0.05..delisting_time + 2.1).contains(&propagation_time),
@@ -62,15 +57,10 @@ fn a_crashed_instance_receives_calls_until_every_list_drops_it() {
 
 #[test]
 fn a_restarted_instance_receives_calls_again() {
-    let run = run(
-        &registry_scenario(&[("faults", json!([host_crash("app/2", "15s")]))]),
-        1,
-    )
-    .unwrap();
+    let run =
+        run(&registry_scenario(&[("faults", json!([host_crash("app/2", "15s")]))]), 1).unwrap();
     let mut processes = run.plan.shape.topology.processes.iter();
-    let process = processes
-        .position(|process| process.name == "app/2")
-        .unwrap();
+    let process = processes.position(|process| process.name == "app/2").unwrap();
     let is_busy_between = |from: f64, to: f64| {
         let bin_index = |at: f64| (at / run.recording.bin.as_secs()) as usize;
         let bins = &run.recording.processes[process].bins[bin_index(from)..bin_index(to)];
@@ -85,11 +75,7 @@ fn a_restarted_instance_receives_calls_again() {
 #[test]
 fn callers_keep_cached_lists_while_the_registry_is_down() {
     let registry_crash = host_crash("registry", "30s");
-    let registry_down = run(
-        &registry_scenario(&[("faults", json!([registry_crash]))]),
-        1,
-    )
-    .unwrap();
+    let registry_down = run(&registry_scenario(&[("faults", json!([registry_crash]))]), 1).unwrap();
     assert_eq!(metric_value(&registry_down, "availability"), 1.0);
     assert_eq!(metric_value(&registry_down, "wrongly_delisted"), 0.0);
     let both_crashes = json!([registry_crash, host_crash("app/2", "30s")]);
@@ -110,11 +96,7 @@ fn a_list_survives_a_crash_of_its_registry() {
 
 #[test]
 fn a_short_ttl_drops_healthy_instances() {
-    let run = run(
-        &registry_scenario(&[("nodes.registry.ttl", json!("500ms"))]),
-        1,
-    )
-    .unwrap();
+    let run = run(&registry_scenario(&[("nodes.registry.ttl", json!("500ms"))]), 1).unwrap();
     assert!(metric_value(&run, "wrongly_delisted") > 90.0);
 }
 
@@ -141,16 +123,10 @@ fn a_registry_of_the_wrong_node_kind_is_rejected() {
             json!("app"),
             "expected the service registry that app registers with",
         ),
-        (
-            "workload.users.to",
-            json!("registry"),
-            "a registry only serves discovery lookups",
-        ),
+        ("workload.users.to", json!("registry"), "a registry only serves discovery lookups"),
     ];
     for (path, value, expected) in cases {
-        let issues = plan(&registry_scenario(&[(path, value)]))
-            .unwrap_err()
-            .to_string();
+        let issues = plan(&registry_scenario(&[(path, value)])).unwrap_err().to_string();
         assert!(issues.contains(expected), "{path}: {issues}");
     }
 }

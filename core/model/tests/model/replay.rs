@@ -15,12 +15,7 @@ fn first_frame_matches_the_seekable_replay() {
         // Test the exact times of trace entries, because a message may arrive at that instant.
         for entry in run.recording.entries.iter().step_by(997) {
             let first_frame = Replay::first_frame(&run.plan, &run.recording, entry.at);
-            assert_eq!(
-                first_frame,
-                replay.frame(entry.at),
-                "{lab} at {:?}",
-                entry.at
-            );
+            assert_eq!(first_frame, replay.frame(entry.at), "{lab} at {:?}", entry.at);
         }
     }
 }

@@ -8,11 +8,7 @@ use netsplit_replay::internal::tested::impairment::{RouteLinks, of_process};
 #[test]
 fn a_healthy_process_has_no_impairments() {
     assert!(of_process(&ProcessCondition::default()).is_empty());
-    assert!(
-        route_links(&[LinkCondition::default()])
-            .impairments()
-            .is_empty()
-    );
+    assert!(route_links(&[LinkCondition::default()]).impairments().is_empty());
 }
 
 #[test]
@@ -24,17 +20,10 @@ fn every_impairment_kind_is_reported() {
         ..ProcessCondition::default()
     };
     let impairments = of_process(&condition);
-    let kinds: Vec<Kind> = impairments
-        .iter()
-        .map(|impairment| impairment.kind)
-        .collect();
+    let kinds: Vec<Kind> = impairments.iter().map(|impairment| impairment.kind).collect();
     assert_eq!(kinds, [Kind::Slow, Kind::Faulty, Kind::Clock]);
     assert_eq!(impairments[0].says, "processing takes 10x as long");
-    assert!(
-        impairments[2].says.contains("offset -2 s"),
-        "{}",
-        impairments[2].says
-    );
+    assert!(impairments[2].says.contains("offset -2 s"), "{}", impairments[2].says);
 }
 
 fn route_links(links: &[LinkCondition]) -> RouteLinks {
@@ -48,15 +37,8 @@ fn route_links(links: &[LinkCondition]) -> RouteLinks {
 #[test]
 fn a_route_is_as_bad_as_its_worst_link() {
     let links = [
-        LinkCondition {
-            cut: true,
-            ..LinkCondition::default()
-        },
-        LinkCondition {
-            extra: Span(200_000_000),
-            loss: 0.1,
-            ..LinkCondition::default()
-        },
+        LinkCondition { cut: true, ..LinkCondition::default() },
+        LinkCondition { extra: Span(200_000_000), loss: 0.1, ..LinkCondition::default() },
     ];
     let route = route_links(&links);
     assert_eq!(route.cut(), 0.5);

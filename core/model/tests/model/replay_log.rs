@@ -20,28 +20,15 @@ fn lines_can_be_filtered_by_text_kind_and_node() {
     let notable_lines = log("", EventKind::Notable, None);
     assert!(!notable_lines.is_empty() && notable_lines.len() * 10 < all_lines.len());
     assert!(notable_lines.iter().all(|line| all_lines.contains(line)));
-    let kinds = [
-        EventKind::Message,
-        EventKind::Request,
-        EventKind::Fault,
-        EventKind::Step,
-    ];
+    let kinds = [EventKind::Message, EventKind::Request, EventKind::Fault, EventKind::Step];
     let counts_by_kind = kinds.map(|kind| log("", kind, None).len());
-    assert_eq!(
-        counts_by_kind.iter().sum::<usize>(),
-        all_lines.len(),
-        "each line is of one kind"
-    );
+    assert_eq!(counts_by_kind.iter().sum::<usize>(), all_lines.len(), "each line is of one kind");
     let nodes = 0..run.plan.shape.topology.nodes.len() as u32;
     for node in nodes {
         let node_lines = log("", EventKind::All, Some(node));
         assert!(!node_lines.is_empty() && node_lines.len() < all_lines.len());
     }
-    let location = &all_lines
-        .iter()
-        .find(|line| line.place.contains(' '))
-        .unwrap()
-        .place;
+    let location = &all_lines.iter().find(|line| line.place.contains(' ')).unwrap().place;
     let matching_lines = log(&location.to_uppercase(), EventKind::All, None);
     assert!(matching_lines.iter().all(|line| {
         let text = format!("{} {}", line.place, line.says);

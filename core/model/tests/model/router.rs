@@ -46,18 +46,13 @@ fn verdict_and_message(run: &Run, id: &str) -> (Holds, String) {
 
 #[test]
 fn a_joining_shard_receives_its_fraction_of_the_keys() {
-    for (strategy, min, max) in [
-        ("modulo", 0.749, 0.751),
-        ("ring", 0.15, 0.35),
-        ("range", 0.49, 0.51),
-    ] {
+    for (strategy, min, max) in
+        [("modulo", 0.749, 0.751), ("ring", 0.15, 0.35), ("range", 0.49, 0.51)]
+    {
         let run = run_sharded(&[("nodes.router.by", json!(strategy))]).unwrap();
         assert_verdicts_pass(&run, strategy);
         let moved_ratio = metric_value(&run, "keys_moved");
-        assert!(
-            (min..max).contains(&moved_ratio),
-            "{strategy}: {moved_ratio}"
-        );
+        assert!((min..max).contains(&moved_ratio), "{strategy}: {moved_ratio}");
         let rebalancing_secs = metric_value(&run, "rebalancing");
         assert!(
             (rebalancing_secs - moved_ratio * 600.0 / 200.0).abs() < 0.1,
@@ -115,10 +110,8 @@ fn data_leaves_its_region_unless_sharded_by_region() {
     assert!(message.contains("to two, in region us"), "{message}");
     let region_sharding = [remote_shard, ("nodes.router.by", json!("region"))];
     assert_verdicts_pass(&run_sharded(&region_sharding).unwrap(), "region");
-    let no_local_shard = [
-        ("nodes.router.zone", json!("asia/a")),
-        ("nodes.router.by", json!("region")),
-    ];
+    let no_local_shard =
+        [("nodes.router.zone", json!("asia/a")), ("nodes.router.by", json!("region"))];
     let error = run_sharded(&no_local_shard).expect_err("there is no shard in asia");
     assert!(error.contains("region, asia, found none"), "{error}");
 }
@@ -146,16 +139,8 @@ fn inconsistent_routers_are_detected() {
 #[test]
 fn invalid_router_settings_are_rejected_with_their_path() {
     for (path, value, message) in [
-        (
-            "nodes.router.shards",
-            json!([]),
-            "expected 1 to 50 stores, found 0",
-        ),
-        (
-            "nodes.router.shards",
-            json!(["one", "one", "two", "three"]),
-            "found one twice",
-        ),
+        ("nodes.router.shards", json!([]), "expected 1 to 50 stores, found 0"),
+        ("nodes.router.shards", json!(["one", "one", "two", "three"]), "found one twice"),
         (
             "nodes.router.shards",
             json!(["users", "one", "two", "three"]),
@@ -166,31 +151,11 @@ fn invalid_router_settings_are_rejected_with_their_path() {
             json!(5),
             "expected 1 to 4 active shards (the length of `shards`), found 5",
         ),
-        (
-            "nodes.router.borders",
-            json!([5]),
-            "active shards (3), found 1",
-        ),
-        (
-            "nodes.router.borders",
-            json!([9, 5]),
-            "expected ascending split points",
-        ),
-        (
-            "nodes.router.borders",
-            json!([5, 600]),
-            "expected ascending split points",
-        ),
-        (
-            "nodes.router.everywhere",
-            json!(["buy"]),
-            "only reads, found buy",
-        ),
-        (
-            "nodes.router.everywhere",
-            json!(["find"]),
-            "found the unknown request type \"find\"",
-        ),
+        ("nodes.router.borders", json!([5]), "active shards (3), found 1"),
+        ("nodes.router.borders", json!([9, 5]), "expected ascending split points"),
+        ("nodes.router.borders", json!([5, 600]), "expected ascending split points"),
+        ("nodes.router.everywhere", json!(["buy"]), "only reads, found buy"),
+        ("nodes.router.everywhere", json!(["find"]), "found the unknown request type \"find\""),
     ] {
         // Only range sharding has split points.
         let changes = [(path, value.clone()), ("nodes.router.by", json!("range"))];
@@ -236,10 +201,7 @@ fn transfers_resume_after_a_crash_or_a_pause() {
     for fault in ["crash", "pause"] {
         let fault = json!({ "fault": fault, "at": "2s", "lasts": "1s", "target": "router" });
         let rebalancing_secs = metric_value(&run_migration("100MB", Some(fault)), "rebalancing");
-        assert!(
-            (5.4..6.0).contains(&rebalancing_secs),
-            "{rebalancing_secs} s"
-        );
+        assert!((5.4..6.0).contains(&rebalancing_secs), "{rebalancing_secs} s");
     }
 }
 

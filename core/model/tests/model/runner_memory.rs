@@ -31,17 +31,10 @@ fn an_unbounded_backlog_ends_the_run_at_the_memory_limit() {
         })
     };
     let fan_out_targets = vec!["db"; 1000];
-    for step in [
-        json!({ "work": "1h" }),
-        json!({ "parallel": fan_out_targets }),
-    ] {
+    for step in [json!({ "work": "1h" }), json!({ "parallel": fan_out_targets })] {
         let mut run = simulation(overload_scenario(step));
         while run.advance(1000) == Progress::Running {
-            assert!(
-                run.memory() < RunLimits::default().memory.0 * 2,
-                "{} bytes",
-                run.memory()
-            );
+            assert!(run.memory() < RunLimits::default().memory.0 * 2, "{} bytes", run.memory());
         }
         assert_eq!(run.finish().truncated, Some(Budget::Memory));
     }
@@ -65,11 +58,7 @@ fn crashed_processes_retain_no_memory() {
     while run.progress() < 2.0 / 8.0 {
         assert_eq!(run.advance(1), Progress::Running);
     }
-    assert!(
-        run.payloads_in_flight() > 10,
-        "streams keep {}",
-        run.payloads_in_flight()
-    );
+    assert!(run.payloads_in_flight() > 10, "streams keep {}", run.payloads_in_flight());
     while run.advance(1000) == Progress::Running {}
     assert_eq!(run.payloads_in_flight(), 0);
 }

@@ -52,10 +52,7 @@ fn a_hundred_dollars_go_from_a_to_b() {
     assert_verdicts_pass(&run, "quiet");
     let finished_sagas = sagas_of(&run);
     let request_count = run.recording.operations.len() as u64;
-    assert_eq!(
-        finished_sagas.len() as u64,
-        request_count - run.recording.in_flight
-    );
+    assert_eq!(finished_sagas.len() as u64, request_count - run.recording.in_flight);
     for saga in &finished_sagas {
         let amounts: Vec<_> = saga.steps.iter().map(|step| step.moved).collect();
         assert_eq!(amounts, [-100, 100]);
@@ -68,10 +65,8 @@ fn a_hundred_dollars_go_from_a_to_b() {
 #[test]
 fn parallel_steps_take_as_long_as_one_step() {
     for rejection_rate in ["0%", "100%"] {
-        let changes = [
-            ("nodes.transfer.at_once", json!(true)),
-            ("nodes.b.refuse", json!(rejection_rate)),
-        ];
+        let changes =
+            [("nodes.transfer.at_once", json!(true)), ("nodes.b.refuse", json!(rejection_rate))];
         let run = run_transfers("2/s", &changes);
         assert_verdicts_pass(&run, rejection_rate);
         for saga in sagas_of(&run) {
@@ -87,17 +82,11 @@ fn parallel_steps_take_as_long_as_one_step() {
 fn a_booking_saga_without_money_is_all_or_nothing() {
     let steps = json!([{ "action": "a" }, { "action": "b" }, { "action": "a" }]);
     for (rejection_rate, outcome) in [("0%", Outcome::Success), ("100%", Outcome::Compensated)] {
-        let changes = [
-            ("nodes.transfer.steps", steps.clone()),
-            ("nodes.b.refuse", json!(rejection_rate)),
-        ];
+        let changes =
+            [("nodes.transfer.steps", steps.clone()), ("nodes.b.refuse", json!(rejection_rate))];
         let run = run_transfers("2/s", &changes);
         assert_verdicts_pass(&run, rejection_rate);
-        let outcomes = run
-            .recording
-            .operations
-            .iter()
-            .filter_map(|request| request.outcome);
+        let outcomes = run.recording.operations.iter().filter_map(|request| request.outcome);
         assert!(outcomes.clone().all(|actual| actual == outcome) && outcomes.count() > 5);
         let mut steps = sagas_of(&run).into_iter().flat_map(|saga| saga.steps);
         assert!(steps.all(|step| step.moved == 0));
@@ -108,10 +97,9 @@ fn a_booking_saga_without_money_is_all_or_nothing() {
 fn a_saga_that_times_out_compensates() {
     let slowdown =
         json!([{ "fault": "slow", "at": "3s", "lasts": "2s", "target": "b", "factor": 100 }]);
-    for (limit, outcome) in [
-        (json!(null), Outcome::Success),
-        (json!("200ms"), Outcome::Compensated),
-    ] {
+    for (limit, outcome) in
+        [(json!(null), Outcome::Success), (json!("200ms"), Outcome::Compensated)]
+    {
         let changes = [
             ("faults", slowdown.clone()),
             ("nodes.transfer.timeout", json!("1s")),
@@ -123,14 +111,9 @@ fn a_saga_that_times_out_compensates() {
         let operations = run.recording.operations.iter();
         let affected_requests =
             operations.filter(|request| (3.1..4.5).contains(&request.arrived.as_secs()));
-        let outcomes: Vec<_> = affected_requests
-            .filter_map(|request| request.outcome)
-            .collect();
+        let outcomes: Vec<_> = affected_requests.filter_map(|request| request.outcome).collect();
         assert!(!outcomes.is_empty());
-        assert!(
-            outcomes.iter().all(|actual| *actual == outcome),
-            "{limit}: {outcomes:?}"
-        );
+        assert!(outcomes.iter().all(|actual| *actual == outcome), "{limit}: {outcomes:?}");
     }
 }
 
@@ -162,15 +145,10 @@ fn a_retried_request_starts_only_one_saga() {
         { "fault": "crash", "at": "1s", "lasts": "1s", "target": "transfer" },
         { "fault": "pause", "at": "3s", "lasts": "300ms", "target": "b" }
     ]);
-    let run = run_transfers(
-        "20/s",
-        &[("calls.users->transfer", retry), ("faults", faults)],
-    );
+    let run = run_transfers("20/s", &[("calls.users->transfer", retry), ("faults", faults)]);
     assert_verdicts_pass(&run, "repeated");
     let route_summaries = &run.summary.routes;
-    let transfer_route = route_summaries
-        .iter()
-        .find(|route| route.route == "users->transfer");
+    let transfer_route = route_summaries.iter().find(|route| route.route == "users->transfer");
     assert!(transfer_route.unwrap().attempts > transfer_route.unwrap().originals + 20);
     let all_sagas = sagas_of(&run);
     let requests = &run.recording.operations;
@@ -228,10 +206,7 @@ fn a_read_returns_the_number_of_sagas_in_flight() {
         .filter(|operation| operation.kind == Verb::Read)
         .map(|operation| operation.value)
         .collect();
-    assert!(
-        responses.len() > 20 && responses.is_sorted(),
-        "{responses:?}"
-    );
+    assert!(responses.len() > 20 && responses.is_sorted(), "{responses:?}");
 }
 
 #[test]
@@ -250,9 +225,5 @@ fn state_tables_show_each_step() {
         |row: usize| -> Vec<_> { rows[row].cells.iter().map(|cell| &*cell.text).collect() };
     assert_eq!(cell_texts(0), ["A", "\u{2026}", "compensating"]);
     assert_eq!(cell_texts(rows.len() - 1), ["A", "A", "completed"]);
-    assert!(
-        replay
-            .state_tables(Instant(3_100_000_000), node_index("a"))
-            .is_empty()
-    );
+    assert!(replay.state_tables(Instant(3_100_000_000), node_index("a")).is_empty());
 }

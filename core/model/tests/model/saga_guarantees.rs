@@ -50,11 +50,7 @@ fn at(millis: u64) -> Instant {
 fn saga(phase: Phase, effects: [Option<Effect>; 2]) -> Saga {
     let step = |(participant, effect): (u32, Option<Effect>)| SagaStep {
         participant,
-        moves: if participant == 0 {
-            Moves::Debit
-        } else {
-            Moves::Credit
-        },
+        moves: if participant == 0 { Moves::Debit } else { Moves::Credit },
         effect: effect.map(|effect| (effect, at(1_000))),
         moved: match (effect, participant) {
             (Some(Acted), 0) => -100,
@@ -85,10 +81,7 @@ fn debited_saga() -> Saga {
 }
 
 fn compensating_saga() -> Saga {
-    saga(
-        Phase::Compensating { left: 1 },
-        [Some(Acted), Some(Refused)],
-    )
+    saga(Phase::Compensating { left: 1 }, [Some(Acted), Some(Refused)])
 }
 
 #[test]
@@ -96,17 +89,11 @@ fn a_finished_saga_must_be_atomic() {
     for (saga, expected) in [
         (saga(COMPLETED, [Some(Acted), Some(Acted)]), Holds::Yes),
         (saga(COMPLETED, [Some(Acted), None]), Holds::No),
-        (
-            saga(COMPENSATED, [Some(Compensated), Some(Refused)]),
-            Holds::Yes,
-        ),
+        (saga(COMPENSATED, [Some(Compensated), Some(Refused)]), Holds::Yes),
         (saga(COMPENSATED, [Some(Acted), Some(Refused)]), Holds::No),
         (debited_saga(), Holds::Undecided),
         (abandoned(compensating_saga()), Holds::No),
-        (
-            abandoned(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])),
-            Holds::Yes,
-        ),
+        (abandoned(saga(Phase::Compensating { left: 1 }, [None, Some(Refused)])), Holds::Yes),
     ] {
         let verdict = atomicity_verdict(std::slice::from_ref(&saga));
         assert_eq!(verdict.holds, expected, "{saga:?}");
@@ -117,23 +104,12 @@ fn a_finished_saga_must_be_atomic() {
 fn outcomes_are_counted_and_leftover_effects_are_reported() {
     let completed_saga = saga(COMPLETED, [Some(Acted), Some(Acted)]);
     let compensated_saga = saga(COMPENSATED, [Some(Compensated), Some(Refused)]);
-    let sagas = [
-        completed_saga.clone(),
-        completed_saga,
-        compensated_saga,
-        debited_saga(),
-    ];
+    let sagas = [completed_saga.clone(), completed_saga, compensated_saga, debited_saga()];
     let verdict = atomicity_verdict(&sagas);
-    assert_eq!(
-        verdict.says,
-        "Sagas: 4 started, 3 finished (2 completed, 1 compensated)."
-    );
+    assert_eq!(verdict.says, "Sagas: 4 started, 3 finished (2 completed, 1 compensated).");
     let evidence = atomicity_verdict(&[abandoned(compensating_saga())]).evidence;
     let evidence = evidence.expect("what is wrong is shown");
-    assert_eq!(
-        (evidence.requests, evidence.processes),
-        (vec![7], vec![2, 0])
-    );
+    assert_eq!((evidence.requests, evidence.processes), (vec![7], vec![2, 0]));
     assert_eq!(
         evidence.says,
         "The saga of request 7 was abandoned, but step 1 at a was not undone."
@@ -166,10 +142,7 @@ fn a_saga_is_stuck_when_it_waits_for_longer_than_all_attempts_take() {
         (abandoned(compensating_saga()), 1_001, Holds::No),
         (saga(COMPLETED, [Some(Acted); 2]), 9_000, Holds::Yes),
     ] {
-        let recording = Recording {
-            end: at(end),
-            ..Recording::default()
-        };
+        let recording = Recording { end: at(end), ..Recording::default() };
         let verdict = nothing_stuck(&transfer_plan(), &recording, std::slice::from_ref(&saga));
         assert_eq!(verdict.holds, expected, "{saga:?} at {end} ms");
     }

@@ -41,10 +41,7 @@ fn every_alias_names_a_declared_key_and_hides_none() {
 #[test]
 fn every_option_with_a_space_has_an_alias() {
     fn assert_aliases_exist(schema: &Value) {
-        if schema["const"]
-            .as_str()
-            .is_some_and(|word| word.contains(' '))
-        {
+        if schema["const"].as_str().is_some_and(|word| word.contains(' ')) {
             assert!(schema["spellings"].is_array(), "{schema}");
         }
         schema
@@ -90,10 +87,8 @@ fn names_are_never_rewritten() {
 #[test]
 fn embedded_paths_and_their_values_are_normalised() {
     let document_with = |outlier_key: &str, max_key: &str, failure: &str| {
-        let (group, path) = (
-            format!("calls.a->b.{outlier_key}"),
-            format!("calls.a->b.{outlier_key}.{max_key}"),
-        );
+        let (group, path) =
+            (format!("calls.a->b.{outlier_key}"), format!("calls.a->b.{outlier_key}.{max_key}"));
         document(json!({
             "faults": [{ "fault": "set", "path": group, "value": { max_key: "5%", "on": [failure] } }],
             "controls": [{ "path": path, "also": [path], "when": { &path: "5%" }, "options": [{ "set": { &group: { max_key: "5%" } } }] }],
@@ -102,10 +97,7 @@ fn embedded_paths_and_their_values_are_normalised() {
         }))
     };
     let canonical = document_with("eject", "most", "bad gateway");
-    assert_eq!(
-        document_with("outlier_detection", "max", "bad-gateway"),
-        canonical
-    );
+    assert_eq!(document_with("outlier_detection", "max", "bad-gateway"), canonical);
 }
 
 #[test]
@@ -116,50 +108,24 @@ fn an_option_that_changes_the_mode_keeps_the_keys_of_that_mode() {
         "nodes": { "db": { "kind": "store", "replication": { "mode": "multi-leader" } } },
         "controls": [{ "options": [{ "set": option_settings }] }],
     }));
-    assert_eq!(
-        document.get("controls.0.options.0.set"),
-        Some(&option_settings)
-    );
-    assert_eq!(
-        canonical_path(document.value(), path),
-        "nodes.db.replication.exchange"
-    );
+    assert_eq!(document.get("controls.0.options.0.set"), Some(&option_settings));
+    assert_eq!(canonical_path(document.value(), path), "nodes.db.replication.exchange");
 }
 
 #[test]
 fn settings_take_aliases() {
     for (alias, text, path, value) in [
-        (
-            "slos.0.want",
-            "p99 <= 1s",
-            "objectives.0.want",
-            json!("p99 <= 1s"),
-        ),
+        ("slos.0.want", "p99 <= 1s", "objectives.0.want", json!("p99 <= 1s")),
         ("nodes.app.zone", "eu/a", "nodes.app.zones", json!(["eu/a"])),
-        (
-            "nodes.users.zones",
-            "eu/a",
-            "nodes.users.zone",
-            json!("eu/a"),
-        ),
-        (
-            "nodes.db.connections",
-            r#"{"max": 7}"#,
-            "nodes.db.connections.most",
-            json!(7),
-        ),
+        ("nodes.users.zones", "eu/a", "nodes.users.zone", json!("eu/a")),
+        ("nodes.db.connections", r#"{"max": 7}"#, "nodes.db.connections.most", json!(7)),
         (
             "calls.lb->app.outlier_detection.on",
             "not-found",
             "calls.lb->app.eject.on",
             json!(["not found"]),
         ),
-        (
-            "nodes.app.rollout.max_surge",
-            "30%",
-            "nodes.app.rollout.max_surge",
-            json!("30%"),
-        ),
+        ("nodes.app.rollout.max_surge", "30%", "nodes.app.rollout.max_surge", json!("30%")),
     ] {
         let mut document = presets::first().document();
         apply(&mut document, alias, text).unwrap();
@@ -191,10 +157,7 @@ fn two_spellings_of_a_key_are_refused() {
 fn an_error_has_the_spelling_and_position_of_the_source() {
     let text = "{ \"v\": 1, \"nodes\": {}, \"workload\": {}, \"slos\": [\n{ \"want\": 5 }] }";
     let issues = Document::parse(text).unwrap().scenario().unwrap_err();
-    assert_eq!(
-        netsplit_model::scenario::position_of(text, &issues.0[0].path),
-        (2, 3)
-    );
+    assert_eq!(netsplit_model::scenario::position_of(text, &issues.0[0].path), (2, 3));
     assert_eq!(located(text, issues).0[0].path, "slos.0.want");
 }
 

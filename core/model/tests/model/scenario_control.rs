@@ -26,19 +26,13 @@ fn document() -> Document {
 
 fn control_text(document: &Document, name: &str) -> String {
     let control_states = controls(document, &self::document());
-    control_states
-        .into_iter()
-        .find(|state| state.name == name)
-        .unwrap()
-        .text
+    control_states.into_iter().find(|state| state.name == name).unwrap().text
 }
 
 #[test]
 fn controls_show_the_values_of_the_document() {
-    let texts: Vec<_> = controls(&document(), &document())
-        .into_iter()
-        .map(|state| state.text)
-        .collect();
+    let texts: Vec<_> =
+        controls(&document(), &document()).into_iter().map(|state| state.text).collect();
     assert_eq!(texts, ["100/s", "2ms", "32", "none", "safe"]);
 }
 
@@ -76,22 +70,15 @@ fn an_invalid_value_is_rejected_and_changes_nothing() {
         ("colour", "red", "found the unknown control"),
     ] {
         let mut edited_document = document();
-        let problem = apply(&mut edited_document, name, text)
-            .unwrap_err()
-            .to_string();
-        assert!(
-            problem.contains(expected_message),
-            "{name}={text}: {problem}"
-        );
+        let problem = apply(&mut edited_document, name, text).unwrap_err().to_string();
+        assert!(problem.contains(expected_message), "{name}={text}: {problem}");
         assert_eq!(edited_document, document());
     }
 }
 
 #[test]
 fn a_conditional_control_exists_only_under_its_condition() {
-    let original = netsplit_model::presets::find("consistency-spectrum")
-        .unwrap()
-        .document();
+    let original = netsplit_model::presets::find("consistency-spectrum").unwrap().document();
     let bound_control = |document: &Document| {
         let mut control_states = controls(document, &original).into_iter();
         let control = control_states.find(|state| state.name == "bound");
@@ -100,18 +87,12 @@ fn a_conditional_control_exists_only_under_its_condition() {
     let mut document = original.clone();
     assert_eq!(bound_control(&document), None);
     let error = apply(&mut document, "bound", "1s").unwrap_err().problem;
-    assert!(
-        error.contains("reads to be bounded, found read-index"),
-        "{error}"
-    );
+    assert!(error.contains("reads to be bounded, found read-index"), "{error}");
 
     for model in ["bounded staleness", "bounded, by versions too"] {
         apply(&mut document, "model", model).unwrap();
         apply(&mut document, "bound", "1s").unwrap();
-        assert_eq!(
-            bound_control(&document),
-            Some(("1s".into(), "500ms".into()))
-        );
+        assert_eq!(bound_control(&document), Some(("1s".into(), "500ms".into())));
         assert_eq!(controls(&document, &original)[0].text, model);
     }
     let mut link = netsplit_model::link::Link::open("lab=consistency-spectrum", "");

@@ -32,10 +32,7 @@ fn list_items_are_found_by_index_and_by_name() {
         ("faults.9.at", "faults.9.at"),
         ("v", "v"),
     ] {
-        assert_eq!(
-            netsplit_scenario::internal::tested::by_names(&document, path),
-            named_path
-        );
+        assert_eq!(netsplit_scenario::internal::tested::by_names(&document, path), named_path);
     }
 }
 

@@ -53,14 +53,8 @@ fn a_set_fault_changes_a_live_setting_and_keeps_the_others() {
     assert!((availability(&document) - 0.3).abs() < 0.015);
     let plan = runner::plan(&document).unwrap();
     for (settings, millis) in plan.settings.iter().zip([50, 10]) {
-        assert_eq!(
-            settings.routes[0].connect_timeout,
-            Some(Span::from_millis(millis))
-        );
-        assert_eq!(
-            PlanOptions::of(settings).lifecycles[0].endpoint_delay,
-            Span::from_millis(4000)
-        );
+        assert_eq!(settings.routes[0].connect_timeout, Some(Span::from_millis(millis)));
+        assert_eq!(PlanOptions::of(settings).lifecycles[0].endpoint_delay, Span::from_millis(4000));
     }
     document.intervene(json!({ "fault": "set", "at": "4s", "path": DELAY_PATH, "value": "6s" }));
     let error = runner::plan(&document).unwrap_err().to_string();
@@ -70,31 +64,11 @@ fn a_set_fault_changes_a_live_setting_and_keeps_the_others() {
 #[test]
 fn invalid_settings_are_refused() {
     for (path, value, expected_message) in [
-        (
-            DELAY_PATH,
-            json!("2h"),
-            "nodes.app.endpoint_delay: expected 0s to 3600s",
-        ),
-        (
-            TIMEOUT_PATH,
-            json!(true),
-            "connections.connect_timeout: expected a string",
-        ),
-        (
-            "calls.users->app.connections.hold",
-            json!(true),
-            "expected a service as the caller",
-        ),
-        (
-            "nodes.users.endpoint_delay",
-            json!("4s"),
-            "unknown key \"endpoint_delay\"",
-        ),
-        (
-            "nodes.app.endpoint-delay",
-            json!("4s"),
-            "did you mean `endpoint_delay`?",
-        ),
+        (DELAY_PATH, json!("2h"), "nodes.app.endpoint_delay: expected 0s to 3600s"),
+        (TIMEOUT_PATH, json!(true), "connections.connect_timeout: expected a string"),
+        ("calls.users->app.connections.hold", json!(true), "expected a service as the caller"),
+        ("nodes.users.endpoint_delay", json!("4s"), "unknown key \"endpoint_delay\""),
+        ("nodes.app.endpoint-delay", json!("4s"), "did you mean `endpoint_delay`?"),
         (
             "provenance",
             json!({ "$setting \"nodes.app.endpoint_delay\" \"2h\"": "declared" }),
@@ -132,60 +106,35 @@ fn forms_sliders_and_links_include_a_setting() {
     scenario::apply(&mut changed, "delay", "6s").unwrap();
     runner::plan(&changed).unwrap();
     let fields = scenario::parameters(&changed, &original, "nodes.app");
-    let field = fields
-        .iter()
-        .find(|field| field.name == DELAY_PATH)
-        .unwrap();
+    let field = fields.iter().find(|field| field.name == DELAY_PATH).unwrap();
     for state in [field, &scenario::controls(&changed, &original)[0]] {
         assert_eq!((&*state.text, &*state.original), ("6s", "500ms"));
         assert!(matches!(state.editor, scenario::Editor::Slider { .. }));
     }
     let differences = scenario::differences(&original, &changed);
-    assert_eq!(
-        differences,
-        Some(vec![(DELAY_PATH.to_owned(), "6s".to_owned())])
-    );
+    assert_eq!(differences, Some(vec![(DELAY_PATH.to_owned(), "6s".to_owned())]));
 }
 
 #[test]
 fn a_scenario_keeps_its_settings_without_its_document() {
     let document = document(&[(DELAY_PATH, "4s"), (TIMEOUT_PATH, "70ms")]);
-    let scenario = Scenario {
-        title: "Edited".to_owned(),
-        ..(*document.scenario().unwrap()).clone()
-    };
+    let scenario =
+        Scenario { title: "Edited".to_owned(), ..(*document.scenario().unwrap()).clone() };
     let delay = Span::from_millis(4000);
-    assert_eq!(
-        plan(&scenario).unwrap().settings[0]
-            .lifecycle(0)
-            .endpoint_delay,
-        delay
-    );
-    assert_eq!(
-        NodeKeys::of(&scenario, "app").endpoints.endpoint_delay,
-        delay
-    );
+    assert_eq!(plan(&scenario).unwrap().settings[0].lifecycle(0).endpoint_delay, delay);
+    assert_eq!(NodeKeys::of(&scenario, "app").endpoints.endpoint_delay, delay);
     assert_eq!(NodeKeys::of(&scenario, "ap"), NodeKeys::default());
     let (call, serialized) = (WholeCall::of(&scenario, "users->app"), scenario.write());
     assert_eq!(call.extension_paths(), ["connections.connect_timeout"]);
     assert_eq!(call.write(), serialized["calls"]["users->app"]);
-    assert_eq!(
-        WholeCall::read(&call.write(), &mut Issues::default()),
-        Some(call)
-    );
-    assert_eq!(
-        (&serialized["v"], &serialized["provenance"]),
-        (&json!(1), &json!({}))
-    );
+    assert_eq!(WholeCall::read(&call.write(), &mut Issues::default()), Some(call));
+    assert_eq!((&serialized["v"], &serialized["provenance"]), (&json!(1), &json!({})));
     assert_eq!(Scenario::read_value(&serialized), Ok(scenario));
 }
 
 #[test]
 fn setting_a_default_leaves_the_scenario_unchanged() {
-    assert_eq!(
-        document(&[(DELAY_PATH, "500ms")]).scenario(),
-        document(&[]).scenario()
-    );
+    assert_eq!(document(&[(DELAY_PATH, "500ms")]).scenario(), document(&[]).scenario());
 }
 
 #[test]
@@ -194,10 +143,9 @@ fn an_edit_that_would_lose_a_setting_is_refused() {
     let (mut without_owner, mut without_entries) = ((*original).clone(), (*original).clone());
     without_owner.calls.clear();
     without_entries.provenance.clear();
-    for (scenario, expected_message) in [
-        (without_owner, TIMEOUT_PATH),
-        (without_entries, "`$setting` entries"),
-    ] {
+    for (scenario, expected_message) in
+        [(without_owner, TIMEOUT_PATH), (without_entries, "`$setting` entries")]
+    {
         let error = plan(&scenario).unwrap_err();
         assert!(error.contains(expected_message), "{error}");
         assert!(Scenario::read_value(&scenario.write()).is_err());
@@ -223,21 +171,10 @@ fn faults_and_steps_can_own_keys() {
         "nodes": { "app": { "handlers": { "any": [{ "work": "1ms" }, { "try": [{ "cached": { "extra": 2 } }] }] } } },
     });
     let mut base_value = Cow::Borrowed(&original);
-    let mut values = take(
-        &groups,
-        &mut base_value,
-        &Path::root(),
-        &mut Issues::default(),
-    )
-    .unwrap();
+    let mut values = take(&groups, &mut base_value, &Path::root(), &mut Issues::default()).unwrap();
     assert!(!base_value.to_string().contains("extra"));
     assert_eq!(fault_group.decode::<Extra>(&values, "1").extra, 1);
-    assert_eq!(
-        step_group
-            .decode::<Extra>(&values, "app.handlers.any.1.try.0")
-            .extra,
-        2
-    );
+    assert_eq!(step_group.decode::<Extra>(&values, "app.handlers.any.1.try.0").extra, 2);
     put(&groups, base_value.to_mut(), &mut values);
     assert_eq!((&*base_value, values.len()), (&original, 0));
 }

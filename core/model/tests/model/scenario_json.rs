@@ -11,10 +11,7 @@ fn duplicate_keys_are_rejected_at_any_depth() {
         paths.collect::<Vec<_>>()
     };
     assert_eq!(error_paths(r#"{"v":1,"v":1}"#), ["v"]);
-    assert_eq!(
-        error_paths(r#"{"a":[{"b":1},{"b":1,"c":{"d":1,"d":2}}],"a":1}"#),
-        ["a.1.c.d", "a"]
-    );
+    assert_eq!(error_paths(r#"{"a":[{"b":1},{"b":1,"c":{"d":1,"d":2}}],"a":1}"#), ["a.1.c.d", "a"]);
 }
 
 #[test]
@@ -28,10 +25,7 @@ fn other_input_parses_as_in_serde_json() {
     let actual = read_json(text.as_bytes()).map_err(|issues| issues.to_string());
     assert_eq!(actual.is_err(), expected.is_err());
     let text = r#"[0, -0, -1, 18446744073709551615, 0.1, "\u00e9", null, true, {}, []]"#;
-    assert_eq!(
-        read_json(text.as_bytes()).unwrap(),
-        serde_json::from_str::<Value>(text).unwrap()
-    );
+    assert_eq!(read_json(text.as_bytes()).unwrap(), serde_json::from_str::<Value>(text).unwrap());
     for text in ["", "{", "[1,]", "{} x", "\u{feff}{}"] {
         let error = read_json(text.as_bytes()).unwrap_err().to_string();
         assert!(error.contains("invalid JSON"), "{text}: {error}");

@@ -20,14 +20,7 @@ fn the_start_of_a_text_tells_yaml_from_json() {
     for yaml in ["v: 1", "# {\nv: 1", "---\n{}", "{ v: 1 }", "\"v\": 1"] {
         assert!(is_yaml(yaml), "{yaml}");
     }
-    for json in [
-        "",
-        "{",
-        "\u{feff} {\"v\": 1}",
-        "// v: 1\n{}",
-        "{/**/}",
-        "[]",
-    ] {
+    for json in ["", "{", "\u{feff} {\"v\": 1}", "// v: 1\n{}", "{/**/}", "[]"] {
         assert!(!is_yaml(json), "{json}");
     }
 }

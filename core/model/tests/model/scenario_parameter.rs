@@ -45,32 +45,17 @@ fn parameters_of_a_node_come_from_its_declaration() {
     assert!(
         names.contains(&"nodes.s.concurrency") && names.contains(&"nodes.s.replication.durability")
     );
-    assert!(
-        states
-            .iter()
-            .all(|state| !state.help.is_empty() && !state.is_changed())
-    );
-    assert!(
-        names.contains(&"nodes.s.queueing.codel"),
-        "what may be added is listed"
-    );
+    assert!(states.iter().all(|state| !state.help.is_empty() && !state.is_changed()));
+    assert!(names.contains(&"nodes.s.queueing.codel"), "what may be added is listed");
 }
 
 #[test]
 fn setting_a_path_creates_missing_parents() {
     for (path, text, group) in [
-        (
-            "calls.a->s.retry.budget.ratio",
-            "20%",
-            "calls.a->s.retry.budget",
-        ),
+        ("calls.a->s.retry.budget.ratio", "20%", "calls.a->s.retry.budget"),
         ("calls.a->s.limit.rate", "5/s", "calls.a->s.limit"),
         ("calls.a->s.breaker.rate.minimum", "7", "calls.a->s.breaker"),
-        (
-            "nodes.a.queueing.codel.target",
-            "9ms",
-            "nodes.a.queueing.codel",
-        ),
+        ("nodes.a.queueing.codel.target", "9ms", "nodes.a.queueing.codel"),
         ("workload.u.spike.rate", "9/s", "workload.u.spike"),
         ("network.links.a->s.latency", "9ms", "network.links.a->s"),
     ] {
@@ -80,17 +65,12 @@ fn setting_a_path_creates_missing_parents() {
         assert_eq!(value.as_str().unwrap_or("7"), text, "{path}");
         let state = parameters(&changed, &document(), group.rsplit_once('.').unwrap().0);
         assert!(
-            state
-                .iter()
-                .any(|parameter| parameter.name == group && parameter.is_changed())
+            state.iter().any(|parameter| parameter.name == group && parameter.is_changed())
                 || group.contains("links")
         );
         if !group.contains("links") {
             apply(&mut changed, group, "none").unwrap();
-            assert_eq!(
-                value_at_path(&changed.scenario().unwrap().write(), group),
-                None
-            );
+            assert_eq!(value_at_path(&changed.scenario().unwrap().write(), group), None);
         }
     }
 }
@@ -98,13 +78,8 @@ fn setting_a_path_creates_missing_parents() {
 #[test]
 fn groups_are_added_with_their_defaults_or_as_json() {
     let with_defaults = document_with_setting("calls.a->s.breaker", "default").unwrap();
-    let breaker = with_defaults.scenario().unwrap().calls["a->s"]
-        .breaker
-        .clone();
-    assert_eq!(
-        breaker,
-        Some(netsplit_base::params::read(&serde_json::json!({})).unwrap())
-    );
+    let breaker = with_defaults.scenario().unwrap().calls["a->s"].breaker.clone();
+    assert_eq!(breaker, Some(netsplit_base::params::read(&serde_json::json!({})).unwrap()));
     let with_json = document_with_setting("calls.a->s.breaker", r#"{ "failures": 3 }"#).unwrap();
     let breaker = with_json.scenario().unwrap().calls["a->s"].breaker.clone();
     assert_eq!(breaker.unwrap().failures, 3);
@@ -123,30 +98,15 @@ fn a_rejected_value_lists_the_allowed_values_and_changes_nothing() {
         ("nodes.s.replication", "single", "expected default or JSON"),
         ("calls.a->s.breaker", "on", "expected default, none or JSON"),
         ("calls.a->s.breaker", "{", "invalid JSON"),
-        (
-            "calls.a->s.breaker",
-            r#"{ "failures": "x" }"#,
-            "breaker.failures: expected",
-        ),
-        (
-            "calls.a->s.retry.on",
-            "sadness",
-            "\"sadness\"; expected error",
-        ),
-        (
-            "calls.a->s.retry.bugdet.ratio",
-            "2%",
-            "did you mean `budget`?",
-        ),
+        ("calls.a->s.breaker", r#"{ "failures": "x" }"#, "breaker.failures: expected"),
+        ("calls.a->s.retry.on", "sadness", "\"sadness\"; expected error"),
+        ("calls.a->s.retry.bugdet.ratio", "2%", "did you mean `budget`?"),
         ("calls.a->x.timeout", "2s", "found the unknown control"),
         ("nodes.x.queue", "2", "expected one of a, s"),
         ("nodes.s.place.x", "2", "expected the path of a parameter"),
     ] {
         let problem = document_with_setting(name, text).unwrap_err();
-        assert!(
-            problem.contains(expected_message),
-            "{name}={text}: {problem}"
-        );
+        assert!(problem.contains(expected_message), "{name}={text}: {problem}");
     }
 }
 
@@ -165,10 +125,7 @@ fn applying_a_diff_reproduces_the_changed_document() {
     }
     let settings = differences(&document(), &target).unwrap();
     let paths: Vec<_> = settings.iter().map(|(path, _)| path.as_str()).collect();
-    assert!(
-        paths.contains(&"faults.cut.lasts") && paths.len() < 9,
-        "{paths:?}"
-    );
+    assert!(paths.contains(&"faults.cut.lasts") && paths.len() < 9, "{paths:?}");
     let mut patched = document();
     for (path, text) in &settings {
         apply(&mut patched, path, text).unwrap();

@@ -35,8 +35,5 @@ fn startup_lasts_until_the_process_serves_despite_probe_failures() {
         ready: None,
         is_broken_off: true,
     };
-    assert_eq!(
-        (actual.all, actual.serving),
-        (vec![completed_start, aborted_start], 2)
-    );
+    assert_eq!((actual.all, actual.serving), (vec![completed_start, aborted_start], 2));
 }

@@ -48,10 +48,7 @@ fn synchronous_replication_adds_the_latency_to_followers() {
 
 #[test]
 fn failover_time_matches_the_monitor_timeout() {
-    let run = run_store(
-        &json!({ "timeout": "1s", "heartbeat": "100ms" }),
-        &leader_crash(),
-    );
+    let run = run_store(&json!({ "timeout": "1s", "heartbeat": "100ms" }), &leader_crash());
     let leaderless_time = metric_value(&run, "leaderless");
     assert!((1.0..1.3).contains(&leaderless_time), "{leaderless_time}");
     assert_eq!(metric_value(&run, "terms"), 2.0);
@@ -62,27 +59,18 @@ fn a_failover_loses_writes_only_with_asynchronous_replication() {
     let lost_writes = |acknowledge: &str| {
         let replication = json!({ "acknowledge": acknowledge, "lag": "100ms" });
         let run = run_store(&replication, &leader_crash());
-        assert_eq!(
-            verdict_passed(&run, "nothing-lost"),
-            metric_value(&run, "writes_lost") == 0.0
-        );
+        assert_eq!(verdict_passed(&run, "nothing-lost"), metric_value(&run, "writes_lost") == 0.0);
         metric_value(&run, "writes_lost")
     };
     let [asynchronous, semi_sync, synchronous] = ["async", "semi-sync", "sync"].map(lost_writes);
-    assert!(
-        (4.0..=17.0).contains(&asynchronous),
-        "100 writes a second for 100 ms: {asynchronous}"
-    );
+    assert!((4.0..=17.0).contains(&asynchronous), "100 writes a second for 100 ms: {asynchronous}");
     assert_eq!((semi_sync, synchronous), (0.0, 0.0));
 }
 
 #[test]
 fn follower_reads_can_be_stale() {
     let stale_ratio = |read_mode: &str| {
-        metric_value(
-            &run_store(&json!({ "reads": read_mode }), &json!([])),
-            "stale_reads",
-        )
+        metric_value(&run_store(&json!({ "reads": read_mode }), &json!([])), "stale_reads")
     };
     assert_eq!(stale_ratio("leader"), 0.0);
     assert!(stale_ratio("any") > 0.01);
@@ -136,10 +124,7 @@ fn each_read_mode_has_its_guarantees_and_latency() {
     assert!(verdict_passed(&causal_with_wait, "causal-reads"));
     let stale_ratios =
         [&any_replica, &own_writes, &causal, &leader].map(|run| metric_value(run, "stale_reads"));
-    assert!(
-        stale_ratios.is_sorted_by(|previous, next| previous > next),
-        "{stale_ratios:?}"
-    );
+    assert!(stale_ratios.is_sorted_by(|previous, next| previous > next), "{stale_ratios:?}");
     assert_eq!(stale_ratios[3], 0.0);
     assert!(metric_value(&causal_with_wait, "p99") > 0.05 && metric_value(&causal, "p99") < 0.02);
 }
@@ -154,14 +139,8 @@ fn bounded_staleness_holds_while_the_leader_is_unreachable() {
         metric_value(&run, "outdated")
     };
     let (with_tight_bound, with_loose_bound) = (max_staleness("250ms"), max_staleness("2s"));
-    assert!(
-        with_tight_bound > 0.05 && with_tight_bound <= 0.25,
-        "{with_tight_bound}"
-    );
-    assert!(
-        with_loose_bound > 1.0 && with_loose_bound <= 2.0,
-        "{with_loose_bound}"
-    );
+    assert!(with_tight_bound > 0.05 && with_tight_bound <= 0.25, "{with_tight_bound}");
+    assert!(with_loose_bound > 1.0 && with_loose_bound <= 2.0, "{with_loose_bound}");
     let unbounded_run = run_sessions(&json!({ "reads": "any" }), &partition);
     assert!(metric_value(&unbounded_run, "outdated") > 3.0);
 }
@@ -190,21 +169,15 @@ fn a_timeout_below_two_heartbeats_is_refused() {
     });
     let error = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap_err();
     let message = error.to_string();
-    assert!(
-        message.contains("twice the heartbeat interval of 200ms"),
-        "{message}"
-    );
+    assert!(message.contains("twice the heartbeat interval of 200ms"), "{message}");
 }
 
 #[test]
 fn synchronous_replication_without_followers_gets_a_notice() {
     for kind in ["store", "database"] {
-        for (replicas, acknowledge, expected) in [
-            (1, "semi-sync", 1),
-            (1, "sync", 1),
-            (1, "async", 0),
-            (2, "semi-sync", 0),
-        ] {
+        for (replicas, acknowledge, expected) in
+            [(1, "semi-sync", 1), (1, "sync", 1), (1, "async", 0), (2, "semi-sync", 0)]
+        {
             let document = Document::from_value(json!({
                 "v": 1, "duration": "5s",
                 "nodes": {
@@ -217,11 +190,7 @@ fn synchronous_replication_without_followers_gets_a_notice() {
             let notices = plan.notices.iter();
             let matching =
                 notices.filter(|notice| notice.path == "nodes.db.replication.acknowledge");
-            assert_eq!(
-                matching.count(),
-                expected,
-                "{kind} {replicas} {acknowledge}"
-            );
+            assert_eq!(matching.count(), expected, "{kind} {replicas} {acknowledge}");
         }
     }
 }

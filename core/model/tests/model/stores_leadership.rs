@@ -41,12 +41,10 @@ fn logs_at(run: &Run, at: Instant) -> Vec<ReplicaLog> {
 fn assert_matches_log(indices: &StateTableRow, row: &StateTableRow, log: &ReplicaLog) {
     for (index, cell) in indices.cells.iter().zip(&row.cells) {
         let index = index.text.parse().unwrap();
-        let text = log
-            .get(index)
-            .map_or(String::new(), |entry| match entry.value {
-                0 => "\u{b7}".to_owned(),
-                value => value.to_string(),
-            });
+        let text = log.get(index).map_or(String::new(), |entry| match entry.value {
+            0 => "\u{b7}".to_owned(),
+            value => value.to_string(),
+        });
         assert_eq!(cell.text, text, "{}", cell.says);
         if cell.tone == Tone::Good {
             assert!(index <= log.applied, "{}", cell.says);
@@ -71,10 +69,7 @@ fn state_tables_match_the_logs_at_each_instant() {
             assert_matches_log(&state_table.rows[0], row, log);
         }
     }
-    assert!(
-        replay.state_tables(Instant::NEVER, 1).is_empty(),
-        "clients have no log"
-    );
+    assert!(replay.state_tables(Instant::NEVER, 1).is_empty(), "clients have no log");
 }
 
 #[test]
@@ -83,20 +78,11 @@ fn entries_that_conflict_with_committed_entries_are_marked() {
         let run = run_with_faults(seed);
         let replay = Replay::new(run.plan.clone(), run.recording.clone());
         let state_tables = replay.state_tables(Instant::ZERO + Span::from_millis(2990), 0);
-        let rows = state_tables
-            .into_iter()
-            .flat_map(|state_table| state_table.rows);
+        let rows = state_tables.into_iter().flat_map(|state_table| state_table.rows);
         let cells = rows.flat_map(|row| row.cells).collect::<Vec<_>>();
-        cells
-            .into_iter()
-            .filter(|cell| cell.tone == Tone::Bad)
-            .collect::<Vec<_>>()
+        cells.into_iter().filter(|cell| cell.tone == Tone::Bad).collect::<Vec<_>>()
     };
     let conflicts: Vec<_> = (1..=10).flat_map(conflicting_cells).collect();
     assert!(!conflicts.is_empty());
-    assert!(
-        conflicts
-            .iter()
-            .all(|cell| cell.says.contains("conflicts with committed entry"))
-    );
+    assert!(conflicts.iter().all(|cell| cell.says.contains("conflicts with committed entry")));
 }

@@ -45,12 +45,7 @@ fn writes_stay_local_and_replicas_converge_after_a_partition() {
         assert_eq!(metric_value(&run, "availability"), 1.0);
         assert!(metric_value(&run, "p99") < 0.01);
         let convergence = verdict(&run, "converges");
-        assert_eq!(
-            convergence.holds,
-            Holds::Yes,
-            "{conflicts}: {}",
-            convergence.says
-        );
+        assert_eq!(convergence.holds, Holds::Yes, "{conflicts}: {}", convergence.says);
         let catch_up_time = metric_value(&run, "convergence");
         assert!((0.02..1.3).contains(&catch_up_time), "{catch_up_time}");
         assert!(metric_value(&run, "everywhere") > 4.0);
@@ -61,26 +56,17 @@ fn writes_stay_local_and_replicas_converge_after_a_partition() {
 fn only_last_write_wins_loses_acknowledged_writes() {
     // Without causal delivery, more writes are overwritten by a successor before they meet a concurrent write.
     let measure_losses = |conflicts: &str| {
-        let run = run_store(
-            &json!({ "conflicts": conflicts, "causal": true }),
-            &partition(),
-        );
+        let run = run_store(&json!({ "conflicts": conflicts, "causal": true }), &partition());
         let lost_count = metric_value(&run, "writes_lost");
         assert_eq!(verdict_passed(&run, "nothing-lost"), lost_count == 0.0);
         assert!(metric_value(&run, "conflicts") > 0.2);
         (lost_count, metric_value(&run, "conflicts_found"))
     };
     let (lost_writes, detected_ratio) = measure_losses("last-write-wins");
-    assert!(
-        lost_writes > 20.0 && detected_ratio == 0.0,
-        "{lost_writes} {detected_ratio}"
-    );
+    assert!(lost_writes > 20.0 && detected_ratio == 0.0, "{lost_writes} {detected_ratio}");
     assert_eq!(measure_losses("union"), (0.0, 1.0));
     let (lost_writes, detected_ratio) = measure_losses("siblings");
-    assert!(
-        lost_writes == 0.0 && detected_ratio > 0.99,
-        "{lost_writes} {detected_ratio}"
-    );
+    assert!(lost_writes == 0.0 && detected_ratio > 0.99, "{lost_writes} {detected_ratio}");
 }
 
 #[test]
@@ -105,10 +91,7 @@ fn effects_come_before_their_causes_unless_order_is_causal() {
         "{message}"
     );
     for conflicts in ["last-write-wins", "siblings", "union"] {
-        let run = run_store(
-            &json!({ "causal": true, "conflicts": conflicts }),
-            &partition(),
-        );
+        let run = run_store(&json!({ "causal": true, "conflicts": conflicts }), &partition());
         assert!(verdict_passed(&run, "causal") && verdict_passed(&run, "converges"));
     }
 }
@@ -140,21 +123,13 @@ fn a_compare_and_set_is_refused() {
     });
     let error = runner::run(&Document::from_value(scenario_json).unwrap(), 1).unwrap_err();
     let message = error.to_string();
-    assert!(
-        message.contains("multi-leader stores do not support compare-and-set"),
-        "{message}"
-    );
+    assert!(message.contains("multi-leader stores do not support compare-and-set"), "{message}");
 }
 
 #[test]
 fn only_crdt_merges_preserve_every_update() {
     for (data, conflicts, loses_updates, expected_message) in [
-        (
-            "counter",
-            "last-write-wins",
-            true,
-            "but its increments add up to",
-        ),
+        ("counter", "last-write-wins", true, "but its increments add up to"),
         ("counter", "merge", true, "but its increments add up to"),
         ("counter", "crdt", false, "each counter and set reflected"),
         ("set", "last-write-wins", true, "item"),
@@ -166,15 +141,8 @@ fn only_crdt_merges_preserve_every_update() {
             &partition(),
         );
         let message = &verdict(&run, "updates-kept").says;
-        assert!(
-            message.contains(expected_message),
-            "{data}, {conflicts}: {message}"
-        );
-        assert_eq!(
-            metric_value(&run, "updates_lost") > 0.0,
-            loses_updates,
-            "{data}, {conflicts}"
-        );
+        assert!(message.contains(expected_message), "{data}, {conflicts}: {message}");
+        assert_eq!(metric_value(&run, "updates_lost") > 0.0, loses_updates, "{data}, {conflicts}");
         assert!(verdict_passed(&run, "converges"));
     }
 }
@@ -195,11 +163,6 @@ fn two_partitioned_replicas_have_no_working_link() {
     let frame = Replay::new(run.plan, run.recording).frame(Instant::from_secs(6.0));
     let routes = run.summary.topology.routes.iter().zip(&frame.routes);
     for (route, state) in routes {
-        assert_eq!(
-            state.cut,
-            f64::from(route.from == route.to),
-            "{}",
-            route.name
-        );
+        assert_eq!(state.cut, f64::from(route.from == route.to), "{}", route.name);
     }
 }

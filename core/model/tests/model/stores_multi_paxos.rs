@@ -6,12 +6,8 @@ use serde_json::{Value, json};
 use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 
-const INVARIANTS: [&str; 4] = [
-    "election-safety",
-    "leader-completeness",
-    "state-machine-safety",
-    "linearizable",
-];
+const INVARIANTS: [&str; 4] =
+    ["election-safety", "leader-completeness", "state-machine-safety", "linearizable"];
 
 fn store_scenario(replication: &Value, faults: &Value) -> Document {
     let scenario_json = json!({
@@ -47,12 +43,7 @@ fn invariants_hold_under_crashes_and_partitions() {
             for id in INVARIANTS {
                 let mut verdicts = summary.verdicts.iter();
                 let verdict = verdicts.find(|verdict| verdict.id == id).unwrap();
-                assert_eq!(
-                    verdict.holds,
-                    Holds::Yes,
-                    "{quorum}, {seed}: {}",
-                    verdict.says
-                );
+                assert_eq!(verdict.holds, Holds::Yes, "{quorum}, {seed}: {}", verdict.says);
             }
             let availability = summary.metric("availability").unwrap().value.unwrap();
             assert!(availability > 0.8, "{quorum}, {seed}: {availability}");

@@ -71,11 +71,7 @@ fn acceptors_that_lose_their_disk_choose_a_second_value() {
         let verdict = agreement_verdict(&without_disks);
         assert_eq!(verdict.holds, Holds::No, "{}", verdict.says);
         let evidence = verdict.evidence.as_ref().unwrap();
-        assert!(
-            evidence.at > 3.5 && evidence.processes.len() > 1,
-            "{}",
-            evidence.says
-        );
+        assert!(evidence.at > 3.5 && evidence.processes.len() > 1, "{}", evidence.says);
     }
 }
 
@@ -90,21 +86,9 @@ fn the_state_table_and_log_show_promises_and_acceptances() {
     assert_eq!(table.rows.len(), 1 + 3 + 2, "decrees, acceptors, proposers");
     let cells = table.rows.iter().flat_map(|row| &row.cells);
     assert!(cells.clone().any(|cell| cell.tone == Tone::Good));
-    assert!(
-        cells
-            .clone()
-            .any(|cell| cell.says.contains("accepted the write of"))
-    );
+    assert!(cells.clone().any(|cell| cell.says.contains("accepted the write of")));
     let log = replay.log(Instant::from_secs(3.0), 200);
-    for phrase in [
-        "starts ballot",
-        "promises ballot",
-        "accepts the write of",
-        "learns that",
-    ] {
-        assert!(
-            log.iter().any(|line| line.says.contains(phrase)),
-            "{phrase}"
-        );
+    for phrase in ["starts ballot", "promises ballot", "accepts the write of", "learns that"] {
+        assert!(log.iter().any(|line| line.says.contains(phrase)), "{phrase}");
     }
 }

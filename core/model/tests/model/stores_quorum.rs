@@ -46,11 +46,8 @@ fn local_quorums_miss_recent_writes_from_other_regions() {
 
 #[test]
 fn a_region_with_too_few_replicas_is_refused() {
-    let issues = run_two_regions(
-        &json!({ "replicas": 5, "write": 3, "local": true }),
-        &["eu"],
-    )
-    .unwrap_err();
+    let issues =
+        run_two_regions(&json!({ "replicas": 5, "write": 3, "local": true }), &["eu"]).unwrap_err();
     let expected = "nodes.db.replication.write: expected a local quorum of 1 to 2 (the number of replicas in us), found 3";
     assert_eq!(issues.to_string(), expected);
 }

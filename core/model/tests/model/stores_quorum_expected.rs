@@ -26,13 +26,7 @@ fn without_faults_and_repairs_reads_are_as_fresh_as_expected() {
     let expected = &curve.expected.as_ref().unwrap().values;
     assert!(expected.is_sorted() && expected[0] < 0.6, "{expected:?}");
     let pairs = curve.points.iter().zip(expected);
-    let total_error: f64 = pairs
-        .map(|((_, actual), value)| (actual - value).abs())
-        .sum();
+    let total_error: f64 = pairs.map(|((_, actual), value)| (actual - value).abs()).sum();
     let mean_error = total_error / expected.len() as f64;
-    assert!(
-        mean_error < 0.03,
-        "{mean_error}: {:?}, {expected:?}",
-        curve.points
-    );
+    assert!(mean_error < 0.03, "{mean_error}: {:?}, {expected:?}", curve.points);
 }

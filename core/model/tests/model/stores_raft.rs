@@ -19,12 +19,8 @@ use netsplit_model::runner::{self, Run};
 use netsplit_model::scenario::Document;
 use netsplit_model::stores::leadership::ReplicaLogs;
 
-const INVARIANTS: [&str; 4] = [
-    "election-safety",
-    "log-matching",
-    "leader-completeness",
-    "state-machine-safety",
-];
+const INVARIANTS: [&str; 4] =
+    ["election-safety", "log-matching", "leader-completeness", "state-machine-safety"];
 
 fn store_scenario(replicas: u32, faults: &Value) -> Document {
     let scenario_json = json!({
@@ -43,9 +39,7 @@ fn store_scenario(replicas: u32, faults: &Value) -> Document {
 
 fn partition_lab(read_mode: &str) -> Document {
     let mut document = presets::named("raft-partition").unwrap().document();
-    document
-        .set("nodes.db.replication.reads", json!(read_mode))
-        .unwrap();
+    document.set("nodes.db.replication.reads", json!(read_mode)).unwrap();
     document
 }
 
@@ -88,24 +82,14 @@ fn disk_loss_violates_every_safety_invariant() {
     for seed in 1..=10 {
         assert_eq!(violations(&crash_majority(seed, false)), [""; 0]);
         let outcome = crash_majority(seed, true);
-        assert!(
-            violations(&outcome).contains(&"state-machine-safety"),
-            "seed {seed}"
-        );
+        assert!(violations(&outcome).contains(&"state-machine-safety"), "seed {seed}");
         violated_ids.extend(violations(&outcome).into_iter().map(str::to_owned));
-        for verdict in outcome
-            .verdicts
-            .iter()
-            .filter(|verdict| verdict.holds == Holds::No)
-        {
+        for verdict in outcome.verdicts.iter().filter(|verdict| verdict.holds == Holds::No) {
             let evidence = verdict.evidence.as_ref().unwrap();
             assert!(evidence.at >= 4.0, "{}", evidence.says);
         }
     }
-    assert_eq!(
-        violated_ids,
-        INVARIANTS.map(str::to_owned).into_iter().collect()
-    );
+    assert_eq!(violated_ids, INVARIANTS.map(str::to_owned).into_iter().collect());
 }
 
 #[test]
@@ -122,25 +106,15 @@ fn logs_converge_after_a_partition_heals() {
         assert!(min_applied > 40, "seed {seed}: {min_applied}");
         for log in logs {
             let (entries, first_log) = (&log.entries, &logs[0].entries);
-            assert_eq!(
-                entries[..min_applied as usize],
-                first_log[..min_applied as usize]
-            );
+            assert_eq!(entries[..min_applied as usize], first_log[..min_applied as usize]);
         }
     }
 }
 
 fn leader_spans(run: &Run) -> Vec<Vec<StateTimelineSpan>> {
-    let state_timelines = run
-        .summary
-        .state_timelines
-        .iter()
-        .find(|state_timelines| state_timelines.id == "leaders");
-    let rows = state_timelines
-        .unwrap()
-        .rows
-        .iter()
-        .map(|row| row.spans.clone());
+    let state_timelines =
+        run.summary.state_timelines.iter().find(|state_timelines| state_timelines.id == "leaders");
+    let rows = state_timelines.unwrap().rows.iter().map(|row| row.spans.clone());
     rows.map(|mut spans| {
         spans.retain(|span| span.tone == Tone::Good);
         spans
@@ -164,16 +138,9 @@ fn the_old_leader_is_in_the_minority_on_every_seed() {
         let [old_leader] = leaders_at(&run, 3.999)[..] else {
             panic!("seed {seed}: one leader before the split");
         };
-        assert_eq!(
-            resolved_targets.found,
-            [vec![old_leader, (old_leader + 1) % 5]],
-            "seed {seed}"
-        );
+        assert_eq!(resolved_targets.found, [vec![old_leader, (old_leader + 1) % 5]], "seed {seed}");
         let leaders = leaders_at(&run, 7.9);
-        assert!(
-            leaders.len() == 2 && leaders.contains(&old_leader),
-            "seed {seed}: {leaders:?}"
-        );
+        assert!(leaders.len() == 2 && leaders.contains(&old_leader), "seed {seed}: {leaders:?}");
         assert_eq!(leaders_at(&run, 11.0).len(), 1, "seed {seed}");
         let label = &run.summary.faults[0].label;
         assert!(
@@ -194,17 +161,9 @@ fn a_leader_fault_without_a_leader_has_no_effect_and_is_reported() {
 
 #[test]
 fn a_leader_target_requires_a_node_that_has_leaders() {
-    for target in [
-        "leader:users",
-        "leader:nobody",
-        "leader:db+",
-        "leader:db+x",
-        "leader:",
-    ] {
+    for target in ["leader:users", "leader:nobody", "leader:db+", "leader:db+x", "leader:"] {
         let faults = json!([{ "fault": "crash", "at": "1s", "target": target }]);
-        let problem = runner::run(&store_scenario(3, &faults), 1)
-            .unwrap_err()
-            .to_string();
+        let problem = runner::run(&store_scenario(3, &faults), 1).unwrap_err().to_string();
         assert!(
             problem.contains("faults.0.target") && problem.contains("leader:STORE"),
             "{problem}"
@@ -232,10 +191,7 @@ fn leaderless_time_matches_the_gaps_in_the_state_timelines() {
             (leaderless_time - total_gap).abs() < 1e-6,
             "seed {seed}: {leaderless_time} {total_gap}"
         );
-        assert!(
-            (0.1..3.0).contains(&leaderless_time),
-            "seed {seed}: {leaderless_time}"
-        );
+        assert!((0.1..3.0).contains(&leaderless_time), "seed {seed}: {leaderless_time}");
     }
 }
 
@@ -246,29 +202,14 @@ fn the_first_leader_of_the_window_comes_after_the_election() {
         let mut document = store_scenario(3, &faults);
         document.set("warm_up", json!(warm_up)).unwrap();
         let run = runner::run(&document, 1).unwrap();
-        let election_times = leader_spans(&run)
-            .concat()
-            .into_iter()
-            .map(|span| span.from);
-        let next_election = election_times
-            .filter(|from| *from > 3.0)
-            .fold(f64::MAX, f64::min);
-        (
-            run.summary.metric("first_leader").unwrap().value.unwrap(),
-            next_election,
-        )
+        let election_times = leader_spans(&run).concat().into_iter().map(|span| span.from);
+        let next_election = election_times.filter(|from| *from > 3.0).fold(f64::MAX, f64::min);
+        (run.summary.metric("first_leader").unwrap().value.unwrap(), next_election)
     };
     let (measured, next_election) = first_leader_times("3s");
-    assert!(
-        (measured - (next_election - 3.0)).abs() < 1e-9,
-        "{measured} {next_election}"
-    );
+    assert!((measured - (next_election - 3.0)).abs() < 1e-9, "{measured} {next_election}");
     assert!(measured > 0.1);
-    assert_eq!(
-        first_leader_times("2s").0,
-        0.0,
-        "one leads when the window begins"
-    );
+    assert_eq!(first_leader_times("2s").0, 0.0, "one leads when the window begins");
 }
 
 #[test]
@@ -300,14 +241,8 @@ fn the_log_reports_elections_and_step_downs() {
         "becomes leader of term 2",
         "vote request",
     ] {
-        assert!(
-            has_line(&partition_log, phrase),
-            "{phrase}: {partition_log:?}"
-        );
+        assert!(has_line(&partition_log, phrase), "{phrase}: {partition_log:?}");
     }
     let recovery_log = log_at(8.0 + Span::from_millis(30).as_secs());
-    assert!(
-        has_line(&recovery_log, "steps down to follower in term 2"),
-        "{recovery_log:?}"
-    );
+    assert!(has_line(&recovery_log, "steps down to follower in term 2"), "{recovery_log:?}");
 }

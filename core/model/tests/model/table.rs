@@ -34,20 +34,15 @@ fn publish_step() -> Value {
 
 #[test]
 fn a_crash_makes_a_dual_write_inconsistent() {
-    let (row_first, event_first) = (
-        json!([{ "call": "db" }, publish_step()]),
-        json!([publish_step(), { "call": "db" }]),
-    );
+    let (row_first, event_first) =
+        (json!([{ "call": "db" }, publish_step()]), json!([publish_step(), { "call": "db" }]));
     let broker_crash_run = run_scenario(&row_first, &Value::Null, &crash("events"));
     assert!(!verdict_passed(&broker_crash_run, "rows-and-events"));
     assert!((70.0..130.0).contains(&metric_value(&broker_crash_run, "rows_untold")));
     assert_eq!(metric_value(&broker_crash_run, "events_phantom"), 0.0);
     let db_crash_run = run_scenario(&event_first, &Value::Null, &crash("db"));
     assert!((70.0..130.0).contains(&metric_value(&db_crash_run, "events_phantom")));
-    assert!(verdict_passed(
-        &run_scenario(&row_first, &Value::Null, &json!([])),
-        "rows-and-events"
-    ));
+    assert!(verdict_passed(&run_scenario(&row_first, &Value::Null, &json!([])), "rows-and-events"));
 }
 
 #[test]
@@ -73,10 +68,7 @@ fn an_outbox_without_a_topic_is_refused() {
     });
     let result = runner::run(&Document::from_value(scenario_json).unwrap(), 1);
     let message = result.unwrap_err().to_string();
-    assert!(
-        message.contains("the broker that hosts this topic"),
-        "{message}"
-    );
+    assert!(message.contains("the broker that hosts this topic"), "{message}");
 }
 
 #[test]
@@ -87,9 +79,6 @@ fn a_cdc_relay_republishes_rows_after_its_checkpoint() {
     for (target, duplicate_range) in [("events", 0.0..2.0), ("db", 200.0..400.0)] {
         let run = run_scenario(&json!([{ "call": "db" }]), &outbox, &crash(target));
         assert!(verdict_passed(&run, "rows-and-events"), "{target}");
-        assert!(
-            duplicate_range.contains(&metric_value(&run, "events_repeated")),
-            "{target}"
-        );
+        assert!(duplicate_range.contains(&metric_value(&run, "events_repeated")), "{target}");
     }
 }

@@ -98,21 +98,14 @@ fn locks_are_held_while_the_coordinator_is_down() {
     let single_account = ("nodes.a.accounts", json!(1));
     // Each transaction stays undecided until after the next one arrives.
     let high_latency = ("network.latency", json!("5ms"));
-    let changes = [
-        ("faults", temporary_crash),
-        single_account.clone(),
-        high_latency.clone(),
-    ];
+    let changes = [("faults", temporary_crash), single_account.clone(), high_latency.clone()];
     let run = run_transfers("100/s", &changes).unwrap();
     assert_verdicts_pass(&run, "back again");
     assert!(metric_value(&run, "in_doubt") > 2.9);
     assert!(metric_value(&run, "left_in_doubt") >= 1.0);
     let permanent_crash = json!([{ "fault": "crash", "at": "2s", "target": "transfer" }]);
-    let run = run_transfers(
-        "100/s",
-        &[("faults", permanent_crash), single_account, high_latency],
-    )
-    .unwrap();
+    let run = run_transfers("100/s", &[("faults", permanent_crash), single_account, high_latency])
+        .unwrap();
     assert!(verdict_passed(&run, "atomic"));
     assert!(!verdict_passed(&run, "nobody-in-doubt"));
 }
@@ -123,15 +116,9 @@ fn a_no_vote_aborts_without_compensation() {
     assert_verdicts_pass(&run, "no cover");
     let count_outcome = |outcome| {
         let requests = run.recording.operations.iter();
-        requests
-            .filter(|request| request.outcome == Some(outcome))
-            .count()
+        requests.filter(|request| request.outcome == Some(outcome)).count()
     };
-    assert_eq!(
-        count_outcome(Outcome::Success),
-        6,
-        "two from each of three accounts"
-    );
+    assert_eq!(count_outcome(Outcome::Success), 6, "two from each of three accounts");
     assert!(count_outcome(Outcome::Aborted) > 40);
 }
 
@@ -165,15 +152,9 @@ fn participants_terminate_the_transactions_of_a_crashed_coordinator() {
             json!([{ "fault": "crash", "at": format!("{crash_ms}.3ms"), "target": "transfer" }]);
         let run = run_transfers("1/s", &[three_phase_setting(), ("faults", crash)]).unwrap();
         assert_verdicts_pass(&run, &format!("gone at {crash_ms} ms"));
-        assert!(
-            verdict_passed(&run, "nobody-in-doubt"),
-            "gone at {crash_ms} ms"
-        );
+        assert!(verdict_passed(&run, "nobody-in-doubt"), "gone at {crash_ms} ms");
         // Before querying its peers, a participant waits for the vote timeout, half a timeout for transit, and up to one further timeout.
-        assert!(
-            metric_value(&run, "in_doubt") < 0.17,
-            "gone at {crash_ms} ms"
-        );
+        assert!(metric_value(&run, "in_doubt") < 0.17, "gone at {crash_ms} ms");
     }
 }
 
@@ -187,10 +168,7 @@ fn a_participant_that_crashes_with_the_coordinator_learns_the_outcome() {
             ]);
             let run = run_transfers("1/s", &[three_phase_setting(), ("faults", crashes)]).unwrap();
             assert_verdicts_pass(&run, &format!("{participant} crashes after {crash_ms} ms"));
-            assert!(
-                verdict_passed(&run, "nobody-in-doubt"),
-                "{participant} after {crash_ms} ms"
-            );
+            assert!(verdict_passed(&run, "nobody-in-doubt"), "{participant} after {crash_ms} ms");
         }
     }
 }
@@ -199,11 +177,7 @@ fn a_participant_that_crashes_with_the_coordinator_learns_the_outcome() {
 fn three_phase_commit_decides_on_both_sides_of_a_partition() {
     let partition = json!([{ "fault": "cut", "at": "2s", "lasts": "1s", "from": ["b"] }]);
     let many_accounts = ("nodes.a.accounts", json!(100));
-    let changes = [
-        ("faults", partition),
-        many_accounts,
-        ("workload.users.mix.keys", json!(100)),
-    ];
+    let changes = [("faults", partition), many_accounts, ("workload.users.mix.keys", json!(100))];
     let two_phase_run = run_transfers("200/s", &changes).unwrap();
     assert!(verdict_passed(&two_phase_run, "atomic"));
     let changes: Vec<_> = changes.into_iter().chain([three_phase_setting()]).collect();
@@ -217,10 +191,7 @@ fn three_phase_commit_decides_on_both_sides_of_a_partition() {
 fn call_policies_between_participants_are_rejected() {
     let policies = ("calls.a->b", json!({ "timeout": "1s" }));
     let error = run_transfers("1/s", &[three_phase_setting(), policies]).unwrap_err();
-    assert!(
-        error.contains("participants run the termination protocol"),
-        "{error}"
-    );
+    assert!(error.contains("participants run the termination protocol"), "{error}");
 }
 
 /// A coordinator with three replicas, whose leader crashes permanently at time `at`.
@@ -262,10 +233,7 @@ fn atomicity_holds_whenever_the_coordinator_leader_crashes() {
 fn three_phase_commit_rejects_a_replicated_coordinator() {
     let protocol = ("nodes.transfer.protocol", json!("three-phase"));
     let error = run_transfers("1/s", &[protocol, ("nodes.transfer.copies", json!(3))]).unwrap_err();
-    assert!(
-        error.contains("a replicated coordinator needs protocol two-phase"),
-        "{error}"
-    );
+    assert!(error.contains("a replicated coordinator needs protocol two-phase"), "{error}");
 }
 
 #[test]
@@ -296,10 +264,7 @@ fn cooperative_termination_needs_a_peer_that_knows_the_decision() {
         // Both votes have arrived, and the decision is being written to disk.
         let partition =
             json!([{ "fault": "cut", "at": "1010ms", "from": ["transfer"], "to": isolated_nodes }]);
-        let changes = [
-            ("nodes.transfer.protocol", json!(protocol)),
-            ("faults", partition),
-        ];
+        let changes = [("nodes.transfer.protocol", json!(protocol)), ("faults", partition)];
         let run = run_transfers("1/s", &changes).unwrap();
         assert_eq!(
             verdict_passed(&run, "nobody-in-doubt"),

@@ -63,18 +63,10 @@ impl AppendHistory {
             let (at, process) = (observation.at, observation.process);
             match observation.what {
                 _ if !appends.processes.contains(&process) => {}
-                Observed::Appended {
-                    index, term, value, ..
-                } => {
+                Observed::Appended { index, term, value, .. } => {
                     let (by_index, request) = (&mut appends.by_index, writer_of(value));
                     by_index.resize(by_index.len().max(index as usize + 1), Vec::new());
-                    by_index[index as usize].push(Append {
-                        index,
-                        term,
-                        at,
-                        process,
-                        request,
-                    });
+                    by_index[index as usize].push(Append { index, term, at, process, request });
                 }
                 Observed::Applied { index } => {
                     appends.applied_index_history[(process - appends.processes.start) as usize]
@@ -82,9 +74,7 @@ impl AppendHistory {
                 }
                 Observed::Truncated { after } => {
                     let removed = appends.latest_append(process, after + 1, at);
-                    appends
-                        .overwritten
-                        .extend(removed.map(|entry| Append { at, ..entry }));
+                    appends.overwritten.extend(removed.map(|entry| Append { at, ..entry }));
                 }
                 _ => {}
             }
@@ -99,9 +89,7 @@ impl AppendHistory {
     /// The last entry that a process has appended at an index. Its log may have become shorter since.
     pub(super) fn latest_append(&self, process: u32, index: u32, at: Instant) -> Option<Append> {
         let mut copies = self.appends_at_index(index).iter();
-        copies
-            .rfind(|copy| copy.process == process && copy.at <= at)
-            .copied()
+        copies.rfind(|copy| copy.process == process && copy.at <= at).copied()
     }
 
     /// The path of a request's write. If retries have appended it several times, this is the latest entry by `at`, or else the first.
@@ -118,9 +106,7 @@ impl AppendHistory {
         let entry = *originals.min_by_key(|entry| (entry.at > at, entry.at.0.abs_diff(at.0)))?;
         let applied = &self.applied_index_history[(entry.process - self.processes.start) as usize];
         let mut later = applied[applied.partition_point(|(time, _)| *time < entry.at)..].iter();
-        let commit_time = later
-            .find(|(_, index)| *index >= entry.index)
-            .map(|(time, _)| *time);
+        let commit_time = later.find(|(_, index)| *index >= entry.index).map(|(time, _)| *time);
         let is_kept = |time: &Instant| {
             self.latest_append(entry.process, entry.index, *time)
                 .is_some_and(|kept| kept.term == entry.term)
@@ -131,11 +117,7 @@ impl AppendHistory {
             committed: commit_time.filter(is_kept).unwrap_or(Instant::NEVER),
             transits: self.traffic.request_transits(recording, request),
         };
-        for follower in self
-            .processes
-            .clone()
-            .filter(|process| *process != entry.process)
-        {
+        for follower in self.processes.clone().filter(|process| *process != entry.process) {
             self.add_replication(&mut path, follower);
         }
         sort::by_key(&mut path.transits, |transit| transit.sent);
@@ -152,13 +134,9 @@ impl AppendHistory {
         let first_attempt = traffic.first_sent(
             outward,
             &APPEND_KINDS,
-            (
-                entry.at,
-                follower_append.map_or(path.committed, |copy| copy.at),
-            ),
+            (entry.at, follower_append.map_or(path.committed, |copy| copy.at)),
         );
-        path.transits
-            .extend(first_attempt.filter(|first| first.is_lost));
+        path.transits.extend(first_attempt.filter(|first| first.is_lost));
         if let Some(copy) = follower_append
             && let Some(append) = traffic.last_arrived(outward, &APPEND_KINDS, (entry.at, copy.at))
         {
@@ -181,25 +159,19 @@ impl WritePath {
         let meaning = match transit.kind {
             MessageKind::Write => return transit.message(plan, &write),
             MessageKind::Success => format!("It confirms {write}."),
-            kind if APPEND_KINDS.contains(&kind) => format!(
-                "It carries {write}, which is log entry {}.",
-                self.entry.index
-            ),
+            kind if APPEND_KINDS.contains(&kind) => {
+                format!("It carries {write}, which is log entry {}.", self.entry.index)
+            }
             kind if !ACK_KINDS.contains(&kind) => String::new(),
             _ if transit.arrives == self.committed => {
                 format!("It completes the quorum, so {write} commits.")
             }
             _ => format!("The follower has stored {write}."),
         };
-        transit
-            .message(plan, message_label(transit.kind).0)
-            .meaning(meaning)
+        transit.message(plan, message_label(transit.kind).0).meaning(meaning)
     }
 
     pub(super) fn messages(&self, plan: &Plan) -> Vec<Message> {
-        self.transits
-            .iter()
-            .map(|transit| self.message(plan, transit))
-            .collect()
+        self.transits.iter().map(|transit| self.message(plan, transit)).collect()
     }
 }

@@ -53,12 +53,7 @@ impl Axis {
         };
         let margin = (last.0 - first.0).scaled(0.02).max(Span(100_000));
         let start = Instant(first.0.0.saturating_sub(margin.0));
-        [
-            &[(start, 0.0)],
-            &self.0[..],
-            &[(last.0 + margin, END_POSITION)],
-        ]
-        .concat()
+        [&[(start, 0.0)], &self.0[..], &[(last.0 + margin, END_POSITION)]].concat()
     }
 
     /// The position of the cursor.
@@ -99,10 +94,7 @@ impl Axis {
             return Vec::new();
         };
         let length = Unit::Seconds.print((last.0 - first.0).as_secs());
-        vec![
-            (first.1, format!("{:.2} s", first.0.as_secs())),
-            (last.1, format!("+{length}")),
-        ]
+        vec![(first.1, format!("{:.2} s", first.0.as_secs())), (last.1, format!("+{length}"))]
     }
 }
 

@@ -85,29 +85,21 @@ impl CauseIndex {
 /// An effect, followed by its cause if that is known: `Aborted: Shard 1 is down`.
 pub(super) fn effect_with_cause(plan: &Plan, effect: &str, cause: Option<Cause>) -> String {
     let suffix = cause.and_then(|cause| {
-        Some(locate(
-            &callouts::suffix(cause.mechanism)?,
-            cause.place,
-            true,
-            &plan.shape,
-        ))
+        Some(locate(&callouts::suffix(cause.mechanism)?, cause.place, true, &plan.shape))
     });
     format!("{effect}{}", suffix.unwrap_or_default())
 }
 
 /// A full sentence for the cause of a harm; empty if the mechanism is unknown.
 pub(super) fn cause_sentence(plan: &Plan, harm: Harm, cause: Cause) -> String {
-    callouts::sentence(harm, cause.mechanism).map_or_else(String::new, |phrase| {
-        locate(&phrase, cause.place, true, &plan.shape) + "."
-    })
+    callouts::sentence(harm, cause.mechanism)
+        .map_or_else(String::new, |phrase| locate(&phrase, cause.place, true, &plan.shape) + ".")
 }
 
 /// True if a liveness probe began the latest of a process's outages.
 pub fn was_killed(recording: &Recording, outages: &[Outage], process: u32, at: Instant) -> bool {
     let outages = outages.chunk_by(|earlier, later| earlier.to == later.from);
-    let latest_outage_start = outages
-        .map(|phases| phases[0].from)
-        .rfind(|start| *start <= at);
+    let latest_outage_start = outages.map(|phases| phases[0].from).rfind(|start| *start <= at);
     latest_outage_start.is_some_and(|start| {
         let observations = &recording.observations;
         let later = observations[observations.partition_point(|seen| seen.at < start)..].iter();
@@ -129,9 +121,7 @@ impl Cursor<'_> {
     pub(super) fn cause_at_store(&self, harm: Harm, request: u32, store: u32) -> Option<Cause> {
         let mut causes = self.causes_of(request).iter();
         Some(
-            causes
-                .find(|known| known.harm == harm && known.origin == Place::Process(store))?
-                .cause,
+            causes.find(|known| known.harm == harm && known.origin == Place::Process(store))?.cause,
         )
     }
 
@@ -153,12 +143,8 @@ impl Cursor<'_> {
 
     /// The activity that limits the deliveries on a route, while the run's largest backlog builds up.
     pub(super) fn backlog_cause(&self, route: u16) -> Option<Cause> {
-        let mut recent = self
-            .causes_between(Harm::Backlog, self.recent_time_range())
-            .iter();
-        let cause = recent
-            .rfind(|known| known.origin == Place::Call(route))?
-            .cause;
+        let mut recent = self.causes_between(Harm::Backlog, self.recent_time_range()).iter();
+        let cause = recent.rfind(|known| known.origin == Place::Call(route))?.cause;
         (state::holds(self, cause) != Some(false)).then_some(cause)
     }
 
@@ -173,10 +159,7 @@ impl Cursor<'_> {
         // The latest occurrence of each cause, and the number of its occurrences.
         let mut counts = Vec::<(&RequestCause, u32)>::new();
         for known in self.causes_between(harm, time_range) {
-            match counts
-                .iter_mut()
-                .find(|(latest, _)| latest.cause == known.cause)
-            {
+            match counts.iter_mut().find(|(latest, _)| latest.cause == known.cause) {
                 Some(entry) => *entry = (known, entry.1 + 1),
                 None => counts.push((known, 1)),
             }
@@ -184,13 +167,9 @@ impl Cursor<'_> {
         counts.retain(|(latest, _)| {
             state::holds(self, latest.cause).unwrap_or_else(|| self.recurs(latest, time_range.1))
         });
-        let of_witness = self
-            .focused_request()
-            .map_or(&[][..], |request| self.causes_of(request));
+        let of_witness = self.focused_request().map_or(&[][..], |request| self.causes_of(request));
         let ranked = counts.iter().map(|&(&RequestCause { cause, .. }, count)| {
-            let alike = counts
-                .iter()
-                .filter(|(other, _)| self.are_alike(other.cause, cause));
+            let alike = counts.iter().filter(|(other, _)| self.are_alike(other.cause, cause));
             let total: u32 = alike.map(|(_, count)| count).sum();
             let is_witnessed = of_witness
                 .iter()
@@ -210,14 +189,7 @@ impl Cursor<'_> {
         };
         let text = locate_extent(&phrase, cause.place, extent, shape);
         // A label keeps its case.
-        Some((
-            cause,
-            if is_whole_node || is_exact {
-                text
-            } else {
-                capital(&text)
-            },
-        ))
+        Some((cause, if is_whole_node || is_exact { text } else { capital(&text) }))
     }
 
     /// True if two causes differ at most in the replica.
@@ -237,12 +209,10 @@ impl Cursor<'_> {
         let healed = faults.map(|fault| fault.to).max().unwrap_or_default();
         let second = playback_second(self.plan);
         let nearby = (Instant(now.0.saturating_sub(second.0 / 5)), now + second);
-        self.causes_between(latest.harm, nearby)
-            .iter()
-            .any(|known| {
-                self.are_alike(known.cause, latest.cause)
-                    && (known.cause.mechanism.is_queueing()
-                        || healed <= self.recording.operations[known.request as usize].arrived)
-            })
+        self.causes_between(latest.harm, nearby).iter().any(|known| {
+            self.are_alike(known.cause, latest.cause)
+                && (known.cause.mechanism.is_queueing()
+                    || healed <= self.recording.operations[known.request as usize].arrived)
+        })
     }
 }

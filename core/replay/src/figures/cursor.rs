@@ -36,10 +36,7 @@ impl Focus {
 
     /// The first request that arrives at or after a time. [`Self::within`] finds it in a run.
     pub fn first_request_from(time: Span) -> Self {
-        Self {
-            at: Instant(time.0),
-            request: Some(u32::MAX),
-        }
+        Self { at: Instant(time.0), request: Some(u32::MAX) }
     }
 
     /// Focuses on a request of this run.
@@ -53,15 +50,10 @@ impl Focus {
     /// Finds the same request in another run. If the arrival times differ, returns the next request to arrive.
     #[must_use]
     pub fn within(self, recording: &Recording) -> Self {
-        if self
-            .request
-            .is_none_or(|id| Self::request(recording, id) == Some(self))
-        {
+        if self.request.is_none_or(|id| Self::request(recording, id) == Some(self)) {
             return self;
         }
-        let next = recording
-            .operations
-            .partition_point(|request| request.arrived < self.at);
+        let next = recording.operations.partition_point(|request| request.arrived < self.at);
         Self::request(recording, next as u32).unwrap_or(Self::instant(self.at))
     }
 }
@@ -105,10 +97,7 @@ impl fmt::Display for Query<'_> {
             self.focus.map(|focus| focus.at.0),
             self.focus.and_then(|focus| focus.request).map(u64::from),
         ];
-        numbers
-            .into_iter()
-            .flatten()
-            .try_for_each(|number| write!(out, "{SEPARATOR}{number}"))
+        numbers.into_iter().flatten().try_for_each(|number| write!(out, "{SEPARATOR}{number}"))
     }
 }
 
@@ -137,16 +126,10 @@ impl<'a> Cursor<'a> {
 
     /// The last time at which a fault began or ended. No sample reaches back beyond it.
     fn last_fault_change(&self) -> Instant {
-        let faults = self
-            .plan
-            .faults
-            .iter()
-            .filter(|fault| fault.from < fault.to && fault.does_something());
+        let faults =
+            self.plan.faults.iter().filter(|fault| fault.from < fault.to && fault.does_something());
         let edges = faults.flat_map(|fault| [fault.from, fault.to]);
-        edges
-            .filter(|edge| *edge <= self.at)
-            .max()
-            .unwrap_or_default()
+        edges.filter(|edge| *edge <= self.at).max().unwrap_or_default()
     }
 
     fn sample_time(&self, interval: Span) -> Instant {
@@ -185,20 +168,9 @@ mod tests {
     #[test]
     fn a_query_round_trips_through_text() {
         let at = Instant(3_400_000_001);
-        for focus in [
-            None,
-            Some(Focus::instant(at)),
-            Some(Focus {
-                at,
-                request: Some(7),
-            }),
-        ] {
+        for focus in [None, Some(Focus::instant(at)), Some(Focus { at, request: Some(7) })] {
             for is_playing in [false, true] {
-                let query = Query {
-                    id: "queue:users->app",
-                    is_playing,
-                    focus,
-                };
+                let query = Query { id: "queue:users->app", is_playing, focus };
                 assert_eq!(Query::parse(&query.to_string()), query);
             }
         }

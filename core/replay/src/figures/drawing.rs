@@ -2,10 +2,7 @@
 //!
 //! Each figure family describes its content in these terms, and `netsplit-picture` lays it out for a given size.
 
-#![expect(
-    missing_docs,
-    reason = "no API; a field without a comment says what it is"
-)]
+#![expect(missing_docs, reason = "no API; a field without a comment says what it is")]
 
 use netsplit_base::panel::Tone;
 use netsplit_engine::vocabulary::Status;
@@ -303,12 +300,7 @@ impl Arrow {
 
 impl Label {
     pub(super) fn bar_over(self, from: f64, to: f64) -> Bar {
-        Bar {
-            from,
-            to,
-            label: self,
-            short: String::new(),
-        }
+        Bar { from, to, label: self, short: String::new() }
     }
 
     pub(super) fn marker_at(self, x: f64) -> Bar {
@@ -319,12 +311,7 @@ impl Label {
 impl Bar {
     /// The message that leaves one lane at the start of the bar, and reaches another at its end.
     pub(super) fn arrow_between(self, from: u32, to: u32) -> Arrow {
-        Arrow {
-            lanes: [from, to],
-            bar: self,
-            is_lost: false,
-            message: None,
-        }
+        Arrow { lanes: [from, to], bar: self, is_lost: false, message: None }
     }
 }
 
@@ -333,9 +320,7 @@ impl Lane {
     pub(super) fn add_outages(&mut self, history: &[ProcessState], axis: &Axis) {
         for (index, state) in history.iter().enumerate() {
             let from = axis.x_at(state.since);
-            let to = history
-                .get(index + 1)
-                .map_or(1.0, |next| axis.x_at(next.since));
+            let to = history.get(index + 1).map_or(1.0, |next| axis.x_at(next.since));
             if outage_label(state.status).is_some() && from < to {
                 self.overlay_outage(state.status, from, to);
             }
@@ -351,11 +336,7 @@ impl Lane {
             }
             for (start, end) in [(bar.from, bar.to.min(from)), (bar.from.max(to), bar.to)] {
                 if start < end {
-                    self.bars.push(Bar {
-                        from: start,
-                        to: end,
-                        ..bar.clone()
-                    });
+                    self.bars.push(Bar { from: start, to: end, ..bar.clone() });
                 }
             }
         }
@@ -367,11 +348,7 @@ impl Lane {
     }
 
     pub(super) fn new(id: &str, name: &str) -> Self {
-        Self {
-            id: id.to_owned(),
-            name: Style::Plain.label(name),
-            ..Self::default()
-        }
+        Self { id: id.to_owned(), name: Style::Plain.label(name), ..Self::default() }
     }
 }
 
@@ -385,10 +362,8 @@ impl Drawing {
     pub(super) fn describe(&self) -> String {
         let mut text = format!("{}.", self.callout.text);
         let mut add = |name: &Label, labels: &mut dyn Iterator<Item = &Label>| {
-            let mut words: Vec<_> = labels
-                .map(|label| label.text.as_str())
-                .filter(|text| !text.is_empty())
-                .collect();
+            let mut words: Vec<_> =
+                labels.map(|label| label.text.as_str()).filter(|text| !text.is_empty()).collect();
             words.dedup();
             words.truncate(6);
             if !words.is_empty() {
@@ -398,22 +373,16 @@ impl Drawing {
         for card in &self.cards {
             add(
                 &card.name,
-                &mut [&card.status, &card.tag]
-                    .into_iter()
-                    .chain(&card.notes)
-                    .chain(
-                        card.rows
-                            .iter()
-                            .filter(|row| row.content == Content::Compartment)
-                            .flat_map(|row| &row.captions),
-                    ),
+                &mut [&card.status, &card.tag].into_iter().chain(&card.notes).chain(
+                    card.rows
+                        .iter()
+                        .filter(|row| row.content == Content::Compartment)
+                        .flat_map(|row| &row.captions),
+                ),
             );
         }
         for gate in self.wires.iter().filter_map(|wire| wire.gate.as_ref()) {
-            let current = gate
-                .states
-                .iter()
-                .filter(|state| state.style != Style::Idle);
+            let current = gate.states.iter().filter(|state| state.style != Style::Idle);
             add(
                 &Style::Plain.label(&gate.name),
                 &mut current.chain(gate.gauges.iter().map(|(label, _)| label)),

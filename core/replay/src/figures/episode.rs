@@ -22,12 +22,6 @@ pub struct Episode {
 impl Episode {
     /// An occurrence in a figure that shows the whole run at the default speed.
     pub fn at(focus: Focus, still: Instant) -> Self {
-        Self {
-            focus,
-            still,
-            pace: Vec::new(),
-            is_excerpt: false,
-            clutter: 0,
-        }
+        Self { focus, still, pace: Vec::new(), is_excerpt: false, clutter: 0 }
     }
 }

@@ -51,11 +51,7 @@ impl History {
         let mut current = vec![LoadSample::default(); processes];
         for entry in &recording.entries {
             match entry.what {
-                What::Load {
-                    process,
-                    busy,
-                    queued,
-                } => {
+                What::Load { process, busy, queued } => {
                     let (index, load) = (process as usize, (entry.at, busy, queued));
                     sample_load(
                         &mut history.loads[index],
@@ -111,9 +107,7 @@ impl History {
         self.sent[link as usize] += 1;
         let protocol_sends = &mut self.protocol_sends[link as usize];
         if is_protocol_message
-            && protocol_sends
-                .last()
-                .is_none_or(|last| now - *last >= playback_second)
+            && protocol_sends.last().is_none_or(|last| now - *last >= playback_second)
         {
             protocol_sends.push(now);
         }
@@ -123,10 +117,9 @@ impl History {
         let before = self.process_state_at(process, Instant::NEVER);
         let mut state = before;
         match what {
-            What::Status {
-                status: Status::Crashed,
-                ..
-            } if now == Instant::ZERO && is_rollout_target(plan, process) => {
+            What::Status { status: Status::Crashed, .. }
+                if now == Instant::ZERO && is_rollout_target(plan, process) =>
+            {
                 state.status = Status::Absent;
             }
             What::Status { status, .. } => state.status = status,
@@ -143,10 +136,7 @@ impl History {
         if state != before {
             let process_states = &mut self.process_states[process as usize];
             process_states.pop_if(|last| last.since == now);
-            process_states.push(ProcessState {
-                since: now,
-                ..state
-            });
+            process_states.push(ProcessState { since: now, ..state });
         }
     }
 

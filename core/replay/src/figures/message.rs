@@ -81,10 +81,7 @@ impl Message {
 
     /// Identifies the message among those of a run.
     pub fn key(&self) -> String {
-        format!(
-            "{}-{}-{}-{}",
-            self.ends[0], self.ends[1], self.sent.0, self.arrives.0
-        )
+        format!("{}-{}-{}-{}", self.ends[0], self.ends[1], self.sent.0, self.arrives.0)
     }
 
     /// The message's name, sender and receiver.
@@ -96,11 +93,7 @@ impl Message {
     /// What happens, in one or two sentences.
     pub fn sentence(&self) -> String {
         let [from, to] = &self.labels;
-        let to = if self.ends[0] == self.ends[1] {
-            "itself"
-        } else {
-            to
-        };
+        let to = if self.ends[0] == self.ends[1] { "itself" } else { to };
         let rest = match self.delivery {
             Delivery::Lost => "It does not arrive.",
             _ => &self.meaning,
@@ -111,10 +104,7 @@ impl Message {
 
     /// The start and duration of the one-way network partition that loses the message as it arrives.
     pub fn loss(&self) -> (Instant, Span) {
-        (
-            Instant(self.arrives.0 / NANOS_PER_MICROSECOND * NANOS_PER_MICROSECOND),
-            MESSAGE_LOSS,
-        )
+        (Instant(self.arrives.0 / NANOS_PER_MICROSECOND * NANOS_PER_MICROSECOND), MESSAGE_LOSS)
     }
 }
 
@@ -123,11 +113,7 @@ pub(super) fn mid_flight_time([from, to]: [u32; 2], sent: Instant, arrives: Inst
     let middle = sent.0.midpoint(arrives.0).div_ceil(NANOS_PER_MICROSECOND);
     let offset = u64::from((from + 2 * to) % 31);
     let stop = Instant((middle + offset) * NANOS_PER_MICROSECOND);
-    if stop < arrives || sent == arrives {
-        stop
-    } else {
-        Instant(middle * NANOS_PER_MICROSECOND)
-    }
+    if stop < arrives || sent == arrives { stop } else { Instant(middle * NANOS_PER_MICROSECOND) }
 }
 
 impl Drawing {
@@ -140,8 +126,7 @@ impl Drawing {
 
     /// The message that stepping shows at `cursor`, a time in seconds.
     pub fn current_message(&self, cursor: f64) -> Option<&Message> {
-        self.all_messages()
-            .find(|message| message.stop() == Instant::from_secs(cursor))
+        self.all_messages().find(|message| message.stop() == Instant::from_secs(cursor))
     }
 
     /// The time of a step in seconds: the stop of the adjacent message, or the last arrival, which shows the outcome.
@@ -149,11 +134,7 @@ impl Drawing {
         if let Some(message) = self.adjacent_message(cursor, forward) {
             return Some(message.stop().as_secs());
         }
-        let last = self
-            .messages
-            .iter()
-            .map(|message| message.arrives.0)
-            .max()?;
+        let last = self.messages.iter().map(|message| message.arrives.0).max()?;
         let end = Instant(last.next_multiple_of(NANOS_PER_MICROSECOND));
         (forward && Instant::from_secs(cursor) < end).then_some(end.as_secs())
     }

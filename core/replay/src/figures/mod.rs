@@ -66,10 +66,7 @@ pub struct FigureName {
 /// The state that a figure shows, with one variant per type of figure.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
 #[non_exhaustive]
-#[allow(
-    clippy::large_enum_variant,
-    reason = "boxing a released variant would break its users"
-)]
+#[allow(clippy::large_enum_variant, reason = "boxing a released variant would break its users")]
 pub enum Body {
     /// A consensus cluster: roles, terms, votes and logs.
     Consensus(consensus::Consensus),
@@ -156,19 +153,15 @@ impl Figures {
     pub(crate) fn of(plan: &Plan) -> Self {
         let mut figures = Vec::new();
         for family in &FAMILIES {
-            figures.extend(
-                (family.subjects)(plan)
-                    .into_iter()
-                    .map(|subject| LazyFigure {
-                        name: FigureName {
-                            id: format!("{}:{}", family.id_prefix, subject.name),
-                            title: subject.title.clone(),
-                        },
-                        family,
-                        subject,
-                        source: OnceLock::new(),
-                    }),
-            );
+            figures.extend((family.subjects)(plan).into_iter().map(|subject| LazyFigure {
+                name: FigureName {
+                    id: format!("{}:{}", family.id_prefix, subject.name),
+                    title: subject.title.clone(),
+                },
+                family,
+                subject,
+                source: OnceLock::new(),
+            }));
         }
         Self(figures)
     }
@@ -208,19 +201,10 @@ impl Figures {
         moment: &Moment<'_>,
         causes: Option<&causes::CauseIndex>,
     ) -> Option<Figure> {
-        let Query {
-            id,
-            is_playing,
-            focus,
-        } = Query::parse(query);
+        let Query { id, is_playing, focus } = Query::parse(query);
         let (name, source) = self.source(id, (moment.plan, moment.recording))?;
         let focus = focus.map(|focus| focus.within(moment.recording));
-        let cursor = Cursor {
-            moment,
-            causes,
-            is_playing,
-            focus,
-        };
+        let cursor = Cursor { moment, causes, is_playing, focus };
         let (body, mut description) = source.at(&cursor);
         let mut drawing = source.draw(&cursor, &body);
         transmissions::add_message_details(&cursor, &mut drawing);
@@ -238,13 +222,7 @@ impl Figures {
         {
             description = drawing.describe();
         }
-        Some(Figure {
-            name: name.clone(),
-            at: moment.at.as_secs(),
-            description,
-            body,
-            drawing,
-        })
+        Some(Figure { name: name.clone(), at: moment.at.as_secs(), description, body, drawing })
     }
 }
 

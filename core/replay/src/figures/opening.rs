@@ -10,9 +10,5 @@ pub fn opening_figure(document: &Document) -> &str {
     let count = |key: &str| Some(document.get(key)?.as_object()?.len());
     let fits = count("workload") > Some(0) && count("nodes") <= Some(system::graph::MAX_NODES);
     let story_figure = document.get("story.figure").and_then(|id| id.as_str());
-    story_figure.unwrap_or(if fits {
-        system::FAMILY.id_prefix
-    } else {
-        DIAGRAM
-    })
+    story_figure.unwrap_or(if fits { system::FAMILY.id_prefix } else { DIAGRAM })
 }

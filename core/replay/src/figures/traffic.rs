@@ -34,10 +34,7 @@ impl Transit {
 
     pub(super) fn arrow(&self, axis: &Axis, label: Label, [from, to]: [u32; 2]) -> Arrow {
         let bar = label.bar_over(axis.x_at(self.sent), axis.x_at(self.arrives));
-        Arrow {
-            is_lost: self.is_lost,
-            ..bar.arrow_between(from, to)
-        }
+        Arrow { is_lost: self.is_lost, ..bar.arrow_between(from, to) }
     }
 }
 
@@ -52,24 +49,9 @@ impl Traffic {
         // By link: the position of the oldest transmission that may be in flight.
         let mut oldest = vec![0; links.len()];
         for entry in &recording.entries {
-            let (What::Sent {
-                link,
-                kind,
-                request,
-                ..
-            }
-            | What::Received {
-                link,
-                kind,
-                request,
-                ..
-            }
-            | What::Lost {
-                link,
-                kind,
-                request,
-                ..
-            }) = entry.what
+            let (What::Sent { link, kind, request, .. }
+            | What::Received { link, kind, request, .. }
+            | What::Lost { link, kind, request, .. }) = entry.what
             else {
                 continue;
             };
@@ -89,10 +71,7 @@ impl Traffic {
                 is_lost,
             };
             if let What::Sent { arrives, .. } = entry.what {
-                transits.push(Transit {
-                    arrives,
-                    ..new_transit
-                });
+                transits.push(Transit { arrives, ..new_transit });
                 continue;
             }
             let is_over = |transit: &Transit| {
@@ -116,9 +95,7 @@ impl Traffic {
 
     /// The transmissions between two processes that start in a closed time range.
     pub(super) fn sent_between(&self, ends: [u32; 2], range: (Instant, Instant)) -> &[Transit] {
-        let link = self
-            .0
-            .binary_search_by_key(&ends, |transits| transits[0].ends);
+        let link = self.0.binary_search_by_key(&ends, |transits| transits[0].ends);
         link.map_or(&[], |link| sent_during(&self.0[link], range))
     }
 
@@ -151,14 +128,8 @@ impl Traffic {
     pub(super) fn request_transits(&self, recording: &Recording, request: u32) -> Vec<Transit> {
         let operation = &recording.operations[request as usize];
         let range = (operation.arrived, operation.completed);
-        let transits = self
-            .0
-            .iter()
-            .flat_map(|transits| sent_during(transits, range));
-        transits
-            .filter(|transit| transit.request == request)
-            .copied()
-            .collect()
+        let transits = self.0.iter().flat_map(|transits| sent_during(transits, range));
+        transits.filter(|transit| transit.request == request).copied().collect()
     }
 }
 

@@ -33,15 +33,7 @@ struct Transmission {
 impl Transmission {
     /// `None` unless the entry sends a message to another process.
     fn of(plan: &Plan, entry: &Entry) -> Option<Self> {
-        let What::Sent {
-            link,
-            kind,
-            request,
-            attempt,
-            arrives,
-            ..
-        } = entry.what
-        else {
+        let What::Sent { link, kind, request, attempt, arrives, .. } = entry.what else {
             return None;
         };
         let ends = link_endpoints(plan, link);
@@ -61,11 +53,7 @@ impl Transmission {
     }
 
     fn message(&self, cursor: &Cursor<'_>, is_cluster: bool) -> Message {
-        let name = if is_cluster {
-            message_label(self.kind).0
-        } else {
-            self.kind.word()
-        };
+        let name = if is_cluster { message_label(self.kind).0 } else { self.kind.word() };
         let mut message =
             Message::new(cursor.plan, name, self.endpoints, (self.sent, self.arrives));
         message.request = Focus::request(cursor.recording, self.request).filter(|_| !is_cluster);
@@ -84,9 +72,7 @@ fn link_endpoints(plan: &Plan, link: u32) -> [u32; 2] {
 /// The entries of a time range, including both ends.
 fn entries_between(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
     let later = &recording.entries[recording.entries.partition_point(|entry| entry.at < from)..];
-    &later[..later
-        .partition_point(|entry| entry.at <= to)
-        .min(MAX_ENTRIES)]
+    &later[..later.partition_point(|entry| entry.at <= to).min(MAX_ENTRIES)]
 }
 
 /// The first message that is sent on a link at an instant.
@@ -99,9 +85,7 @@ pub(super) fn message_sent_on(cursor: &Cursor<'_>, link: u32, at: Instant) -> Op
 
 /// True if `id` names a process or its node.
 fn names_process(plan: &Plan, id: &str, process: u32) -> bool {
-    let name_suffix = plan.shape.topology.processes[process as usize]
-        .name
-        .strip_prefix(id);
+    let name_suffix = plan.shape.topology.processes[process as usize].name.strip_prefix(id);
     name_suffix.is_some_and(|rest| rest.is_empty() || rest.starts_with('/'))
 }
 
@@ -113,23 +97,14 @@ pub(super) fn add_message_details(cursor: &Cursor<'_>, drawing: &mut Drawing) {
         }
     }
     if drawing.messages.is_empty() {
-        drawing.messages.extend(
-            drawing
-                .arrows
-                .iter()
-                .filter_map(|arrow| arrow.message.clone()),
-        );
+        drawing.messages.extend(drawing.arrows.iter().filter_map(|arrow| arrow.message.clone()));
     }
     if drawing.messages.is_empty() {
         drawing.messages = messages_around_cursor(cursor, drawing);
     }
     let token_messages = drawing.tokens.iter_mut().map(|token| &mut token.message);
     let arrow_messages = drawing.arrows.iter_mut().map(|arrow| &mut arrow.message);
-    for message in token_messages
-        .chain(arrow_messages)
-        .flatten()
-        .chain(&mut drawing.messages)
-    {
+    for message in token_messages.chain(arrow_messages).flatten().chain(&mut drawing.messages) {
         message.delivery = delivery(cursor, message);
     }
 }
@@ -137,10 +112,7 @@ pub(super) fn add_message_details(cursor: &Cursor<'_>, drawing: &mut Drawing) {
 fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
     let (plan, recording) = (cursor.plan, cursor.recording);
     let is_loss = |entry: &Entry| matches!(entry.what, What::Lost { link, .. } if link_endpoints(plan, link) == message.ends);
-    if entries_between(recording, message.arrives, message.arrives)
-        .iter()
-        .any(is_loss)
-    {
+    if entries_between(recording, message.arrives, message.arrives).iter().any(is_loss) {
         return Delivery::Lost;
     }
     let Some(sent) = entries_between(recording, message.sent, message.sent)
@@ -183,21 +155,14 @@ fn token_message(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Optio
     };
     let is_on_wire = |sent: &Transmission| {
         (0..2).all(|end| {
-            names_process(
-                cursor.plan,
-                &drawing.cards[cards[end] as usize].id,
-                sent.endpoints[end],
-            )
+            names_process(cursor.plan, &drawing.cards[cards[end] as usize].id, sent.endpoints[end])
         })
     };
     let sent = request_transmissions(cursor, token.serial)
         .into_iter()
         .filter(is_on_wire)
         .min_by_key(|sent| {
-            (
-                u32::from(sent.attempt) != token.attempt,
-                sent.cursor_stop().0.abs_diff(cursor.at.0),
-            )
+            (u32::from(sent.attempt) != token.attempt, sent.cursor_stop().0.abs_diff(cursor.at.0))
         })?;
     Some(sent.message(cursor, false))
 }
@@ -205,17 +170,12 @@ fn token_message(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Optio
 /// The messages next to the cursor between the cards, or between any processes. A followed request hides the others while it lasts.
 fn messages_around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message> {
     let has_card = |process: &u32| {
-        drawing
-            .cards
-            .iter()
-            .any(|card| names_process(cursor.plan, &card.id, *process))
+        drawing.cards.iter().any(|card| names_process(cursor.plan, &card.id, *process))
     };
     let is_drawn =
         |sent: &Transmission| drawing.cards.is_empty() || sent.endpoints.iter().all(has_card);
-    let focused_request = drawing
-        .focus
-        .and_then(|focus| focus.request)
-        .filter(|_| !drawing.is_cluster);
+    let focused_request =
+        drawing.focus.and_then(|focus| focus.request).filter(|_| !drawing.is_cluster);
     let mut transmissions =
         focused_request.map_or_else(Vec::new, |id| request_transmissions(cursor, id));
     transmissions.retain(is_drawn);
@@ -228,9 +188,7 @@ fn messages_around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message
             .take(MAX_ENTRIES)
             .filter_map(|entry| Transmission::of(cursor.plan, entry))
             .filter(|sent| {
-                hidden_range
-                    .as_ref()
-                    .is_none_or(|range| !range.contains(&sent.cursor_stop()))
+                hidden_range.as_ref().is_none_or(|range| !range.contains(&sent.cursor_stop()))
                     && is_drawn(sent)
             });
         transmissions.extend(others.take(MAX_CANDIDATES));

@@ -20,16 +20,10 @@ pub fn of_process(condition: &ProcessCondition) -> Vec<Impairment> {
         let offset = condition.clock_offset as f64 / 1e9;
         Impairment {
             kind: Kind::Clock,
-            says: format!(
-                "clock skew: offset {offset:+} s, rate {}x",
-                condition.clock_rate
-            ),
+            says: format!("clock skew: offset {offset:+} s, rate {}x", condition.clock_rate),
         }
     });
-    [slowdown, error_injection, clock]
-        .into_iter()
-        .flatten()
-        .collect()
+    [slowdown, error_injection, clock].into_iter().flatten().collect()
 }
 
 /// The combined condition of a route's links.

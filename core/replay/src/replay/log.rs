@@ -56,11 +56,7 @@ impl Replay {
 
     /// Like [`Self::log`], but only the lines that match the filter.
     pub fn log_of(&self, at: Instant, lines: usize, filter: &Sought) -> Vec<LogLine> {
-        let Recording {
-            entries,
-            observations,
-            ..
-        } = &*self.recording;
+        let Recording { entries, observations, .. } = &*self.recording;
         let entry_split = entries.partition_point(|entry| entry.at <= at);
         let observation_split = observations.partition_point(|observation| observation.at <= at);
         let entry_line = |entry: &Entry| {
@@ -72,26 +68,19 @@ impl Replay {
         let observation_kinds = [EventKind::All, EventKind::Notable, EventKind::Step];
         let observation_line = |observation: &Observation| {
             let observed_node = self.plan.shape.processes[observation.process as usize].node;
-            let matches_node = filter
-                .node
-                .is_none_or(|node| node == u32::from(observed_node));
+            let matches_node = filter.node.is_none_or(|node| node == u32::from(observed_node));
             let is_match = observation_kinds.contains(&filter.kind) && matches_node;
             let line = is_match.then(|| self.format_observation(&facts, observation))?;
             line.filter(|line| filter.has(line))
         };
         let before = merge_lines(
             entries[..entry_split].iter().rev().filter_map(entry_line),
-            observations[..observation_split]
-                .iter()
-                .rev()
-                .filter_map(observation_line),
+            observations[..observation_split].iter().rev().filter_map(observation_line),
             |entry_at, observed_at| entry_at > observed_at,
         );
         let after = merge_lines(
             entries[entry_split..].iter().filter_map(entry_line),
-            observations[observation_split..]
-                .iter()
-                .filter_map(observation_line),
+            observations[observation_split..].iter().filter_map(observation_line),
             |entry_at, observed_at| entry_at <= observed_at,
         );
         let mut log: Vec<_> = before.take(lines).collect();
@@ -120,9 +109,7 @@ impl Replay {
         let is_within = |at: Instant| (from..=to).contains(&at);
         let facts = Facts::new(&self.plan, &self.recording);
         let entries = self.recording.entries.iter();
-        let entries = entries
-            .filter(|entry| is_within(entry.at))
-            .filter(|entry| is_notable(entry));
+        let entries = entries.filter(|entry| is_within(entry.at)).filter(|entry| is_notable(entry));
         let observations = self.recording.observations.iter();
         let observations = observations.filter(|observation| is_within(observation.at));
         merge_lines(
@@ -176,33 +163,17 @@ impl Replay {
     /// Formats a trace entry as a log line.
     fn format_entry(&self, entry: &Entry) -> Option<LogLine> {
         let (place, says, bad) = match entry.what {
-            What::Sent {
-                link,
-                request,
-                kind,
-                attempt,
-                ..
-            } => (
+            What::Sent { link, request, kind, attempt, .. } => (
                 self.plan.shape.topology.way(link),
                 format!("sends {}", describe_message(kind, request, attempt)),
                 kind.is_bad(),
             ),
-            What::Received {
-                link,
-                request,
-                kind,
-                attempt,
-            } => (
+            What::Received { link, request, kind, attempt } => (
                 self.plan.shape.topology.way(link),
                 format!("delivers {}", describe_message(kind, request, attempt)),
                 kind.is_bad(),
             ),
-            What::Lost {
-                link,
-                request,
-                kind,
-                attempt,
-            } => (
+            What::Lost { link, request, kind, attempt } => (
                 self.plan.shape.topology.way(link),
                 format!("drops {}", describe_message(kind, request, attempt)),
                 true,
@@ -220,11 +191,9 @@ impl Replay {
                 let label = self.fault_label(fault);
                 ("fault".to_owned(), format!("{label}: {verb}"), begins)
             }
-            What::Invoked { request } => (
-                self.client_of(request),
-                self.describe_request(request),
-                false,
-            ),
+            What::Invoked { request } => {
+                (self.client_of(request), self.describe_request(request), false)
+            }
             What::Completed { request, outcome } => {
                 let says = format!("request {request} completes: {}", outcome.word());
                 (self.client_of(request), says, !outcome.is_success())
@@ -232,13 +201,7 @@ impl Replay {
             // Breaker transitions are logged from observations, and the charts show load changes.
             _ => return None,
         };
-        Some(LogLine {
-            at: entry.at.as_secs(),
-            place,
-            says,
-            bad,
-            request: request_of(entry),
-        })
+        Some(LogLine { at: entry.at.as_secs(), place, says, bad, request: request_of(entry) })
     }
 
     /// A short label for a fault. If the target was chosen only when the fault began, the label names the chosen target.
@@ -252,9 +215,7 @@ impl Replay {
 
     fn client_of(&self, request: u32) -> String {
         let client = self.recording.operations[request as usize].client;
-        self.plan.shape.topology.nodes[client as usize]
-            .label
-            .clone()
+        self.plan.shape.topology.nodes[client as usize].label.clone()
     }
 
     fn describe_request(&self, request: u32) -> String {

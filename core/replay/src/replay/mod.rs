@@ -121,13 +121,9 @@ impl Replay {
     /// Tables of the internal state, such as replica logs, of the node with index `node` at time `at`. Events at exactly `at` are
     /// already applied.
     pub fn state_tables(&self, at: Instant, node: u32) -> Vec<StateTable> {
-        let all_tables = self
-            .tables
-            .get_or_init(|| build_tables(&self.plan, &self.recording));
+        let all_tables = self.tables.get_or_init(|| build_tables(&self.plan, &self.recording));
         let node_tables = all_tables.iter().filter(|(owner, _)| *owner == node);
-        self.with_moment(at, |moment| {
-            node_tables.map(|(_, table)| table.at(moment)).collect()
-        })
+        self.with_moment(at, |moment| node_tables.map(|(_, table)| table.at(moment)).collect())
     }
 
     /// The figures (visualisations of mechanisms) that are available for this run, the most specific first.
@@ -148,8 +144,7 @@ impl Replay {
     }
 
     pub(crate) fn episode(&self, id: &str, focus: Focus) -> Option<Episode> {
-        self.figures
-            .episode(id, (&self.plan, &self.recording), focus)
+        self.figures.episode(id, (&self.plan, &self.recording), focus)
     }
 
     /// The recording that is being replayed.
@@ -164,10 +159,8 @@ impl Replay {
 
     fn with_moment<T>(&self, at: Instant, callback: impl FnOnce(&Moment<'_>) -> T) -> T {
         let state = self.state_at(at);
-        let conditions = self.plan.conditions(
-            |fault| state.active[fault],
-            &self.recording.resolved_targets,
-        );
+        let conditions =
+            self.plan.conditions(|fault| state.active[fault], &self.recording.resolved_targets);
         callback(&Moment {
             plan: &self.plan,
             recording: &self.recording,
@@ -178,12 +171,7 @@ impl Replay {
     }
 
     fn frame_of(&self, moment: &Moment<'_>) -> Frame {
-        let Moment {
-            at,
-            state,
-            conditions,
-            ..
-        } = *moment;
+        let Moment { at, state, conditions, .. } = *moment;
         let (links, window) = (self.route_links(conditions), OnceCell::new());
         Frame {
             at: at.as_secs(),
@@ -211,12 +199,7 @@ impl Replay {
     /// The partitioned links between processes of the same node.
     fn partitioned_peer_links(&self, conditions: &Conditions) -> Vec<u32> {
         let shape = &self.plan.shape;
-        let links = shape
-            .topology
-            .links
-            .iter()
-            .zip(&conditions.links)
-            .enumerate();
+        let links = shape.topology.links.iter().zip(&conditions.links).enumerate();
         let partitioned_links = links.filter(|(_, (link, condition))| {
             condition.cut && shape.is_between_peers(link.route as u16)
         });
@@ -262,19 +245,14 @@ impl Replay {
             let failures = window_sum(&series.failures);
             RepeatKind::for_route(&self.plan, index)
                 .filter(|repeat| *repeat != RepeatKind::Hedge && failures > 0.0)?;
-            window
-                .get_or_init(|| RetryWindow::before(moment))
-                .retry_badge(index, failures)
+            window.get_or_init(|| RetryWindow::before(moment)).retry_badge(index, failures)
         };
         RouteFrame {
             rate: zero_if_nan(ratio(
                 window_sum(&series.attempts),
                 time_bins.time_before(position) / 1e9,
             )),
-            failed: zero_if_nan(ratio(
-                window_sum(&series.failures),
-                window_sum(&series.ended),
-            )),
+            failed: zero_if_nan(ratio(window_sum(&series.failures), window_sum(&series.ended))),
             cut: links.cut(),
             mark: evaluation::all()
                 .flat_map(|observer| observer.route_marks)
@@ -290,13 +268,10 @@ impl Replay {
         let entries = &self.recording.entries;
         if forward {
             let next = entries.partition_point(|entry| entry.at <= at);
-            entries
-                .get(next)
-                .map_or(self.recording.end, |entry| entry.at)
+            entries.get(next).map_or(self.recording.end, |entry| entry.at)
         } else {
             let next = entries.partition_point(|entry| entry.at < at);
-            next.checked_sub(1)
-                .map_or(Instant::ZERO, |index| entries[index].at)
+            next.checked_sub(1).map_or(Instant::ZERO, |index| entries[index].at)
         }
     }
 }
@@ -343,11 +318,7 @@ fn merge_marks(first: Mark, second: &Mark) -> Mark {
     Mark {
         letter: first.letter + &second.letter,
         says: format!("{}, {}", first.says, second.says),
-        tone: if severity(first.tone) < severity(second.tone) {
-            second.tone
-        } else {
-            first.tone
-        },
+        tone: if severity(first.tone) < severity(second.tone) { second.tone } else { first.tone },
     }
 }
 
@@ -357,11 +328,7 @@ fn flight_at(flight: &FlightState, at: Instant) -> Flight {
     let transit_nanos = (flight.arrives - flight.sent).0 as f64;
     Flight {
         link: flight.link,
-        progress: if transit_nanos > 0.0 {
-            (elapsed / transit_nanos).clamp(0.0, 1.0)
-        } else {
-            1.0
-        },
+        progress: if transit_nanos > 0.0 { (elapsed / transit_nanos).clamp(0.0, 1.0) } else { 1.0 },
         kind: flight.kind.word().to_owned(),
         request: flight.request,
         attempt: flight.attempt,

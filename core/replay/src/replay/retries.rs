@@ -102,10 +102,6 @@ impl RetryWindow {
         } else {
             ("retrying", Tone::Plain)
         };
-        Some(Mark {
-            letter: "R".to_owned(),
-            says: says.to_owned(),
-            tone,
-        })
+        Some(Mark { letter: "R".to_owned(), says: says.to_owned(), tone })
     }
 }

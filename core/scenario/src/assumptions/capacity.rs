@@ -26,20 +26,14 @@ pub(super) fn caveat(
     recorded: &Recorded,
     plan: &Plan,
 ) -> Option<String> {
-    let load_factor = recorded
-        .rate
-        .map_or(scenario.global.load, |rate| peak_rate(plan) / rate.0);
+    let load_factor = recorded.rate.map_or(scenario.global.load, |rate| peak_rate(plan) / rate.0);
     let (mut paths, mut max_factor) = (Vec::new(), 0.0_f64);
     for (name, node) in &scenario.nodes {
-        let replicas = f64::from(
-            node_kinds::initial_hosting(scenario, name, node)
-                .processes()
-                .max(1),
-        );
+        let replicas =
+            f64::from(node_kinds::initial_hosting(scenario, name, node).processes().max(1));
         let recorded_replicas = recorded.replicas.get(name);
-        let load_per_replica = recorded_replicas.map_or(load_factor, |count| {
-            load_factor * f64::from(*count) / replicas
-        });
+        let load_per_replica = recorded_replicas
+            .map_or(load_factor, |count| load_factor * f64::from(*count) / replicas);
         if load_per_replica > MAX_LOAD_FACTOR
             && let Some(path) = assumed_capacity_path(document, scenario, name)
         {
@@ -66,17 +60,12 @@ fn peak_rate(plan: &Plan) -> f64 {
     for settings in &plan.settings {
         for slice in 0..TIME_SLICES {
             let [from, to] = [slice, slice + 1].map(|slice| Instant(slice * slice_nanos));
-            let workloads = settings
-                .nodes
-                .iter()
-                .filter_map(|node| node.workload.as_ref());
+            let workloads = settings.nodes.iter().filter_map(|node| node.workload.as_ref());
             let rates = workloads.map(|workload| match &workload.load {
                 Load::Open { curve, .. } => {
                     (curve.expected(to) - curve.expected(from)) / Instant(slice_nanos).as_secs()
                 }
-                Load::Closed {
-                    users, think_mean, ..
-                } => f64::from(*users) / think_mean.max(0.001),
+                Load::Closed { users, think_mean, .. } => f64::from(*users) / think_mean.max(0.001),
             });
             peak = peak.max(rates.sum());
         }
@@ -92,20 +81,13 @@ fn assumed_capacity_path(document: &Document, scenario: &Scenario, name: &str) -
     let mut assumed_work = document.assumed_values(&path("handlers"));
     assumed_work.retain(|(path, _)| path.rsplit('.').next() == Some("work"));
     let has_cpu = document.get(&path("cpu")).is_some();
-    if let Some((path, _)) = assumed_work
-        .iter()
-        .find(|(_, time)| has_cpu || *time != "0s")
-    {
+    if let Some((path, _)) = assumed_work.iter().find(|(_, time)| has_cpu || *time != "0s") {
         return Some(path.clone());
     }
     // A node whose assumed work is all zero is a placeholder for untraced consumers.
     let is_placeholder = !assumed_work.is_empty();
     let is_known = |key: &&str| !document.is_assumed(&path(key));
-    if is_placeholder
-        || ["concurrency", "cpu.limit", "cpu.cores"]
-            .iter()
-            .any(is_known)
-    {
+    if is_placeholder || ["concurrency", "cpu.limit", "cpu.cores"].iter().any(is_known) {
         return None;
     }
     Some(path(if has_cpu { "cpu.cores" } else { "concurrency" }))

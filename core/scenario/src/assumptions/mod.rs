@@ -66,10 +66,7 @@ pub fn is_cost(id: &str) -> bool {
 
 /// Returns the document that `plan` was built from. Returns `None` for a lab, whose defaults are deliberate, and for a plan built in code.
 pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
-    PlanOptions::of(&plan.settings[0])
-        .document
-        .as_deref()?
-        .downcast_ref()
+    PlanOptions::of(&plan.settings[0]).document.as_deref()?.downcast_ref()
 }
 
 /// Stores a document's assumptions in its plan.

@@ -155,10 +155,7 @@ impl Harm {
     /// The id of the metric that counts the violations of a verdict, if there is one.
     pub fn metric_of_verdict(verdict: &str) -> Option<&'static str> {
         // Raft's safety properties can fail for other reasons than disjoint majorities.
-        Self::violating(verdict)
-            .first()
-            .filter(|harm| **harm != Self::SplitMajorities)?
-            .metric()
+        Self::violating(verdict).first().filter(|harm| **harm != Self::SplitMajorities)?.metric()
     }
 
     /// True if this harm affects users only through another harm.

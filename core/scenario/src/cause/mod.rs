@@ -218,16 +218,9 @@ impl Delay {
     /// Classifies a wait before an attempt. It is for a connection if no other policy of the route can make a call wait.
     pub fn before_attempt(plan: &Plan, route: u16, at: Instant) -> Self {
         let settings = &settings_at(plan, at).routes[usize::from(route)];
-        let queues = settings
-            .gates
-            .iter()
-            .flatten()
-            .filter(|gate| !gate.as_any().is::<BreakerSettings>());
-        if settings.has_pool && queues.count() == 1 {
-            Self::Connection
-        } else {
-            Self::Admission
-        }
+        let queues =
+            settings.gates.iter().flatten().filter(|gate| !gate.as_any().is::<BreakerSettings>());
+        if settings.has_pool && queues.count() == 1 { Self::Connection } else { Self::Admission }
     }
 }
 
@@ -362,26 +355,17 @@ impl Mechanism {
 
     /// True for a wait that lasts as long as a fault.
     pub fn is_stall(self) -> bool {
-        matches!(
-            self.delay(),
-            Some(Delay::Partition | Delay::Pause | Delay::Downtime)
-        )
+        matches!(self.delay(), Some(Delay::Partition | Delay::Pause | Delay::Downtime))
     }
 
     /// Attributes this mechanism to a process.
     pub fn at(self, process: u32) -> Cause {
-        Cause {
-            mechanism: self,
-            place: Place::Process(process),
-        }
+        Cause { mechanism: self, place: Place::Process(process) }
     }
 
     /// Attributes this mechanism to a route.
     pub fn on(self, route: u16) -> Cause {
-        Cause {
-            mechanism: self,
-            place: Place::Call(route),
-        }
+        Cause { mechanism: self, place: Place::Call(route) }
     }
 }
 
@@ -389,11 +373,7 @@ impl Cause {
     /// One occurrence of this cause.
     pub fn hits(self, request: u32, at: Instant) -> Part {
         let request = (request != NO_REQUEST).then_some(request);
-        Part {
-            cause: self,
-            witness: Witness { at, request },
-            amount: 1.0,
-        }
+        Part { cause: self, witness: Witness { at, request }, amount: 1.0 }
     }
 }
 

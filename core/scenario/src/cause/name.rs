@@ -37,9 +37,7 @@ impl Mechanism {
         Self::deserialize(&value).is_ok()
             || Delay::deserialize(&value).is_ok()
             || Vacancy::deserialize(&value).is_ok()
-            || Outcome::ALL
-                .iter()
-                .any(|outcome| outcome_name(*outcome) == name)
+            || Outcome::ALL.iter().any(|outcome| outcome_name(*outcome) == name)
     }
 }
 

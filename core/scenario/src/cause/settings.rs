@@ -15,10 +15,7 @@ impl Mechanism {
             };
             (path, pattern.ends_with('!'))
         };
-        setting_patterns(self)
-            .split_terminator(' ')
-            .map(resolve)
-            .collect()
+        setting_patterns(self).split_terminator(' ').map(resolve).collect()
     }
 }
 

@@ -24,11 +24,7 @@ pub enum Extent {
 
 /// Inserts the labels of a place into a phrase. `is_exact` is false if a process stands for its whole node.
 pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> String {
-    let extent = if is_exact {
-        Extent::Process
-    } else {
-        Extent::SomeReplicas
-    };
+    let extent = if is_exact { Extent::Process } else { Extent::SomeReplicas };
     locate_extent(phrase, place, extent, shape)
 }
 
@@ -44,14 +40,7 @@ pub fn locate_extent(phrase: &str, place: Place, extent: Extent, shape: &Shape) 
     };
     let mut text = String::new();
     // "Orders' queue", not "Orders's queue".
-    let phrase = phrase.replace(
-        "@'s",
-        if label(node).ends_with('s') {
-            "@'"
-        } else {
-            "@'s"
-        },
-    );
+    let phrase = phrase.replace("@'s", if label(node).ends_with('s') { "@'" } else { "@'s" });
     for letter in phrase.chars() {
         match (letter, place, caller) {
             ('#' | '*', Place::Process(process), _) if matches!(extent, Extent::Process) => {
@@ -148,10 +137,7 @@ pub fn victims(harm: Harm) -> (&'static str, &'static str) {
         Harm::LostEvents | Harm::Backlog => ("events", ""),
         Harm::Leaderless | Harm::SplitMajorities => ("replicas", ""),
         Harm::Elections => ("elections", ""),
-        Harm::PartialRequests => (
-            "requests",
-            "commit only some of their transactions when calls ",
-        ),
+        Harm::PartialRequests => ("requests", "commit only some of their transactions when calls "),
         Harm::AbandonedSagas => ("sagas", "give up after their attempts to compensate "),
         Harm::UnpublishedRows => ("requests", "commit a row without its event when calls "),
         Harm::PhantomEvents => ("requests", "publish an event without its row when calls "),
@@ -160,10 +146,9 @@ pub fn victims(harm: Harm) -> (&'static str, &'static str) {
         Harm::RepeatedEvents => ("events", "get processed twice after they "),
         Harm::LostUpdates => ("additions", ""),
         Harm::ResurrectedItems => ("deletions", ""),
-        Harm::ReleasedReservations => (
-            "orders",
-            "need a compensation to release another ledger's reservation after they ",
-        ),
+        Harm::ReleasedReservations => {
+            ("orders", "need a compensation to release another ledger's reservation after they ")
+        }
         Harm::WrongStates => ("entities", ""),
         Harm::Conflicts => ("writes", ""),
         Harm::LockWait => ("the longest lock waiters", ""),
@@ -175,10 +160,7 @@ pub fn victims(harm: Harm) -> (&'static str, &'static str) {
 
 /// What happens to the victims of a harm; `None` if the mechanism is unknown.
 pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
-    let is_read = matches!(
-        harm,
-        Harm::StaleReads | Harm::StaleResponses | Harm::StaleCost
-    );
+    let is_read = matches!(harm, Harm::StaleReads | Harm::StaleResponses | Harm::StaleCost);
     let phrase = match (harm, mechanism) {
         (_, Mechanism::Unknown | Mechanism::Spent(Delay::Unknown)) => return None,
         (Harm::Failures, Mechanism::TimedOut(Delay::Timer)) => {
@@ -239,10 +221,9 @@ pub fn duration(
     now: Option<&str>,
 ) -> Option<String> {
     Some(match (harm, mechanism, now) {
-        (Harm::Leaderless, Mechanism::Spent(Delay::Leaderless(reason)), _) => format!(
-            "the replicas of @ spend {longer} without a leader {}",
-            vacancy(reason)
-        ),
+        (Harm::Leaderless, Mechanism::Spent(Delay::Leaderless(reason)), _) => {
+            format!("the replicas of @ spend {longer} without a leader {}", vacancy(reason))
+        }
         (Harm::InDoubt | Harm::SagaDuration, Mechanism::Spent(delay), _) => {
             format!("{} spend {longer} {}", victims(harm).0, activity(delay))
         }

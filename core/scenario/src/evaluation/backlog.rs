@@ -69,23 +69,13 @@ impl fmt::Display for Backlog {
             BacklogKind::Named => f.write_str(name)?,
             BacklogKind::ReplicationLag => {
                 let growth = Unit::Seconds.print(self.growth);
-                return write!(
-                    f,
-                    "the replication lag keeps growing, by {growth} per second"
-                );
+                return write!(f, "the replication lag keeps growing, by {growth} per second");
             }
             BacklogKind::Overflow(calls) => {
-                return write!(
-                    f,
-                    "{calls} asynchronous calls on {name} are rejected and lost"
-                );
+                return write!(f, "{calls} asynchronous calls on {name} are rejected and lost");
             }
         }
-        write!(
-            f,
-            " keeps growing, by {}",
-            Unit::PerSecond.print(self.growth)
-        )
+        write!(f, " keeps growing, by {}", Unit::PerSecond.print(self.growth))
     }
 }
 
@@ -133,9 +123,7 @@ pub fn growing(charts: &[Chart]) -> Option<Backlog> {
         let second_half = &line.values[line.values.len() / 2..];
         second_half.iter().sum::<f64>() > SATURATION_THRESHOLD * second_half.len() as f64
     });
-    let charts = charts
-        .iter()
-        .filter(|chart| CHARTS[..2].contains(&&*chart.id));
+    let charts = charts.iter().filter(|chart| CHARTS[..2].contains(&&*chart.id));
     let backlogs = charts.flat_map(|chart| {
         let is_consumer_lag = chart.id == CHARTS[0];
         let has_total = is_consumer_lag && chart.lines.len() > 1;
@@ -148,11 +136,7 @@ pub fn growing(charts: &[Chart]) -> Option<Backlog> {
                     is_consumer_lag && is_saturated,
                 )?,
                 name: line.name.clone(),
-                kind: if is_consumer_lag {
-                    BacklogKind::ConsumerLag
-                } else {
-                    BacklogKind::Queue
-                },
+                kind: if is_consumer_lag { BacklogKind::ConsumerLag } else { BacklogKind::Queue },
             })
         })
     });
@@ -166,9 +150,7 @@ fn sustained_growth_rate(chart: &Chart, values: &[f64], is_saturated: bool) -> O
     let [first, second, third, fourth] = quarter_means(&values)?;
     // Values within one window are smoothed, so steps are a window apart.
     let stride = ((chart.window / chart.bin).round() as usize).max(1);
-    let increments = values
-        .windows(stride + 1)
-        .map(|part| part[stride] - part[0]);
+    let increments = values.windows(stride + 1).map(|part| part[stride] - part[0]);
     let drift = (increments.map(|step| step * step).sum::<f64>() / stride as f64).sqrt();
     let (last, peak) = (*values.last()?, values.iter().copied().fold(0.0, f64::max));
     let increase = last - first.min(second);
@@ -221,20 +203,10 @@ pub(super) fn find_unsteady(facts: &Facts<'_>, charts: &[Chart]) -> Option<Backl
     growing(charts)
         .or_else(|| saturated_queue(facts, queues, chart(CHARTS[2])?))
         .or_else(|| {
-            backlog_of(
-                "the outbox backlog",
-                BacklogKind::Named,
-                outbox_backlog(facts),
-                1.0,
-            )
+            backlog_of("the outbox backlog", BacklogKind::Named, outbox_backlog(facts), 1.0)
         })
         .or_else(|| {
-            backlog_of(
-                "the projection backlog",
-                BacklogKind::Named,
-                values("projections")?,
-                1.0,
-            )
+            backlog_of("the projection backlog", BacklogKind::Named, values("projections")?, 1.0)
         })
         .or_else(|| backlog_of("", BacklogKind::ReplicationLag, values("lag")?, 0.05))
         .or_else(|| in_flight_backlog(facts, queues))

@@ -61,9 +61,7 @@ fn bisect(mut low: f64, mut high: f64, holds: &dyn Fn(f64) -> bool) -> f64 {
 /// The upper confidence bound of the miss ratio.
 pub fn upper_bound(requests: u64, misses: u64) -> f64 {
     let low = (misses as f64).max(1.0) / requests as f64;
-    bisect(low.min(0.5), 1.0, &|ratio| {
-        excludes(requests, misses, ratio)
-    })
+    bisect(low.min(0.5), 1.0, &|ratio| excludes(requests, misses, ratio))
 }
 
 /// The number of requests that would confirm `allowed`, at the observed miss ratio; `None` if no run is long enough.

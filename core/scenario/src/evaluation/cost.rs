@@ -7,10 +7,7 @@ use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always
 use super::replica_counts::mean_monthly_price;
 
 /// The cost of the running instances.
-pub(super) const COST: Observer = Observer {
-    metrics: &METRICS,
-    ..Observer::NONE
-};
+pub(super) const COST: Observer = Observer { metrics: &METRICS, ..Observer::NONE };
 
 const METRICS: [MetricDefinition; 2] = [
     MetricDefinition {

@@ -52,10 +52,7 @@ const METRICS: [MetricDefinition; 7] = [
             let replica_counts = facts.get::<ReplicaCounts>();
             let peak =
                 |steps: &StepSeries| steps.segments(facts.window()).map(|(_, count)| count).max();
-            let peaks = replica_counts
-                .0
-                .values()
-                .map(|replicas| peak(&replicas.all));
+            let peaks = replica_counts.0.values().map(|replicas| peak(&replicas.all));
             peaks.sum::<Option<u32>>().map(f64::from)
         },
         note: no_note,
@@ -71,13 +68,7 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_deployments,
         measure: |facts| {
             let replica_counts = facts.get::<ReplicaCounts>();
-            Some(
-                replica_counts
-                    .0
-                    .values()
-                    .map(|replicas| f64::from(replicas.all.last()))
-                    .sum(),
-            )
+            Some(replica_counts.0.values().map(|replicas| f64::from(replicas.all.last())).sum())
         },
         note: no_note,
     },
@@ -92,11 +83,8 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_autoscalers,
         measure: |facts| {
             let deployments = facts.plan.deployments.iter();
-            Some(
-                deployments
-                    .map(|deployment| scaling_reversals(facts, deployment))
-                    .sum::<usize>() as f64,
-            )
+            Some(deployments.map(|deployment| scaling_reversals(facts, deployment)).sum::<usize>()
+                as f64)
         },
         note: no_note,
     },
@@ -180,15 +168,11 @@ fn has_deployments(plan: &Plan) -> bool {
 }
 
 fn has_autoscalers(plan: &Plan) -> bool {
-    plan.deployments
-        .iter()
-        .any(|deployment| deployment.autoscale.is_some())
+    plan.deployments.iter().any(|deployment| deployment.autoscale.is_some())
 }
 
 fn has_releases(plan: &Plan) -> bool {
-    plan.deployments
-        .iter()
-        .any(|deployment| !deployment.releases.is_empty())
+    plan.deployments.iter().any(|deployment| !deployment.releases.is_empty())
 }
 
 /// The changes of one deployment, in order.
@@ -205,9 +189,7 @@ fn changes(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Vec<(Instant, Depl
 fn sum_over_changes(facts: &Facts<'_>, count: fn(DeploymentChange) -> u32) -> f64 {
     let deployments = facts.plan.deployments.iter();
     let all_changes = deployments.flat_map(|deployment| changes(facts, deployment));
-    all_changes
-        .map(|(_, change)| u64::from(count(change)))
-        .sum::<u64>() as f64
+    all_changes.map(|(_, change)| u64::from(count(change))).sum::<u64>() as f64
 }
 
 fn scaling_reversals(facts: &Facts<'_>, deployment: &DeploymentPlan) -> usize {
@@ -238,9 +220,7 @@ fn longest_rollout(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Option<Spa
 /// A chart line that samples `value` at each point of the time axis.
 fn sampled_line(facts: &Facts<'_>, name: String, value: impl Fn(Instant) -> f64) -> Line {
     let time_axis = Course::of(facts.recording);
-    let times = time_axis
-        .moments()
-        .map(|moment| time_axis.range_before(moment).1);
+    let times = time_axis.moments().map(|moment| time_axis.range_before(moment).1);
     Line::new(name, times.map(value).collect::<Vec<_>>())
 }
 
@@ -249,14 +229,10 @@ fn replica_lines(facts: &Facts<'_>) -> Vec<Line> {
     let mut lines = Vec::new();
     for (deployment, counts) in facts.plan.deployments.iter().zip(replica_counts.0.values()) {
         let label = &facts.plan.shape.topology.nodes[deployment.node as usize].label;
-        lines.push(sampled_line(facts, label.clone(), |at| {
-            counts.all.at(at).into()
-        }));
+        lines.push(sampled_line(facts, label.clone(), |at| counts.all.at(at).into()));
         if !deployment.releases.is_empty() {
             let name = format!("{label}, new version");
-            lines.push(sampled_line(facts, name, |at| {
-                counts.new_version.at(at).into()
-            }));
+            lines.push(sampled_line(facts, name, |at| counts.new_version.at(at).into()));
         }
     }
     lines
@@ -277,14 +253,8 @@ fn autoscaler_lines(facts: &Facts<'_>) -> Vec<Line> {
         let sample_at = |time| samples[samples.partition_point(|(at, _)| *at <= time) - 1].1;
         let label = &facts.plan.shape.topology.nodes[deployment.node as usize].label;
         let metric_suffix = deployment.target_lag.map_or("", |_| ", consumer lag");
-        lines.push(sampled_line(
-            facts,
-            format!("{label}{metric_suffix}"),
-            sample_at,
-        ));
-        lines.push(sampled_line(facts, format!("{label}, target"), |_| {
-            settings.target
-        }));
+        lines.push(sampled_line(facts, format!("{label}{metric_suffix}"), sample_at));
+        lines.push(sampled_line(facts, format!("{label}, target"), |_| settings.target));
     }
     lines
 }
@@ -298,9 +268,7 @@ pub(crate) fn postponed_replica_notice(plan: &Plan, recording: &Recording) -> Op
     let postponement = observations
         .find(|seen| matches!(seen.what, Observed::Deployment(DeploymentChange::Postponed)))?;
     let node = plan.shape.processes[postponement.process as usize].node;
-    let path = Path::root()
-        .child("nodes")
-        .child(&plan.shape.topology.nodes[node as usize].name);
+    let path = Path::root().child("nodes").child(&plan.shape.topology.nodes[node as usize].name);
     let problem = "a new replica waited for a terminating replica to exit, because the simulation reserves a limited number of instances";
     Some(Notice::new(
         &path,

@@ -43,12 +43,9 @@ fn counts_by_request(facts: &Facts<'_>) -> SortedMap<(u16, u32), u32> {
     let mut versions_by_store = SortedMap::new();
     for write in facts.recording.unfinished.retried_writes() {
         let node = &shape.topology.nodes[usize::from(write.store)];
-        let versions = versions_by_store
-            .entry(write.store)
-            .or_insert_with(|| Versions::of(facts, node));
-        let applied = versions
-            .count(written_by(write.request))
-            .min(write.submitted);
+        let versions =
+            versions_by_store.entry(write.store).or_insert_with(|| Versions::of(facts, node));
+        let applied = versions.count(written_by(write.request)).min(write.submitted);
         let count = duplicates.entry((write.store, write.request)).or_default();
         let lower_bound = if versions.is_complete { 0 } else { *count };
         *count = applied.saturating_sub(write.intended).max(lower_bound);
@@ -69,46 +66,28 @@ impl Versions {
         if let Some(log) = final_log(facts, store) {
             let mut values: Vec<_> = log.iter().map(|entry| first_value(entry.value)).collect();
             values.sort_unstable();
-            return Self {
-                values,
-                is_complete: true,
-            };
+            return Self { values, is_complete: true };
         }
-        let versions = facts
-            .observations_of(store)
-            .filter_map(|seen| match seen.what {
-                Observed::Stored {
-                    value,
-                    timestamp,
-                    coordinator,
-                    ..
-                } => Some((value, timestamp, coordinator)),
-                // The replica that accepts a write may lose it in a crash.
-                Observed::Merged {
-                    value,
-                    number,
-                    replica,
-                    ..
-                } if store.first + u32::from(replica) != seen.process => {
-                    Some((value, number.into(), replica))
-                }
-                Observed::Decree {
-                    decree,
-                    change: DecreeChange::Learned(chosen),
-                    ..
-                } => Some((chosen.writes, decree.into(), 0)),
-                _ => None,
-            });
+        let versions = facts.observations_of(store).filter_map(|seen| match seen.what {
+            Observed::Stored { value, timestamp, coordinator, .. } => {
+                Some((value, timestamp, coordinator))
+            }
+            // The replica that accepts a write may lose it in a crash.
+            Observed::Merged { value, number, replica, .. }
+                if store.first + u32::from(replica) != seen.process =>
+            {
+                Some((value, number.into(), replica))
+            }
+            Observed::Decree { decree, change: DecreeChange::Learned(chosen), .. } => {
+                Some((chosen.writes, decree.into(), 0))
+            }
+            _ => None,
+        });
         let versions: SortedSet<_> = versions.collect();
-        let mut values: Vec<_> = versions
-            .into_iter()
-            .map(|(value, ..)| first_value(value))
-            .collect();
+        let mut values: Vec<_> =
+            versions.into_iter().map(|(value, ..)| first_value(value)).collect();
         values.sort_unstable();
-        Self {
-            values,
-            is_complete: false,
-        }
+        Self { values, is_complete: false }
     }
 
     fn count(&self, value: u32) -> u32 {

@@ -103,10 +103,8 @@ fn exhausted_at(facts: &Facts<'_>, node: u16) -> Option<Instant> {
     let capacity = Capacity::of(facts.plan, node)?;
     let processes = &recording.processes[node_info.first as usize..][..node_info.endpoints().len()];
     (0..recording.end.0 / recording.bin.0.max(1)).find_map(|bin| {
-        let busy_thread_nanos: u64 = processes
-            .iter()
-            .map(|process| process.bins[bin as usize].slot_area)
-            .sum();
+        let busy_thread_nanos: u64 =
+            processes.iter().map(|process| process.bins[bin as usize].slot_area).sum();
         let [from, to] = [bin, bin + 1].map(|bin| Instant(bin * recording.bin.0));
         let utilisation = replica_counts::utilisation(
             facts,
@@ -145,11 +143,7 @@ fn exposed_nodes(facts: &Facts<'_>) -> Vec<ExposedNode> {
                     && !shape.is_client(node)
                     && visited.insert(node)
                 {
-                    exposures.push(ExposedNode {
-                        node,
-                        faulty_node,
-                        fault_start: from,
-                    });
+                    exposures.push(ExposedNode { node, faulty_node, fault_start: from });
                     callees.push(node);
                 }
             }
@@ -165,12 +159,8 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
         .filter_map(|exposure| Some((*exposure, exhausted_at(facts, exposure.node)?)));
     let (before_fault, after_fault): (Vec<_>, Vec<_>) =
         exhausted.partition(|(exposure, at)| *at <= exposure.fault_start);
-    let Some((
-        ExposedNode {
-            node, faulty_node, ..
-        },
-        at,
-    )) = after_fault.into_iter().min_by_key(|(_, at)| *at)
+    let Some((ExposedNode { node, faulty_node, .. }, at)) =
+        after_fault.into_iter().min_by_key(|(_, at)| *at)
     else {
         if let Some((exposure, _)) = before_fault.first() {
             let label = &facts.plan.shape.topology.nodes[exposure.node as usize].label;
@@ -193,10 +183,7 @@ fn check_cascade(facts: &Facts<'_>) -> Judgement {
     let evidence = Evidence {
         at: at.as_secs(),
         requests: Vec::new(),
-        processes: victim
-            .endpoints()
-            .map(|own_number| victim.first + own_number)
-            .collect(),
+        processes: victim.endpoints().map(|own_number| victim.first + own_number).collect(),
         says: message.clone(),
     };
     Judgement::failed(message, evidence)

@@ -64,11 +64,7 @@ pub(super) fn is_incident(plan: &Plan, fault: &PlannedFault) -> bool {
 /// True if no request fails outside the incident. If any fail during it, the other requests must see a similar load and be numerous enough to confirm
 /// the SLO.
 fn fails_only_in_incident(facts: &Facts<'_>) -> bool {
-    let faults = facts
-        .plan
-        .faults
-        .iter()
-        .filter(|fault| is_incident(facts.plan, fault));
+    let faults = facts.plan.faults.iter().filter(|fault| is_incident(facts.plan, fault));
     let (from, to) = faults.fold((Instant::NEVER, Instant::ZERO), |(from, to), fault| {
         (from.min(fault.from), to.max(fault.to))
     });
@@ -102,11 +98,7 @@ fn simulate(facts: &Facts<'_>) -> Option<FailureRatios> {
         let (Change::Begin(fault) | Change::End(fault) | Change::Settings(fault, _)) = change;
         !is_incident(facts.plan, &facts.plan.faults[*fault as usize])
     });
-    for fault in plan
-        .faults
-        .iter_mut()
-        .filter(|fault| is_incident(facts.plan, fault))
-    {
+    for fault in plan.faults.iter_mut().filter(|fault| is_incident(facts.plan, fault)) {
         *fault = disabled_fault(fault.origin as usize, fault.path.clone(), String::new());
     }
     let level = match facts.recording.sampled {
@@ -115,10 +107,7 @@ fn simulate(facts: &Facts<'_>) -> Option<FailureRatios> {
     };
     let plan = Arc::new(plan);
     let recording = Simulation::at_level(Arc::clone(&plan), facts.recording.seed()?, level).run();
-    recording
-        .truncated
-        .is_none()
-        .then(|| failure_ratios(&Facts::new(&plan, &recording)))?
+    recording.truncated.is_none().then(|| failure_ratios(&Facts::new(&plan, &recording)))?
 }
 
 fn failure_ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
@@ -130,10 +119,8 @@ fn failure_ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
                 second.end.since(elected_at) < FAULT_EFFECT_WINDOW + Span(SECOND)
             })
         {
-            (requests, successes) = (
-                requests.saturating_sub(second.requests),
-                successes - second.successes,
-            );
+            (requests, successes) =
+                (requests.saturating_sub(second.requests), successes - second.successes);
         }
     }
     Some(FailureRatios {

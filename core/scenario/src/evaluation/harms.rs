@@ -24,9 +24,7 @@ impl Harm {
             Self::LostEvents => parts::lost_events(facts),
             Self::Failures => harmed_requests(facts, &|request| match request.outcome {
                 Some(_) => !request.is_success(),
-                None => !facts
-                    .get::<GracePeriods>()
-                    .covers(facts.recording.end - request.arrived),
+                None => !facts.get::<GracePeriods>().covers(facts.recording.end - request.arrived),
             }),
             Self::Fallbacks => {
                 harmed_requests(facts, &|request| request.outcome == Some(Outcome::Fallback))
@@ -71,24 +69,15 @@ fn harmed_requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool
         let client = nodes[usize::from(request.client)].first;
         Mechanism::Unknown.at(client).hits(id, request.arrived)
     });
-    divide_by_total(
-        facts.get::<MeasuredRequests>().known_outcomes as usize,
-        parts.collect(),
-    )
+    divide_by_total(facts.get::<MeasuredRequests>().known_outcomes as usize, parts.collect())
 }
 
 fn stale_holders(facts: &Facts<'_>) -> Vec<Part> {
     let observations = facts.recording.observations.iter();
     let parts = observations.filter_map(|seen| match seen.what {
-        Observed::Outdated {
-            request,
-            refused: false,
-            ..
-        } => Some(
-            Mechanism::StaleHolder
-                .at(seen.process)
-                .hits(request, seen.at),
-        ),
+        Observed::Outdated { request, refused: false, .. } => {
+            Some(Mechanism::StaleHolder.at(seen.process).hits(request, seen.at))
+        }
         _ => None,
     });
     parts.collect()

@@ -55,10 +55,7 @@ pub fn is_incident_metric(id: &str) -> bool {
 
 fn applies(plan: &Plan) -> bool {
     allowed_failure_ratio(plan).is_some()
-        && plan
-            .faults
-            .iter()
-            .any(|fault| is_incident(plan, fault) && fault.from < plan.window.1)
+        && plan.faults.iter().any(|fault| is_incident(plan, fault) && fault.from < plan.window.1)
 }
 
 /// True if a fault starts or ends inside the measurement window, so that a longer run is a different experiment.
@@ -113,11 +110,8 @@ impl Incident {
 
     /// The cost and its assumption, in words.
     pub fn sentence(&self) -> String {
-        let (at_least, at_most) = if self.is_lower_bound {
-            ("at least ", "at most ")
-        } else {
-            ("", "")
-        };
+        let (at_least, at_most) =
+            if self.is_lower_bound { ("at least ", "at most ") } else { ("", "") };
         let limit = match self.incidents_per_year {
             Some(count) if count > 0.0 => {
                 let count = Unit::Count.print(count);
@@ -144,10 +138,8 @@ impl Incident {
 pub fn may_cost_more(facts: &Facts<'_>) -> bool {
     let nodes = facts.plan.settings[0].nodes.iter();
     let mut loads = nodes.filter_map(|node| node.workload.as_ref());
-    let (ends, last_second) = (
-        facts.get::<CompletionCounts>(),
-        facts.window().1.0.saturating_sub(SECOND),
-    );
+    let (ends, last_second) =
+        (facts.get::<CompletionCounts>(), facts.window().1.0.saturating_sub(SECOND));
     let first_bin = Course::of(facts.recording).bin_of(Instant(last_second));
     let overdue = facts.get::<MeasuredRequests>().overdue_ages.len() as u64;
     let failures = ends.failures().skip(first_bin).sum::<u64>() + overdue;

@@ -32,11 +32,7 @@ pub(super) const LOSSES: Observer = Observer {
         text: "Number of acknowledged writes that are missing at the end of the run. Use the number of lost writes to check whether a design meets its recovery point objective (RPO), the maximum acceptable data loss.",
         applies: may_lose_writes,
         measure: |facts| {
-            let at_risk = if is_worst_case(facts) {
-                stranded_write_count(facts)
-            } else {
-                0
-            };
+            let at_risk = if is_worst_case(facts) { stranded_write_count(facts) } else { 0 };
             Some((facts.get::<AllLosses>().0.len() + at_risk) as f64)
         },
         note: no_note,
@@ -63,9 +59,7 @@ impl Derived for AllLosses {
     fn of(facts: &Facts<'_>) -> Self {
         // If any node makes the check apply, the losses of all nodes count.
         let mut losses = facts.get::<StoreLosses>().0.clone();
-        let other_loss_sources = node_kinds::OBSERVERS
-            .iter()
-            .flat_map(|observer| observer.losses);
+        let other_loss_sources = node_kinds::OBSERVERS.iter().flat_map(|observer| observer.losses);
         losses.extend(other_loss_sources.flat_map(|detector| (detector.find)(facts)));
         sort::by_key(&mut losses, |loss| (loss.at, loss.value));
         Self(losses)
@@ -90,9 +84,7 @@ fn acknowledged_write_count(facts: &Facts<'_>) -> usize {
     let calls = calls.map(|call| (call.kind, call.outcome));
     let requests = facts.recording.operations.iter();
     let outcomes = calls.chain(requests.map(|request| (request.kind, request.outcome)));
-    outcomes
-        .filter(|(verb, outcome)| verb.mutates() && *outcome == Some(Outcome::Success))
-        .count()
+    outcomes.filter(|(verb, outcome)| verb.mutates() && *outcome == Some(Outcome::Success)).count()
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
@@ -142,17 +134,11 @@ pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
     let part = |loss: &Loss| {
         let node = usize::from(shape.processes[loss.process as usize].node);
         let first_process = shape.topology.nodes[node].first;
-        let mechanism = if plan.settings[0].nodes[node]
-            .machine_as::<QuorumSettings>()
-            .is_some()
-        {
+        let mechanism = if plan.settings[0].nodes[node].machine_as::<QuorumSettings>().is_some() {
             timestamp_inversion_cause(facts, node)
         } else if shape.traits[node].is_cache || shape.topology.nodes[node].members() == 1 {
             Mechanism::Unflushed
-        } else if plan
-            .led_stores()
-            .any(|(store, _)| store.first == first_process)
-        {
+        } else if plan.led_stores().any(|(store, _)| store.first == first_process) {
             Mechanism::UnreplicatedTail
         } else if facts.get::<OutrankedWrites>().0.contains(&loss.value) {
             timestamp_inversion_cause(facts, node)
@@ -161,15 +147,11 @@ pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
         } else {
             Mechanism::Unknown
         };
-        mechanism
-            .at(first_process)
-            .hits(loss.request().unwrap_or(NO_REQUEST), loss.at)
+        mechanism.at(first_process).hits(loss.request().unwrap_or(NO_REQUEST), loss.at)
     };
     let mut parts: Vec<_> = facts.get::<AllLosses>().0.iter().map(part).collect();
     if is_worst_case(facts) {
-        let at_risk = Mechanism::Unknown
-            .at(0)
-            .hits(NO_REQUEST, facts.recording.end);
+        let at_risk = Mechanism::Unknown.at(0).hits(NO_REQUEST, facts.recording.end);
         parts.extend(std::iter::repeat_n(at_risk, stranded_write_count(facts)));
     }
     parts
@@ -183,12 +165,7 @@ pub(super) fn timestamp_inversion_cause(facts: &Facts<'_>, store: usize) -> Mech
             && fault.does_something()
             && fault.from < facts.recording.end
     });
-    if clock_faults.any(|fault| {
-        fault
-            .processes
-            .iter()
-            .any(|process| processes.contains(process))
-    }) {
+    if clock_faults.any(|fault| fault.processes.iter().any(|process| processes.contains(process))) {
         Mechanism::OlderTimestamp
     } else {
         Mechanism::Overwritten
@@ -202,12 +179,9 @@ impl Derived for DiscardedValues {
     fn of(facts: &Facts<'_>) -> Self {
         let observations = facts.recording.observations.iter();
         let values = observations.filter_map(|seen| match seen.what {
-            Observed::Replaced { value, .. }
-            | Observed::Merged {
-                value,
-                counts: false,
-                ..
-            } => Some(value),
+            Observed::Replaced { value, .. } | Observed::Merged { value, counts: false, .. } => {
+                Some(value)
+            }
             _ => None,
         });
         Self(values.collect())

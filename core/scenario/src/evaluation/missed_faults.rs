@@ -18,9 +18,7 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
     let is_absent = |fault: &PlannedFault, process: &u32| {
         let periods = absences.get(process).map_or(&[][..], Vec::as_slice);
         let started = periods.partition_point(|(from, _)| *from <= fault.from);
-        periods[..started]
-            .last()
-            .is_some_and(|(_, to)| fault.to <= *to)
+        periods[..started].last().is_some_and(|(_, to)| fault.to <= *to)
     };
     let misses_all_targets = |fault: &PlannedFault| {
         let has_fixed_targets = fault.dynamic_target.is_none() && !fault.processes.is_empty();
@@ -29,9 +27,7 @@ pub fn missed_faults(plan: &Plan, recording: &Recording) -> Vec<Notice> {
             && has_fixed_targets
             && targets.all(|process| is_absent(fault, process))
     };
-    let faults = plan
-        .faults
-        .chunk_by(|fault, next| fault.origin == next.origin);
+    let faults = plan.faults.chunk_by(|fault, next| fault.origin == next.origin);
     let missed = faults.filter(|parts| parts.iter().all(misses_all_targets));
     let notice = |parts: &[PlannedFault]| {
         let problem = "no target of the fault existed while it was active, so it had no effect";

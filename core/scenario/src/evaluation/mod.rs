@@ -46,12 +46,8 @@ use crate::node_kinds;
 use crate::policies;
 
 /// Observers that need only client requests and totals.
-const REQUEST_OBSERVERS: &[Observer] = &[
-    processes::PROCESSES,
-    requests::REQUESTS,
-    requests::ERROR_BUDGET,
-    incident::INCIDENT,
-];
+const REQUEST_OBSERVERS: &[Observer] =
+    &[processes::PROCESSES, requests::REQUESTS, requests::ERROR_BUDGET, incident::INCIDENT];
 
 /// Observers of prices and replica counts.
 const COST_OBSERVERS: &[Observer] = &[cost::COST, deployments::DEPLOYMENTS];
@@ -69,12 +65,7 @@ pub const ALL: [&[Observer]; 8] = [
     crate::stores::OBSERVERS,
     node_kinds::OBSERVERS,
     policies::OBSERVERS,
-    &[
-        accounting::ACCOUNTING,
-        effects::FAULT_EFFECTS,
-        health::HEALTH,
-        forgery::FORGERY,
-    ],
+    &[accounting::ACCOUNTING, effects::FAULT_EFFECTS, health::HEALTH, forgery::FORGERY],
 ];
 
 /// Iterates over every observer (a set of metric, check and chart definitions), in display order.
@@ -84,11 +75,7 @@ pub fn all() -> impl Iterator<Item = &'static Observer> + Clone {
 
 /// The observers that the recording's level of detail supports.
 fn supported_observers(recording: &Recording) -> impl Iterator<Item = &'static Observer> + Clone {
-    let groups = if recording.sampled == 0 {
-        &ALL[..]
-    } else {
-        &EXACT_WHEN_SAMPLED[..]
-    };
+    let groups = if recording.sampled == 0 { &ALL[..] } else { &EXACT_WHEN_SAMPLED[..] };
     groups.iter().copied().flatten()
 }
 
@@ -96,9 +83,7 @@ fn supported_observers(recording: &Recording) -> impl Iterator<Item = &'static O
 pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
     let metrics = metrics().map(|metric| (metric.id, metric.applies));
     let mut definitions = metrics.chain(verdicts().map(|verdict| (verdict.id, verdict.applies)));
-    let mut exact_metrics = REQUEST_OBSERVERS
-        .iter()
-        .flat_map(|observer| observer.metrics);
+    let mut exact_metrics = REQUEST_OBSERVERS.iter().flat_map(|observer| observer.metrics);
     facts.recording.sampled > 0
         && definitions.any(|(known_id, applies)| known_id == id && applies(facts.plan))
         && !exact_metrics.any(|metric| metric.id == id)
@@ -107,11 +92,7 @@ pub(crate) fn needs_all_requests(facts: &Facts<'_>, id: &str) -> bool {
 /// True if any request succeeded, measured or not.
 pub(crate) fn has_successes(facts: &Facts<'_>) -> bool {
     let totals = facts.get::<requests::Totals>();
-    let mut bins = totals
-        .0
-        .types
-        .iter()
-        .flat_map(|request_type| &request_type.ended);
+    let mut bins = totals.0.types.iter().flat_map(|request_type| &request_type.ended);
     bins.any(|(_, successes)| *successes > 0)
 }
 
@@ -154,9 +135,8 @@ pub fn measure_only(facts: &Facts<'_>, ids: Option<&[&str]>) -> Vec<Metric> {
         let per_type = requests::metrics_of_types(facts).into_iter();
         measured.extend(per_type.filter(|metric| is_asked(&metric.id)));
     }
-    let (mut metrics, others): (Vec<_>, Vec<_>) = measured
-        .into_iter()
-        .partition(|metric| facts.plan.wants(&metric.id));
+    let (mut metrics, others): (Vec<_>, Vec<_>) =
+        measured.into_iter().partition(|metric| facts.plan.wants(&metric.id));
     metrics.extend(others);
     incident::mark_bounds(facts, &mut metrics);
     assumptions::mark_placeholder_costs(facts.plan, &mut metrics);
@@ -214,7 +194,5 @@ pub fn curves(facts: &Facts<'_>) -> Vec<Curve> {
 pub fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     let definitions = supported_observers(facts.recording).flat_map(|observer| observer.timelines);
     let applicable = definitions.filter(|timelines| (timelines.applies)(facts.plan));
-    applicable
-        .flat_map(|timelines| (timelines.find)(facts))
-        .collect()
+    applicable.flat_map(|timelines| (timelines.find)(facts)).collect()
 }

@@ -6,11 +6,8 @@ use netsplit_engine::observer::{Moment, Observer};
 use netsplit_engine::vocabulary::{ReportName, Status};
 
 /// Conditions and reports of processes.
-pub(super) const PROCESSES: Observer = Observer {
-    rows: &[condition_rows, report_rows],
-    marks: &[auxiliary_badge],
-    ..Observer::NONE
-};
+pub(super) const PROCESSES: Observer =
+    Observer { rows: &[condition_rows, report_rows], marks: &[auxiliary_badge], ..Observer::NONE };
 
 /// The badge of a process that stores no data.
 fn auxiliary_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
@@ -31,10 +28,7 @@ fn auxiliary_badge(moment: &Moment<'_>, process: u32) -> Option<Mark> {
 }
 
 fn row(label: &str, value: String) -> Row {
-    Row {
-        label: label.to_owned(),
-        value,
-    }
+    Row { label: label.to_owned(), value }
 }
 
 fn condition_rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
@@ -66,7 +60,5 @@ fn report_rows(moment: &Moment<'_>, process: u32) -> Vec<Row> {
         }
         _ => name.print(value),
     };
-    reported
-        .map(|(name, value)| row(name.word(), format_report(name, value)))
-        .collect()
+    reported.map(|(name, value)| row(name.word(), format_report(name, value))).collect()
 }

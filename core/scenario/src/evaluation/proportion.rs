@@ -28,12 +28,7 @@ pub(super) struct SloSample {
 
 impl SloSample {
     pub(super) fn of(facts: &Facts<'_>, goal: &Goal) -> Option<Self> {
-        let Goal::Metric {
-            id,
-            comparison,
-            bound,
-        } = goal
-        else {
+        let Goal::Metric { id, comparison, bound } = goal else {
             return None;
         };
         let (metric, counts) = resolve_metric_id(facts, id)?;
@@ -67,10 +62,7 @@ impl SloSample {
         let (_, share) = percentiles.find(|&&(id, _)| id == of_successes.unwrap_or(metric))?;
         let latency_limit = Span::from_secs(bound.max(0.0));
         let is_usual = || facts.get::<UsualLatency>().0 <= latency_limit;
-        let pending = counts
-            .pending_ages
-            .iter()
-            .filter(|age| **age > latency_limit || !is_usual());
+        let pending = counts.pending_ages.iter().filter(|age| **age > latency_limit || !is_usual());
         let unfinished = counts.overdue_ages.iter().chain(pending);
         // An unfinished request is among the latencies with its age, but not among those of the successes.
         let (requests, misses) = if of_successes.is_some() {
@@ -79,10 +71,7 @@ impl SloSample {
             (counts.successes + unfinished, slow_count + unfinished)
         } else {
             let within_limit = unfinished.filter(|age| **age <= latency_limit).count() as u64;
-            (
-                counts.total,
-                counts.latencies.above(latency_limit).0 + within_limit,
-            )
+            (counts.total, counts.latencies.above(latency_limit).0 + within_limit)
         };
         Some(Self {
             requests,
@@ -121,11 +110,8 @@ impl SloSample {
         let bound = confidence::upper_bound(requests, misses);
         // Rounding must not raise the bound to the SLO.
         let scale = [(1e-4, 1e6), (1e-3, 1e5), (0.1, 1e4)].into_iter();
-        let scale = scale
-            .filter(|&(limit, _)| bound < limit)
-            .map(|(_, scale)| scale)
-            .next()
-            .unwrap_or(1e3);
+        let scale =
+            scale.filter(|&(limit, _)| bound < limit).map(|(_, scale)| scale).next().unwrap_or(1e3);
         let confirmed_ratio = Unit::Share.print(1.0 - (bound * scale).ceil() / scale);
         let criterion = self.latency_limit.map_or_else(
             || "meet it".to_owned(),
@@ -135,10 +121,7 @@ impl SloSample {
             || "The result is too close to the SLO for a larger sample to decide it.".to_owned(),
             |needed| {
                 let (count, factor) = (format_rounded_up(needed), needed / requests as f64);
-                format!(
-                    "About {count} requests would decide it: {}.",
-                    advice(factor)
-                )
+                format!("About {count} requests would decide it: {}.", advice(factor))
             },
         );
         let [requests, misses] = [requests, misses].map(|count| Unit::Count.print(count as f64));
@@ -170,12 +153,7 @@ pub(crate) enum InFlightEffect {
 impl InFlightEffect {
     /// Classifies an SLO on a request metric, given whether it has passed.
     pub(crate) fn of(facts: &Facts<'_>, goal: &Goal, has_passed: bool) -> Self {
-        let Goal::Metric {
-            id,
-            comparison,
-            bound,
-        } = goal
-        else {
+        let Goal::Metric { id, comparison, bound } = goal else {
             return Self::Irrelevant;
         };
         let selected =
@@ -212,10 +190,7 @@ impl InFlightEffect {
 /// The mean latency if pending requests take as long as the slowest usual one, and overdue requests never end; 0 for other metrics.
 fn worst_case_mean(facts: &Facts<'_>, metric: &str, counts: &MeasuredRequests) -> f64 {
     let (mean, usual) = (counts.latencies.mean(), facts.get::<UsualLatency>().0);
-    let remaining_times = counts
-        .pending_ages
-        .iter()
-        .map(|age| usual.as_secs() - age.as_secs());
+    let remaining_times = counts.pending_ages.iter().map(|age| usual.as_secs() - age.as_secs());
     match metric {
         "mean" | "mean_success" if !counts.overdue_ages.is_empty() => f64::INFINITY,
         "mean" => mean.unwrap_or(0.0) + remaining_times.sum::<f64>().max(0.0) / counts.total as f64,

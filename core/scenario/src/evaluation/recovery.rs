@@ -74,9 +74,7 @@ fn recovery(facts: &Facts<'_>) -> Recovery {
     let baseline = AvailabilitySample::of(&measured[..index_at(faults.start)]);
     let mut after_faults = measured[index_at(faults.last_change)..].to_vec();
     // A request in flight at the end has failed only if it is much slower than any before the faults.
-    let slowest = measured[..index_at(faults.start)]
-        .iter()
-        .filter(|request| request.is_success());
+    let slowest = measured[..index_at(faults.start)].iter().filter(|request| request.is_success());
     let slowest = slowest.filter_map(ClientRequest::latency).max();
     let max_age = slowest.map_or(MIN_OBSERVATION_TIME, |slowest| slowest * 2);
     after_faults.retain(|request| {
@@ -139,14 +137,9 @@ fn recovered_at(
         }
         (rest, evidence) = (later, evidence.clamp(0.0, alarm_threshold));
     }
-    let first_healthy = healthy
-        .first()
-        .filter(|_| !AvailabilitySample::of(healthy).is_worse_than(baseline))?;
-    Some(if healthy.len() == requests.len() {
-        from
-    } else {
-        first_healthy.arrived
-    })
+    let first_healthy =
+        healthy.first().filter(|_| !AvailabilitySample::of(healthy).is_worse_than(baseline))?;
+    Some(if healthy.len() == requests.len() { from } else { first_healthy.arrived })
 }
 
 /// The request and failure counts of a time range.
@@ -159,17 +152,11 @@ struct AvailabilitySample {
 impl AvailabilitySample {
     fn of(requests: &[ClientRequest]) -> Self {
         let failures = requests.iter().filter(|request| !request.is_success());
-        Self {
-            requests: requests.len() as f64,
-            failures: failures.count() as f64,
-        }
+        Self { requests: requests.len() as f64, failures: failures.count() as f64 }
     }
 
     fn pooled_with(self, other: Self) -> Self {
-        Self {
-            requests: self.requests + other.requests,
-            failures: self.failures + other.failures,
-        }
+        Self { requests: self.requests + other.requests, failures: self.failures + other.failures }
     }
 
     /// The success ratio; 1 for an empty sample.
@@ -275,23 +262,14 @@ fn still_down_judgement(facts: &Facts<'_>) -> Judgement {
     let last_change = Disruption::of(facts.plan).map_or(Instant::ZERO, |faults| faults.last_change);
     let measured = facts.measured();
     let tail = &measured[measured.len().saturating_sub(MIN_REQUESTS)..];
-    let unfinished_count = measured
-        .iter()
-        .filter(|request| request.outcome.is_none())
-        .count();
-    let symptom = if tail
-        .last()
-        .is_some_and(|request| request.arrived < last_change)
-    {
+    let unfinished_count = measured.iter().filter(|request| request.outcome.is_none()).count();
+    let symptom = if tail.last().is_some_and(|request| request.arrived < last_change) {
         format!(
             "no request has been sent since, and earlier requests are stuck ({unfinished_count} in flight)"
         )
     } else {
         let percent = AvailabilitySample::of(tail).availability() * 100.0;
-        format!(
-            "{percent:.0} % of the last {} requests succeeded",
-            tail.len()
-        )
+        format!("{percent:.0} % of the last {} requests succeeded", tail.len())
     };
     let message =
         format!("The system is still down after the last fault at {last_change}: {symptom}.");

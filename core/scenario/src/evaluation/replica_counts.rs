@@ -68,13 +68,7 @@ impl Derived for ReplicaCounts {
     fn of(facts: &Facts<'_>) -> Self {
         let initial_counts = facts.plan.deployments.iter().map(|deployment| {
             let (all, updated) = (StepSeries::new(deployment.replicas), StepSeries::new(0));
-            (
-                deployment.node,
-                DeploymentCounts {
-                    all,
-                    new_version: updated,
-                },
-            )
+            (deployment.node, DeploymentCounts { all, new_version: updated })
         });
         let mut nodes: SortedMap<_, _> = initial_counts.collect();
         if nodes.is_empty() {

@@ -36,11 +36,7 @@ fn node_summary(
 ) -> NodeSummary {
     let range_nanos = range.1.0.saturating_sub(range.0.0) as f64;
     let over_time = |area: f64| {
-        if range_nanos > 0.0 {
-            area / range_nanos
-        } else {
-            0.0
-        }
+        if range_nanos > 0.0 { area / range_nanos } else { 0.0 }
     };
     NodeSummary {
         node: node.name.clone(),
@@ -66,12 +62,7 @@ pub fn route_summaries(facts: &Facts<'_>) -> Vec<RouteSummary> {
                 outcomes: series.outcomes.to_vec(),
             };
             if is_between_replicas(facts.plan, index) {
-                RouteSummary {
-                    messages: Some(calls.attempts),
-                    attempts: 0,
-                    originals: 0,
-                    ..calls
-                }
+                RouteSummary { messages: Some(calls.attempts), attempts: 0, originals: 0, ..calls }
             } else {
                 calls
             }
@@ -84,9 +75,7 @@ pub(super) fn retry_amplification(facts: &Facts<'_>) -> Option<f64> {
     let is_call = |index: &usize| !is_between_replicas(facts.plan, *index);
     let calls = (0..facts.recording.routes.len()).filter(is_call);
     let windows = calls.map(|index| facts.recording.routes[index].window);
-    windows
-        .filter_map(|window| share(window.attempts, window.originals))
-        .reduce(f64::max)
+    windows.filter_map(|window| share(window.attempts, window.originals)).reduce(f64::max)
 }
 
 /// Messages between the processes of one node, in the measured window.
@@ -108,9 +97,7 @@ pub(super) fn peak_attempt_rate_in(facts: &Facts<'_>, range: Range<usize>) -> Op
     let sent = calls.flat_map(|index| {
         let series = &facts.recording.routes[index];
         let bins = series.attempts.iter().zip(&series.refused);
-        bins.skip(range.start)
-            .take(range.len())
-            .map(|(attempts, refused)| attempts - refused)
+        bins.skip(range.start).take(range.len()).map(|(attempts, refused)| attempts - refused)
     });
     let max_attempts = f64::from(sent.max()?);
     Some(max_attempts / facts.recording.bin.as_secs())

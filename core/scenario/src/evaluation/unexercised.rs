@@ -26,9 +26,8 @@ pub(super) fn run_caveats(facts: &Facts<'_>) -> Vec<Caveat> {
         return Vec::new();
     }
     let faults = 0..facts.plan.faults.len();
-    let mut messages: Vec<_> = faults
-        .filter_map(|fault| rare_outages_warning(facts, fault))
-        .collect();
+    let mut messages: Vec<_> =
+        faults.filter_map(|fault| rare_outages_warning(facts, fault)).collect();
     if let Some(document) = document_of(facts.plan) {
         messages.extend(idle_chaos_warning(facts.plan, document));
         if facts.recording.sampled == 0 {
@@ -39,10 +38,7 @@ pub(super) fn run_caveats(facts: &Facts<'_>) -> Vec<Caveat> {
             );
         }
     }
-    messages
-        .into_iter()
-        .map(|text| CaveatCode::NotExercised.with(text))
-        .collect()
+    messages.into_iter().map(|text| CaveatCode::NotExercised.with(text)).collect()
 }
 
 /// The faults that happen only in the warm-up or the cool-down. A fault whose target resolved to nothing has its own notice.
@@ -67,11 +63,7 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
                 "earlier or raise `duration`",
             )
         } else if parts.iter().all(is_early) {
-            (
-                "ends in the warm-up, before the measurement starts",
-                from,
-                "later or lower `warm_up`",
-            )
+            ("ends in the warm-up, before the measurement starts", from, "later or lower `warm_up`")
         } else {
             return None;
         };
@@ -81,9 +73,7 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
             edge - Instant::ZERO
         )))
     };
-    let faults = plan
-        .faults
-        .chunk_by(|fault, next| fault.origin == next.origin);
+    let faults = plan.faults.chunk_by(|fault, next| fault.origin == next.origin);
     faults.filter_map(describe).collect()
 }
 
@@ -137,10 +127,8 @@ fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<St
         if periods.iter().any(|(_, to)| *to >= fault.from) {
             return None;
         }
-        let is_random = matches!(
-            scenario.faults.get(fault.origin as usize)?.kind,
-            FaultKind::Chaos(_)
-        );
+        let is_random =
+            matches!(scenario.faults.get(fault.origin as usize)?.kind, FaultKind::Chaos(_));
         if let Some(&(from, to)) = periods.last().filter(|_| warning.is_none() && !is_random) {
             // A third of the way in, participants are at work and the outcome is still open.
             let at = Instant((from + (to - from).scaled(0.3)).0.next_multiple_of(10_000));
@@ -157,52 +145,36 @@ fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<St
 /// Warns if many calls to an orchestrator were reads, which skip its steps.
 fn skipped_steps_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
-    transaction_counts(facts)
-        .into_iter()
-        .find_map(|(node, begun, committed)| {
-            let (mut calls, mut successes) = (0_u64, 0_u64);
-            for (route, series) in shape.routes.iter().zip(&facts.recording.routes) {
-                if route.to == node && route.from != node {
-                    calls += series.originals;
-                    successes += series.outcomes[Outcome::Success as usize];
-                }
+    transaction_counts(facts).into_iter().find_map(|(node, begun, committed)| {
+        let (mut calls, mut successes) = (0_u64, 0_u64);
+        for (route, series) in shape.routes.iter().zip(&facts.recording.routes) {
+            if route.to == node && route.from != node {
+                calls += series.originals;
+                successes += series.outcomes[Outcome::Success as usize];
             }
-            // A read succeeds without a commit, and begins no transaction.
-            let read_ratio = share(
-                successes
-                    .saturating_sub(committed)
-                    .min(calls.saturating_sub(begun)),
-                calls,
-            )?;
-            let advice = unset_operations_advice(shape, document, node)
-                .or_else(|| unset_mix_advice(shape, document, node));
-            (read_ratio
-                > if advice.is_some() {
-                    MIN_READ_RATIOS.0
-                } else {
-                    MIN_READ_RATIOS.1
-                })
-            .then(|| {
+        }
+        // A read succeeds without a commit, and begins no transaction.
+        let read_ratio =
+            share(successes.saturating_sub(committed).min(calls.saturating_sub(begun)), calls)?;
+        let advice = unset_operations_advice(shape, document, node)
+            .or_else(|| unset_mix_advice(shape, document, node));
+        (read_ratio > if advice.is_some() { MIN_READ_RATIOS.0 } else { MIN_READ_RATIOS.1 }).then(
+            || {
                 format!(
                     "At least {} of the calls to {} were reads, which skip its steps. {}",
                     Unit::Share.print(read_ratio),
                     shape.topology.nodes[usize::from(node)].name,
-                    advice
-                        .as_deref()
-                        .unwrap_or("Only a write starts a transaction.")
+                    advice.as_deref().unwrap_or("Only a write starts a transaction.")
                 )
-            })
-        })
+            },
+        )
+    })
 }
 
 /// Warns if a run with faults sent only reads to a replicated store.
 fn no_writes_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
-    facts
-        .plan
-        .faults
-        .iter()
-        .find(|fault| fault.does_something())?;
+    facts.plan.faults.iter().find(|fault| fault.does_something())?;
     let mut stores = (0..shape.traits.len())
         .filter(|node| shape.traits[*node].is_store && shape.peer_routes[*node].is_some());
     stores.find_map(|store| {
@@ -225,9 +197,7 @@ fn upstream_clients(shape: &Shape, node: u16) -> impl Iterator<Item = &str> {
         next += 1;
     }
     callers.retain(|caller| shape.is_client(*caller));
-    callers
-        .into_iter()
-        .map(|client| shape.topology.nodes[usize::from(client)].name.as_str())
+    callers.into_iter().map(|client| shape.topology.nodes[usize::from(client)].name.as_str())
 }
 
 fn unset_operations_advice(shape: &Shape, document: &Document, node: u16) -> Option<String> {
@@ -245,13 +215,9 @@ fn unset_operations_advice(shape: &Shape, document: &Document, node: u16) -> Opt
 fn unset_mix_advice(shape: &Shape, document: &Document, node: u16) -> Option<String> {
     let client = upstream_clients(shape, node).find(|client| {
         let workload = &document.value()["workload"][client];
-        [
-            &workload["mix"]["reads"],
-            &workload["mix"]["requests"],
-            &workload["journey"],
-        ]
-        .iter()
-        .all(|value| value.is_null())
+        [&workload["mix"]["reads"], &workload["mix"]["requests"], &workload["journey"]]
+            .iter()
+            .all(|value| value.is_null())
     })?;
     Some(format!(
         "`mix.reads` is not set, so most requests are reads. Add `mix: {{ reads: 0% }}` to `workload.{client}`."

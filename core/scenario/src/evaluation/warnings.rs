@@ -36,21 +36,14 @@ impl Caveats {
     /// Adds the notices among the caveats of a run.
     #[must_use]
     pub fn with_notices(mut self, caveats: &[Caveat]) -> Self {
-        self.notices.extend(
-            caveats
-                .iter()
-                .filter(|caveat| caveat.slo.is_none())
-                .cloned(),
-        );
+        self.notices.extend(caveats.iter().filter(|caveat| caveat.slo.is_none()).cloned());
         self
     }
 
     /// The caveats of each of a plan's SLOs.
     pub fn of_slos(facts: &Facts<'_>) -> Vec<Self> {
         let (run, goals) = (RunCaveats::of(facts), facts.plan.goals.iter());
-        goals
-            .map(|(want, goal)| run.of_slo(facts, want, goal))
-            .collect()
+        goals.map(|(want, goal)| run.of_slo(facts, want, goal)).collect()
     }
 }
 
@@ -130,10 +123,7 @@ pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Goal) -> Option<Cavea
         return None;
     };
     let threshold_text = want.rsplit(COMPARISON_SIGNS).next()?.trim();
-    let number = threshold_text
-        .parse::<f64>()
-        .ok()
-        .filter(|number| *number > 0.0)?;
+    let number = threshold_text.parse::<f64>().ok().filter(|number| *number > 0.0)?;
     let name = id.split(" of ").next()?;
     let (reading, unit) = match super::metrics().find(|metric| metric.id == name)?.unit {
         Unit::Seconds => (format!("{threshold_text}s"), "ms"),
@@ -152,14 +142,9 @@ fn blocked_time_ratio(facts: &Facts<'_>) -> f64 {
     let (mut total_users, mut max_think_time) = (0.0, 0.0_f64);
     let nodes = facts.plan.settings[0].nodes.iter();
     for workload in nodes.filter_map(|node| node.workload.as_ref()) {
-        if let Load::Closed {
-            users, think_mean, ..
-        } = workload.load
-        {
-            (total_users, max_think_time) = (
-                total_users + f64::from(users),
-                max_think_time.max(think_mean),
-            );
+        if let Load::Closed { users, think_mean, .. } = workload.load {
+            (total_users, max_think_time) =
+                (total_users + f64::from(users), max_think_time.max(think_mean));
         }
     }
     if total_users == 0.0 || facts.get::<MeasuredRequests>().successes == 0 {
@@ -181,10 +166,7 @@ pub fn pooled_warnings(runs: &[&Caveats]) -> Vec<Caveat> {
             format_rounded_up(factor)
         ),
         (1, Some((window, rest))) => {
-            format!(
-                "raise `duration` to {} s",
-                format_rounded_up(factor * window + rest)
-            )
+            format!("raise `duration` to {} s", format_rounded_up(factor * window + rest))
         }
         (1, None) => "raise the number of users or of their `requests`".to_owned(),
         (seeds, _) => format!("use {} seeds", format_rounded_up(factor * seeds as f64)),
@@ -238,11 +220,7 @@ pub(crate) fn run_warnings(
             }
         }
     }
-    for caveat in run_caveats
-        .general
-        .into_iter()
-        .chain(run_caveats.unmeasured_faults)
-    {
+    for caveat in run_caveats.general.into_iter().chain(run_caveats.unmeasured_faults) {
         if !is_evident(&caveat) && collected.iter().all(|shown| shown.text != caveat.text) {
             collected.push(caveat);
         }

@@ -16,14 +16,7 @@ use crate::scenario::{
 /// Compiles a handler. `writes` is true if it handles write requests. The planner has already checked that every callee has a route.
 pub(crate) fn compile(resolver: &Resolver<'_>, steps: &[Step], writes: bool) -> Program {
     let mut builder = ProgramBuilder::default();
-    builder.add_steps(
-        &Compiler {
-            resolver,
-            is_write: writes,
-        },
-        steps,
-        None,
-    );
+    builder.add_steps(&Compiler { resolver, is_write: writes }, steps, None);
     Program::compiled(builder.ops, builder.failure_targets, builder.try_ranges)
         .with_usage(builder.usage)
 }
@@ -59,10 +52,7 @@ impl ProgramBuilder {
     }
 
     fn add_branch(&mut self, compiler: &Compiler<'_>, arms: &[Arm], on_failure: Option<u16>) {
-        let (branch, outer_usage) = (
-            self.add_op(Op::Branch(Vec::new()), None),
-            self.current_usage,
-        );
+        let (branch, outer_usage) = (self.add_op(Op::Branch(Vec::new()), None), self.current_usage);
         let total_weight: f64 = arms.iter().map(|arm| arm.weight).sum();
         let (mut starts, mut ends, mut cumulative_weight) = (Vec::new(), Vec::new(), 0.0);
         for arm in arms {
@@ -156,14 +146,7 @@ impl ProgramBuilder {
         }
         self.add_steps(compiler, &step.load.0, on_failure);
         if let Some((update, waits)) = compiler.cache_update(step.on_write) {
-            let put = self.add_op(
-                Op::Put {
-                    route,
-                    what: update,
-                    waits,
-                },
-                None,
-            );
+            let put = self.add_op(Op::Put { route, what: update, waits }, None);
             // A failed cache update does not fail the request.
             self.failure_targets[put] = Some(put as u16 + 1);
         }
@@ -201,11 +184,9 @@ struct ForkedSteps<'a> {
 impl<'a> ForkedSteps<'a> {
     fn of(step: &'a Step) -> Option<Self> {
         let (steps, times, concurrency) = match step {
-            Step::Repeat(repeat) => (
-                std::slice::from_ref(&repeat.r#do),
-                repeat.repeat,
-                repeat.concurrency,
-            ),
+            Step::Repeat(repeat) => {
+                (std::slice::from_ref(&repeat.r#do), repeat.repeat, repeat.concurrency)
+            }
             Step::ParallelSteps(parallel) => (&parallel.parallel.0[..], 1, u32::MAX),
             Step::AsyncSteps(background) => (&background.r#async.0[..], 1, u32::MAX),
             _ => return None,
@@ -312,15 +293,13 @@ impl Compiler<'_> {
 /// The outcome of an HTTP error status. As in RFC 9110, an unrecognised 4xx or 5xx status is treated as 400 or 500.
 pub(super) fn status_outcome(status: &str) -> Option<Outcome> {
     let entry = STATUSES.iter().find(|(code, _)| *code == status);
-    entry
-        .map(|(_, outcome)| *outcome)
-        .or(match status.as_bytes() {
-            // A request timeout is transient, unlike the rest of its class.
-            b"408" => Some(Outcome::GatewayTimeout),
-            [b'4', b'0'..=b'9', b'0'..=b'9'] => Some(Outcome::BadRequest),
-            [b'5', b'0'..=b'9', b'0'..=b'9'] => Some(Outcome::Error),
-            _ => None,
-        })
+    entry.map(|(_, outcome)| *outcome).or(match status.as_bytes() {
+        // A request timeout is transient, unlike the rest of its class.
+        b"408" => Some(Outcome::GatewayTimeout),
+        [b'4', b'0'..=b'9', b'0'..=b'9'] => Some(Outcome::BadRequest),
+        [b'5', b'0'..=b'9', b'0'..=b'9'] => Some(Outcome::Error),
+        _ => None,
+    })
 }
 
 fn compile_failure_rates(rates: &BTreeMap<String, Share>) -> Failures {
@@ -329,11 +308,7 @@ fn compile_failure_rates(rates: &BTreeMap<String, Share>) -> Failures {
         let Some(outcome) = status_outcome(status) else {
             continue;
         };
-        let outcomes = if lasts(outcome) {
-            &mut failures.lasting
-        } else {
-            &mut failures.passing
-        };
+        let outcomes = if lasts(outcome) { &mut failures.lasting } else { &mut failures.passing };
         let previous_total = outcomes.last().map_or(0.0, |(_, total)| *total);
         outcomes.push((outcome, previous_total + rate.0));
     }

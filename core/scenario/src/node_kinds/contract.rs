@@ -42,11 +42,7 @@ fn publishes(value: &Value, topic: &str) -> bool {
 impl<'a> Site<'a> {
     /// Creates the validation context of the node `name`. The function `of` maps any node to its [`NodeKind`] implementation.
     pub fn new(scenario: &'a Scenario, name: &'a str, of: fn(&Node) -> &dyn NodeKind) -> Self {
-        Self {
-            scenario,
-            name,
-            kind_of_node: of,
-        }
+        Self { scenario, name, kind_of_node: of }
     }
 
     /// The kind of the node `name`, if it exists.
@@ -58,10 +54,7 @@ impl<'a> Site<'a> {
     pub fn callers_of(self, callee: &str) -> impl Iterator<Item = &'a str> {
         self.scenario.nodes.iter().filter_map(move |(name, node)| {
             let callees = (self.kind_of_node)(node).callees(Self { name, ..self });
-            callees
-                .iter()
-                .any(|candidate| candidate == callee)
-                .then_some(&**name)
+            callees.iter().any(|candidate| candidate == callee).then_some(&**name)
         })
     }
 
@@ -85,11 +78,7 @@ impl<'a> Site<'a> {
     }
 
     fn may_be_published(&self, topic: &str) -> bool {
-        let options = self
-            .scenario
-            .controls
-            .iter()
-            .flat_map(|control| &control.options);
+        let options = self.scenario.controls.iter().flat_map(|control| &control.options);
         let mut values = options.flat_map(|option| option.set.values());
         values.any(|value| publishes(value, topic))
     }
@@ -104,9 +93,7 @@ impl<'a> Site<'a> {
     /// The topics of all nodes.
     pub fn topics(&self) -> Vec<&'a str> {
         let nodes = self.scenario.nodes.values();
-        nodes
-            .flat_map(|node| (self.kind_of_node)(node).topics())
-            .collect()
+        nodes.flat_map(|node| (self.kind_of_node)(node).topics()).collect()
     }
 
     /// Reports an error if `broker` does not host `topic`.
@@ -276,9 +263,7 @@ pub struct Resolver<'a> {
 impl Resolver<'_> {
     /// The number of processes that a node has at the start of the run. The count in the shape also includes processes that may be added later.
     pub(crate) fn initial_replicas(&self, node: u16) -> u32 {
-        let kind = self
-            .site
-            .kind_of(&self.shape.topology.nodes[node as usize].name);
+        let kind = self.site.kind_of(&self.shape.topology.nodes[node as usize].name);
         kind.map_or(0, |kind| kind.hosting().processes())
     }
 
@@ -328,11 +313,7 @@ impl Weakness {
     /// Creates a weakness from the missing guarantee, the reason and the fix.
     pub fn new(promise: Promise, why: impl Into<String>, fix: &[(&str, Value)]) -> Self {
         let to_owned_pair = |(path, value): &(&str, Value)| ((*path).to_owned(), value.clone());
-        Self {
-            promise,
-            why: why.into(),
-            fix: fix.iter().map(to_owned_pair).collect(),
-        }
+        Self { promise, why: why.into(), fix: fix.iter().map(to_owned_pair).collect() }
     }
 }
 
@@ -352,12 +333,7 @@ pub struct Hosting<'a> {
 impl<'a> Hosting<'a> {
     /// A deployment of `replicas` processes across `zones`, without auxiliary processes.
     pub fn of(replicas: u32, zones: &'a [String], price: Money) -> Self {
-        Self {
-            replicas,
-            auxiliaries: Auxiliaries::default(),
-            zones,
-            price,
-        }
+        Self { replicas, auxiliaries: Auxiliaries::default(), zones, price }
     }
 
     /// One process in a zone.
@@ -532,10 +508,10 @@ pub fn pool(slots: u32, queue: Option<u32>, queueing: &Queueing) -> PoolSettings
             Order::Priority => traffic::Order::Priority,
             Order::Shares => traffic::Order::Shares,
         },
-        codel: queueing.codel.as_ref().map(|codel| CoDelSettings {
-            target: codel.target,
-            interval: codel.interval,
-        }),
+        codel: queueing
+            .codel
+            .as_ref()
+            .map(|codel| CoDelSettings { target: codel.target, interval: codel.interval }),
     }
 }
 
@@ -563,9 +539,7 @@ impl Tables {
         }
         let total_keys = keys + self.popularity.keys().map(|(keys, _)| keys).sum::<u32>();
         if total_keys > MAX_KEYS {
-            return Err(format!(
-                "expected at most {MAX_KEYS} keys in total, found {total_keys}"
-            ));
+            return Err(format!("expected at most {MAX_KEYS} keys in total, found {total_keys}"));
         }
         let distribution = Zipf::new(keys, skew)?;
         self.popularity.insert(cache_key, distribution.clone());

@@ -22,12 +22,10 @@ pub(crate) fn called_endpoints(scenario: &Scenario) -> impl Iterator<Item = &Str
     let kinds = scenario.nodes.values().map(node_kinds::of);
     let handlers = kinds.clone().filter_map(NodeKind::handlers);
     let steps = handlers.flat_map(BTreeMap::values).flatten();
-    let step_endpoints = steps
-        .flat_map(Step::with_descendants)
-        .filter_map(|step| match step {
-            Step::Endpoint(call) => Some(&call.endpoint),
-            _ => None,
-        });
+    let step_endpoints = steps.flat_map(Step::with_descendants).filter_map(|step| match step {
+        Step::Endpoint(call) => Some(&call.endpoint),
+        _ => None,
+    });
     let other_calls = kinds.flat_map(NodeKind::endpoint_calls);
     step_endpoints.chain(other_calls.map(|(_, endpoint)| endpoint))
 }
@@ -44,13 +42,7 @@ pub(crate) fn check_call(caller: Site<'_>, step: &EndpointCall, path: &Path, iss
     if step.call != caller.name {
         caller.check_calls(&[&step.call], path, issues);
     }
-    check_endpoint(
-        caller,
-        &step.call,
-        &step.endpoint,
-        &path.child("endpoint"),
-        issues,
-    );
+    check_endpoint(caller, &step.call, &step.endpoint, &path.child("endpoint"), issues);
 }
 
 /// Like [`check_call`], for an endpoint that is named at `path`.
@@ -77,10 +69,8 @@ pub(crate) fn check_endpoint(
             }
             continue;
         }
-        let (traits, callees) = (
-            kind.traits(),
-            kind.callees(validation_site(caller.scenario, &name)),
-        );
+        let (traits, callees) =
+            (kind.traits(), kind.callees(validation_site(caller.scenario, &name)));
         if callees.is_empty() || traits.calls_later || traits.has_protocol || traits.keeps_writes {
             let kind_name = caller.scenario.nodes[&name].kind.word();
             let problem = format!(
@@ -103,11 +93,7 @@ pub(crate) fn check_cycles(scenario: &Scenario, issues: &mut Issues) {
             format!("expected at most {MAX_ENDPOINTS} endpoint names, found {endpoint_count}");
         return issues.add(&Path::root().child("nodes"), problem);
     }
-    let mut search = CycleSearch {
-        scenario,
-        stack: Vec::new(),
-        chain_lengths: SortedMap::new(),
-    };
+    let mut search = CycleSearch { scenario, stack: Vec::new(), chain_lengths: SortedMap::new() };
     for (name, node) in &scenario.nodes {
         let handlers = node_kinds::of(node).handlers();
         let handlers = handlers.into_iter().flat_map(BTreeMap::keys);
@@ -179,9 +165,7 @@ impl CycleSearch<'_> {
             }
         };
         let handlers = handlers.iter().filter(|(handler, _)| may_run(handler));
-        let steps = handlers
-            .flat_map(|(_, steps)| steps)
-            .flat_map(Step::with_descendants);
+        let steps = handlers.flat_map(|(_, steps)| steps).flat_map(Step::with_descendants);
         let targets = steps.flat_map(|step| {
             let endpoint = match step {
                 Step::Endpoint(call) => Some(&call.endpoint),

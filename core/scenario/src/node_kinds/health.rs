@@ -79,11 +79,9 @@ pub(crate) fn check_endpoint(
             "expected no endpoint in a TCP check, found \"{endpoint_name}\"; set `check` to http, or remove `endpoint`"
         ),
         Some(handlers) if handlers.contains_key(endpoint) => return,
-        Some(handlers) => unknown(
-            &format!("{node} endpoint"),
-            endpoint,
-            handlers.keys().map(String::as_str),
-        ),
+        Some(handlers) => {
+            unknown(&format!("{node} endpoint"), endpoint, handlers.keys().map(String::as_str))
+        }
         None => format!(
             "expected no health check endpoint, because {node} has no handlers, found \"{endpoint_name}\"; remove `endpoint`"
         ),

@@ -66,11 +66,7 @@ impl LogHistory {
     }
 
     pub fn add(&mut self, subscription: SubscriptionHistory) {
-        for &(at, lag) in subscription
-            .partitions
-            .iter()
-            .flat_map(|partition| &partition.lag.0)
-        {
+        for &(at, lag) in subscription.partitions.iter().flat_map(|partition| &partition.lag.0) {
             self.peak_lag = self.peak_lag.max(lag);
             for level in (0..).take_while(|level| u64::from(lag) > scale_at_level(*level)) {
                 match self.scale_exceeded_at.get_mut(level) {
@@ -84,9 +80,7 @@ impl LogHistory {
 
     /// An upper bound on every partition's lag up to time `at`, used as the figure's scale. It changes rarely, so that a growing lag is visible.
     pub fn scale(&self, at: Instant) -> u32 {
-        let level = self
-            .scale_exceeded_at
-            .partition_point(|exceeded_at| *exceeded_at <= at);
+        let level = self.scale_exceeded_at.partition_point(|exceeded_at| *exceeded_at <= at);
         scale_at_level(level).min(u64::from(self.peak_lag)) as u32
     }
 

@@ -31,10 +31,7 @@ pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
         count_transaction(saga.process, saga.outcome() == Some(SagaOutcome::Completed));
     }
     for transaction in transactions(plan, recording, Instant::NEVER) {
-        count_transaction(
-            transaction.process,
-            transaction.decision == Some(Decision::Committed),
-        );
+        count_transaction(transaction.process, transaction.decision == Some(Decision::Committed));
     }
     counts
 }
@@ -54,20 +51,14 @@ pub(crate) fn exposed_periods(facts: &Facts<'_>, fault: &PlannedFault) -> Vec<(I
     }
     for saga in sagas(plan, recording, Instant::NEVER) {
         if coordinators.contains(&saga.process) {
-            periods.push((
-                saga.begun,
-                saga.outcome().map_or(Instant::NEVER, |_| saga.progress),
-            ));
+            periods.push((saga.begun, saga.outcome().map_or(Instant::NEVER, |_| saga.progress)));
         }
     }
     let before_fault = Instant(fault.from.0.saturating_sub(1));
     let earlier = transactions(plan, recording, before_fault);
     for transaction in transactions(plan, recording, Instant::NEVER) {
         if coordinators.contains(&transaction.process) {
-            let doubts = transaction
-                .parts
-                .iter()
-                .filter_map(|part| part.doubt(Instant::NEVER));
+            let doubts = transaction.parts.iter().filter_map(|part| part.doubt(Instant::NEVER));
             let end = doubts.map(|doubt| doubt.until).max().map(|end| {
                 let is_unaffected = (fault.from..fault.to).contains(&end)
                     && earlier.iter().any(|past| {

@@ -56,14 +56,10 @@ pub(super) fn selection_override(call: &Call, instances: u32) -> Option<Selectio
     if call.balance == Balance::Weighted {
         let weights = call.weights.iter().chain(std::iter::repeat(&1.0));
         let scaled_weights = weights.map(|weight| (weight * WEIGHT_SCALE).round() as u32);
-        return Some(Selection::Weighted(
-            scaled_weights.take(instances as usize).collect(),
-        ));
+        return Some(Selection::Weighted(scaled_weights.take(instances as usize).collect()));
     }
     let bounded_hash = |factor: f64| Selection::BoundedHash((factor * 100.0).round() as u32);
-    let hashing = call
-        .balance_factor
-        .map_or(Selection::ConsistentHash, bounded_hash);
+    let hashing = call.balance_factor.map_or(Selection::ConsistentHash, bounded_hash);
     (call.balance == Balance::ConsistentHash).then_some(hashing)
 }
 
@@ -85,10 +81,8 @@ pub(super) fn check(
     let Some(node) = scenario.nodes.get(callee) else {
         return;
     };
-    let (instances, weight_count) = (
-        super::deployments::hosting(scenario, callee, node).processes(),
-        call.weights.len(),
-    );
+    let (instances, weight_count) =
+        (super::deployments::hosting(scenario, callee, node).processes(), call.weights.len());
     if weight_count > instances as usize {
         let callee = shorten(callee);
         let problem = format!(
@@ -109,11 +103,7 @@ fn balance_factor_notices(scenario: &Scenario) -> impl Iterator<Item = Notice> {
     bounded_calls.filter_map(|(name, _)| {
         let (problem, fix) = factor_problem(scenario, name)?;
         let path = Path::root().child("calls").child(name);
-        Some(Notice::new(
-            &path.child("balance_factor"),
-            problem.to_owned(),
-            fix,
-        ))
+        Some(Notice::new(&path.child("balance_factor"), problem.to_owned(), fix))
     })
 }
 

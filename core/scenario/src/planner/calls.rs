@@ -20,23 +20,14 @@ pub(super) fn all(scenario: &Scenario) -> Vec<(String, String)> {
 
 /// The calls that exist only under some option of a control. Their policies are always allowed in the scenario.
 pub(super) fn added_by_controls(scenario: &Scenario) -> Vec<(String, String)> {
-    let options = scenario
-        .controls
-        .iter()
-        .flat_map(|control| &control.options);
+    let options = scenario.controls.iter().flat_map(|control| &control.options);
     let mut pairs = Vec::new();
     for (path, value) in options.flat_map(|option| &option.set) {
-        let caller = path
-            .strip_prefix("nodes.")
-            .and_then(|path| path.split_once('.'));
+        let caller = path.strip_prefix("nodes.").and_then(|path| path.split_once('.'));
         if let Some((caller, _)) = caller {
             let mut callees = Vec::new();
             collect_node_names(value, scenario, &mut callees);
-            pairs.extend(
-                callees
-                    .into_iter()
-                    .map(|callee| (caller.to_owned(), callee)),
-            );
+            pairs.extend(callees.into_iter().map(|callee| (caller.to_owned(), callee)));
         }
     }
     pairs
@@ -64,12 +55,12 @@ pub(super) fn discovery_lookups(scenario: &Scenario) -> Vec<(String, String)> {
 fn collect_node_names(value: &Value, scenario: &Scenario, names: &mut Vec<String>) {
     match value {
         Value::String(name) if scenario.nodes.contains_key(name) => names.push(name.clone()),
-        Value::Array(items) => items
-            .iter()
-            .for_each(|child| collect_node_names(child, scenario, names)),
-        Value::Object(fields) => fields
-            .values()
-            .for_each(|child| collect_node_names(child, scenario, names)),
+        Value::Array(items) => {
+            items.iter().for_each(|child| collect_node_names(child, scenario, names))
+        }
+        Value::Object(fields) => {
+            fields.values().for_each(|child| collect_node_names(child, scenario, names))
+        }
         _ => {}
     }
 }

@@ -30,9 +30,7 @@ pub(super) fn expand_faults(scenario: &Scenario, shape: &Shape) -> Vec<(usize, F
             && fault.is_enabled()
         {
             let run_end = scenario.duration;
-            let end = chaos
-                .lasts
-                .map_or(run_end, |duration| run_end.min(fault.at() + duration));
+            let end = chaos.lasts.map_or(run_end, |duration| run_end.min(fault.at() + duration));
             let generated_faults = draw_faults(chaos, (fault.at(), end), shape);
             faults.extend(generated_faults.into_iter().map(|fault| (index, fault)));
         }
@@ -47,9 +45,7 @@ fn draw_faults(chaos: &Chaos, (from, to): (Span, Span), shape: &Shape) -> Vec<Fa
     };
     // A process that several targets match gets only one sequence of faults.
     let targets: SortedSet<u32> = chaos.targets.iter().flat_map(processes_of).collect();
-    let servers = targets
-        .into_iter()
-        .filter(|process| !target::is_client(shape, *process));
+    let servers = targets.into_iter().filter(|process| !target::is_client(shape, *process));
     let faults = servers.flat_map(|process| draw_for_process(chaos, (from, to), shape, process));
     faults.collect()
 }
@@ -67,8 +63,7 @@ fn draw_for_process(
     let mut draw_count = 0;
     let mut draw = || {
         draw_count += 1;
-        rng.draw(entity, Purpose::Chaos, DrawKey::ordinal(draw_count))
-            .uniform()
+        rng.draw(entity, Purpose::Chaos, DrawKey::ordinal(draw_count)).uniform()
     };
     let mut faults = Vec::new();
     let mut now = from;
@@ -82,11 +77,7 @@ fn draw_for_process(
             break;
         }
         faults.push(Fault {
-            occasion: Occasion {
-                name: None,
-                at: now,
-                enabled: true,
-            },
+            occasion: Occasion { name: None, at: now, enabled: true },
             kind: fault_kind(kind, name.clone(), duration),
         });
         now = now + duration;
@@ -97,38 +88,21 @@ fn draw_for_process(
 fn fault_kind(kind: Mischief, target: String, lasts: Span) -> FaultKind {
     let lasts = Some(lasts);
     match kind {
-        Mischief::Crash => FaultKind::Crash(Crash {
-            lasts,
-            target,
-            scope: Scope::Process,
-        }),
-        Mischief::Host => FaultKind::Crash(Crash {
-            lasts,
-            target,
-            scope: Scope::Host,
-        }),
+        Mischief::Crash => FaultKind::Crash(Crash { lasts, target, scope: Scope::Process }),
+        Mischief::Host => FaultKind::Crash(Crash { lasts, target, scope: Scope::Host }),
         Mischief::Pause => FaultKind::Pause(Pause { lasts, target }),
-        Mischief::Slow => FaultKind::Slow(Slow {
-            lasts,
-            target,
-            factor: 10.0,
-        }),
-        Mischief::Errors => FaultKind::Errors(Errors {
-            lasts,
-            target,
-            share: netsplit_base::params::Share(0.5),
-        }),
+        Mischief::Slow => FaultKind::Slow(Slow { lasts, target, factor: 10.0 }),
+        Mischief::Errors => {
+            FaultKind::Errors(Errors { lasts, target, share: netsplit_base::params::Share(0.5) })
+        }
         Mischief::Latency => FaultKind::Latency(Latency {
             lasts,
             from: Some(vec![target]),
             to: None,
             add: Span::from_millis(200),
         }),
-        Mischief::Cut => FaultKind::Cut(Cut {
-            lasts,
-            from: vec![target],
-            to: None,
-            one_way: false,
-        }),
+        Mischief::Cut => {
+            FaultKind::Cut(Cut { lasts, from: vec![target], to: None, one_way: false })
+        }
     }
 }

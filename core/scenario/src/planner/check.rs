@@ -39,10 +39,7 @@ fn check_sizes(scenario: &Scenario, issues: &mut Issues) {
     if scenario.nodes.is_empty() || scenario.nodes.len() > MAX_NODES {
         issues.add(
             &nodes,
-            format!(
-                "expected 1 to {MAX_NODES} nodes, found {}",
-                scenario.nodes.len()
-            ),
+            format!("expected 1 to {MAX_NODES} nodes, found {}", scenario.nodes.len()),
         );
     }
     let processes = scenario.nodes.iter();
@@ -96,10 +93,7 @@ fn check_zones(zones: &[String], path: &Path, issues: &mut Issues) {
     for zone in zones {
         if zone.split('/').filter(|part| !part.is_empty()).count() != 2 {
             let zone = shorten(zone);
-            issues.add(
-                path,
-                format!("expected region/zone, such as eu/a, found \"{zone}\""),
-            );
+            issues.add(path, format!("expected region/zone, such as eu/a, found \"{zone}\""));
         }
     }
     if zones.is_empty() {
@@ -126,10 +120,7 @@ fn check_workload(scenario: &Scenario, issues: &mut Issues) {
         if !node.is_some_and(|node| node_kinds::of(node).traits().sends) {
             issues.add(
                 &root.child(name),
-                format!(
-                    "expected the name of a client node, found \"{}\"",
-                    shorten(name)
-                ),
+                format!("expected the name of a client node, found \"{}\"", shorten(name)),
             );
         }
     }
@@ -140,10 +131,7 @@ fn check_workload(scenario: &Scenario, issues: &mut Issues) {
 /// This check is separate because interventions add no calls, and are checked without the controls.
 pub(super) fn check_calls(scenario: &Scenario, issues: &mut Issues) {
     let optional_calls = call_names(&calls::added_by_controls(scenario));
-    let configured_calls = scenario
-        .calls
-        .keys()
-        .filter(|name| !optional_calls.contains(name));
+    let configured_calls = scenario.calls.keys().filter(|name| !optional_calls.contains(name));
     let path = Path::root().child("calls");
     let actual_calls = [calls::all(scenario), calls::discovery_lookups(scenario)].concat();
     check_known_calls(configured_calls, &call_names(&actual_calls), &path, issues);
@@ -151,17 +139,12 @@ pub(super) fn check_calls(scenario: &Scenario, issues: &mut Issues) {
 
 fn call_names(pairs: &[(String, String)]) -> Vec<String> {
     let pairs = pairs.iter();
-    pairs
-        .map(|(caller, callee)| format!("{caller}->{callee}"))
-        .collect()
+    pairs.map(|(caller, callee)| format!("{caller}->{callee}")).collect()
 }
 
 fn check_network(scenario: &Scenario, issues: &mut Issues) {
     let peers = calls::nodes_with_peers(scenario).map(calls::peer_route_name);
-    let route_names: Vec<_> = call_names(&calls::all(scenario))
-        .into_iter()
-        .chain(peers)
-        .collect();
+    let route_names: Vec<_> = call_names(&calls::all(scenario)).into_iter().chain(peers).collect();
     check_known_calls(
         scenario.network.links.keys(),
         &route_names,
@@ -174,10 +157,7 @@ fn check_network(scenario: &Scenario, issues: &mut Issues) {
             let path = Path::root().child("network").child("regions").child(pair);
             issues.add(
                 &path,
-                format!(
-                    "expected a pair of regions such as eu~us, found \"{}\"",
-                    shorten(pair)
-                ),
+                format!("expected a pair of regions such as eu~us, found \"{}\"", shorten(pair)),
             );
         }
     }
@@ -190,10 +170,7 @@ fn check_known_calls<'a>(
     issues: &mut Issues,
 ) {
     for key in keys.filter(|key| !valid_names.contains(key)) {
-        issues.add(
-            &path.child(key),
-            unknown("call", key, valid_names.iter().map(String::as_str)),
-        );
+        issues.add(&path.child(key), unknown("call", key, valid_names.iter().map(String::as_str)));
     }
 }
 
@@ -226,17 +203,11 @@ fn check_slider_range(scenario: &Scenario, control: &Control, path: &Path, issue
         return;
     };
     let magnitude = |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
-    for (name, value) in [
-        ("from", &control.from),
-        ("to", &control.to),
-        ("step", &control.step),
-    ] {
+    for (name, value) in [("from", &control.from), ("to", &control.to), ("step", &control.step)] {
         if let Some(raw_value) = value
             && magnitude(value).is_none()
         {
-            let text = raw_value
-                .as_str()
-                .map_or_else(|| raw_value.to_string(), str::to_owned);
+            let text = raw_value.as_str().map_or_else(|| raw_value.to_string(), str::to_owned);
             let parse_error = kind.parse(&text).err();
             let problem = parse_error.unwrap_or_else(|| {
                 format!(
@@ -259,10 +230,7 @@ fn check_slider_range(scenario: &Scenario, control: &Control, path: &Path, issue
         issues.add(&path.child("to"), problem);
     }
     if step.is_some_and(|step| step <= 0.0) {
-        issues.add(
-            &path.child("step"),
-            "expected a slider step size above 0, found 0 or less",
-        );
+        issues.add(&path.child("step"), "expected a slider step size above 0, found 0 or less");
     }
 }
 
@@ -273,17 +241,9 @@ fn check_control(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let exists = |target: &str| {
-        scenario
-            .find(&target.split('.').collect::<Vec<_>>())
-            .is_some()
-    };
+    let exists = |target: &str| scenario.find(&target.split('.').collect::<Vec<_>>()).is_some();
     if control.path.is_none() == control.options.is_empty() {
-        let found = if control.path.is_some() {
-            "both"
-        } else {
-            "neither"
-        };
+        let found = if control.path.is_some() { "both" } else { "neither" };
         issues.add(
             path,
             format!("expected a control with either `path` or `options`, found {found}"),
@@ -305,10 +265,7 @@ fn check_control(
     let conditions = control.when.keys();
     let invalid_conditions = conditions.filter(|target| !may_set(scenario, json, target));
     // Suggesting a path walks the whole scenario, so it is done only for issues that will be shown.
-    for target in invalid_paths
-        .filter(|_| is_active)
-        .chain(invalid_conditions)
-        .take(issues.room())
+    for target in invalid_paths.filter(|_| is_active).chain(invalid_conditions).take(issues.room())
     {
         let problem = format!(
             "{} (in the path {})",
@@ -318,16 +275,10 @@ fn check_control(
         issues.add(&path.child("path"), problem);
     }
     check_slider_range(scenario, control, path, issues);
-    let names = scenario
-        .controls
-        .iter()
-        .map(|control| control.name.as_str());
+    let names = scenario.controls.iter().map(|control| control.name.as_str());
     if let Some(upper_bound_control) = &control.at_most
         && !names.clone().any(|name| name == upper_bound_control)
     {
-        issues.add(
-            &path.child("at_most"),
-            unknown("control", upper_bound_control, names),
-        );
+        issues.add(&path.child("at_most"), unknown("control", upper_bound_control, names));
     }
 }

@@ -85,10 +85,7 @@ pub fn hosting<'a>(scenario: &'a Scenario, name: &str, node: &'a Node) -> Hostin
 
 /// The instances that rollouts need beyond `max` replicas: the surge, or a full set for each version that may still be terminating.
 fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32) -> u32 {
-    let Some(settings) = service
-        .rollout
-        .as_ref()
-        .map(|policy| policy.settings(scenario, name))
+    let Some(settings) = service.rollout.as_ref().map(|policy| policy.settings(scenario, name))
     else {
         return 0;
     };
@@ -102,9 +99,8 @@ fn spare_instances(scenario: &Scenario, name: &str, service: &Service, max: u32)
     let releases = faults.filter(
         |fault| matches!(&fault.kind, FaultKind::Rollout(rollout) if rollout.target == name),
     );
-    let outlasts_analysis = settings
-        .analysis
-        .is_some_and(|analysis| delay > Some(analysis.interval));
+    let outlasts_analysis =
+        settings.analysis.is_some_and(|analysis| delay > Some(analysis.interval));
     let versions = (releases.count() as u32 * (1 + u32::from(outlasts_analysis))).min(2);
     (versions * max).clamp(surge, surge + MAX_TERMINATING)
 }
@@ -139,9 +135,7 @@ pub(super) fn check(scenario: &Scenario, issues: &mut Issues) {
 /// True if the fault with this index restarts one instance at a time.
 pub(super) fn is_serial(scenario: &Scenario, fault: usize) -> bool {
     matches!(scenario.faults[fault].kind, FaultKind::Rollout(_))
-        && FaultKeys::of(scenario, &fault.to_string())
-            .rollout
-            .one_at_a_time
+        && FaultKeys::of(scenario, &fault.to_string()).rollout.one_at_a_time
 }
 
 fn check_serial(scenario: &Scenario, rollout: &Rollout, path: &Path, issues: &mut Issues) {
@@ -191,10 +185,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
         let mut plan = DeploymentPlan::default();
         (plan.node, plan.replicas, plan.price) = (node, service.replicas, service.price.0);
         plan.autoscale = service.autoscale.as_ref().map(Autoscale::settings);
-        plan.shutdown = service
-            .shutdown
-            .as_ref()
-            .map(|shutdown| (shutdown.delay, shutdown.grace));
+        plan.shutdown = service.shutdown.as_ref().map(|shutdown| (shutdown.delay, shutdown.grace));
         if let Some(settings) = &mut plan.autoscale {
             plan.target_lag = NodeKeys::of(scenario, name).autoscale.lag;
             if plan.target_lag.is_some() {
@@ -212,18 +203,14 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
             } else if let FaultKind::Rollout(rollout) = &fault.kind
                 && rollout.target == *name
             {
-                plan.releases
-                    .push(plan_release(scenario, fault_index, rollout, service));
+                plan.releases.push(plan_release(scenario, fault_index, rollout, service));
             }
         }
         let is_configured =
             plan.autoscale.is_some() || plan.shutdown.is_some() || service.rollout.is_some();
         (is_configured || !plan.scales.is_empty() || !plan.releases.is_empty()).then_some(plan)
     };
-    (0..)
-        .zip(scenario.nodes.keys())
-        .filter_map(node_plan)
-        .collect()
+    (0..).zip(scenario.nodes.keys()).filter_map(node_plan).collect()
 }
 
 /// Plans the release of a `rollout` fault. A service without a strategy gets a rolling update that adds no extra replicas and keeps `min_available`
@@ -231,9 +218,7 @@ pub(super) fn resolve(scenario: &Scenario, faults: &[PlannedFault]) -> Vec<Deplo
 fn plan_release(scenario: &Scenario, fault: u32, rollout: &Rollout, service: &Service) -> Release {
     let in_place = RolloutSettings::in_place(rollout.serve);
     let settings = service.rollout.as_ref();
-    let settings = settings.map_or(in_place, |policy| {
-        policy.settings(scenario, &rollout.target)
-    });
+    let settings = settings.map_or(in_place, |policy| policy.settings(scenario, &rollout.target));
     let mut release = Release::new(fault, settings, rollout.boot);
     (release.errors, release.slowdown) = (rollout.errors.0, rollout.slowdown);
     release

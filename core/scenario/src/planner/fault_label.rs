@@ -22,9 +22,7 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
     };
     match &fault.kind {
         FaultKind::Crash(crash) if crash.scope == Scope::Process && fault.at() == Span::ZERO => {
-            let name = fault
-                .name()
-                .map_or(String::new(), |name| format!(" ({name})"));
+            let name = fault.name().map_or(String::new(), |name| format!(" ({name})"));
             format!("{} {NOT_STARTED}{name}", display_name(&crash.target))
         }
         FaultKind::Crash(fault) => match fault.scope {
@@ -47,16 +45,10 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
             format!("{} slowed {}x", display_name(&fault.target), fault.factor)
         }
         FaultKind::Cut(fault) => match &fault.to {
-            Some(to) if fault.one_way && fault.lasts == Some(MESSAGE_LOSS) => format!(
-                "message from {} to {} lost",
-                label_list(&fault.from),
-                label_list(to)
-            ),
-            Some(to) => format!(
-                "{} partitioned from {}",
-                label_list(&fault.from),
-                label_list(to)
-            ),
+            Some(to) if fault.one_way && fault.lasts == Some(MESSAGE_LOSS) => {
+                format!("message from {} to {} lost", label_list(&fault.from), label_list(to))
+            }
+            Some(to) => format!("{} partitioned from {}", label_list(&fault.from), label_list(to)),
             None => format!("{} partitioned", label_list(&fault.from)),
         },
         FaultKind::Latency(fault) => format!("latency +{}", fault.add),
@@ -69,9 +61,9 @@ pub(super) fn label(fault: &Fault, scenario: &Scenario, shape: &Shape) -> String
         }
         FaultKind::Clock(fault) => format!("clock skew on {}", display_name(&fault.target)),
         // A named fault is labelled with its name.
-        FaultKind::Set(set) => fault
-            .name()
-            .map_or_else(|| format!("{} changed", set.path), str::to_owned),
+        FaultKind::Set(set) => {
+            fault.name().map_or_else(|| format!("{} changed", set.path), str::to_owned)
+        }
     }
 }
 
@@ -85,9 +77,7 @@ fn display_name(target: &str, shape: &Shape) -> String {
         let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
         let processes = topology.processes.iter();
         let processes = processes.map(|process| (&process.name, &process.label));
-        nodes
-            .chain(processes)
-            .find(|(name, _)| *name == target_name)
+        nodes.chain(processes).find(|(name, _)| *name == target_name)
     };
     // The only process of a node has the node's name.
     let entry = find(target).or_else(|| find(target.strip_suffix("/1")?));

@@ -35,9 +35,7 @@ pub(super) struct ResolvedFaults {
 impl ResolvedFaults {
     /// Sorts the changes by time. At the same instant, faults end before others start; remaining ties keep their scenario order.
     fn sort_changes(&mut self) {
-        sort::by_key(&mut self.changes, |(at, change)| {
-            (*at, matches!(change, Change::Begin(_)))
-        });
+        sort::by_key(&mut self.changes, |(at, change)| (*at, matches!(change, Change::Begin(_))));
     }
 
     /// Adds the start of a fault, and its end if it has one.
@@ -79,10 +77,7 @@ pub(super) fn resolve(
             leader_targets: Vec::new(),
         };
         let (impact, label) = (resolver.resolve(&fault.kind), label(fault, scenario, shape));
-        if let Some(notice) = resolver
-            .missing_target_notice
-            .filter(|_| fault.is_enabled())
-        {
+        if let Some(notice) = resolver.missing_target_notice.filter(|_| fault.is_enabled()) {
             PlanOptions::edit(Arc::make_mut(&mut settings[0]), |options| {
                 options.missing_target.get_or_insert(notice);
             });
@@ -140,9 +135,7 @@ fn ineffective_notices(
 
 /// The end of a fault that starts at `from`.
 fn end_time(fault: &Fault, from: Instant) -> Instant {
-    fault
-        .lasts()
-        .map_or(Instant::NEVER, |duration| from + duration)
+    fault.lasts().map_or(Instant::NEVER, |duration| from + duration)
 }
 
 /// False for a load balancer that only forwards requests.
@@ -217,16 +210,10 @@ fn check_names(scenario: &Scenario, issues: &mut Issues) {
             Some(name) if !is_item_name(name) => {
                 let expected =
                     "a name of 1 to 40 characters from a-z, 0-9, - and _, not all digits";
-                issues.add(
-                    &path(),
-                    format!("expected {expected}, found \"{}\"", shorten(name)),
-                );
+                issues.add(&path(), format!("expected {expected}, found \"{}\"", shorten(name)));
             }
             Some(name) if !names.insert(name) => {
-                issues.add(
-                    &path(),
-                    format!("expected a unique fault name, found {name} twice"),
-                );
+                issues.add(&path(), format!("expected a unique fault name, found {name} twice"));
             }
             _ => {}
         }
@@ -312,24 +299,11 @@ impl TargetResolver<'_> {
             }
             FaultKind::Latency(latency) => {
                 let effect = Effect::Latency(latency.add);
-                self.link_impact(
-                    effect,
-                    latency.from.as_deref(),
-                    latency.to.as_deref(),
-                    false,
-                )
+                self.link_impact(effect, latency.from.as_deref(), latency.to.as_deref(), false)
             }
             FaultKind::Loss(loss) => {
-                let effect = Effect::Loss {
-                    share: loss.share.0,
-                    until: self.fault_end,
-                };
-                self.link_impact(
-                    effect,
-                    loss.from.as_deref(),
-                    loss.to.as_deref(),
-                    loss.one_way,
-                )
+                let effect = Effect::Loss { share: loss.share.0, until: self.fault_end };
+                self.link_impact(effect, loss.from.as_deref(), loss.to.as_deref(), loss.one_way)
             }
             FaultKind::Chaos(chaos) => {
                 for target in &chaos.targets {
@@ -348,9 +322,8 @@ impl TargetResolver<'_> {
     /// Applies an effect to a target's processes. Clients are not valid targets.
     fn server_impact(&mut self, effect: Effect, target: &str) -> Impact {
         let processes = self.resolve_processes(target, "target", false);
-        let (clients, servers): (Vec<_>, Vec<_>) = processes
-            .into_iter()
-            .partition(|process| target::is_client(self.shape, *process));
+        let (clients, servers): (Vec<_>, Vec<_>) =
+            processes.into_iter().partition(|process| target::is_client(self.shape, *process));
         if !clients.is_empty() && servers.is_empty() {
             let problem = match shorten(target).split_once(':') {
                 Some((kind, name)) => format!(
@@ -369,15 +342,12 @@ impl TargetResolver<'_> {
     /// Resolves the target of a rolling update, which must be able to take at least one process down.
     fn resolve_rollout(&mut self, rollout: &scenario::Rollout) -> Impact {
         let impact = self.server_impact(Effect::Crash, &rollout.target);
-        let replicas = self
-            .settings
-            .without_monitors(self.shape, &impact.processes);
+        let replicas = self.settings.without_monitors(self.shape, &impact.processes);
         let replica_count = replicas.len();
         if (1..=rollout.serve as usize).contains(&replica_count)
             && !deployments::has_strategy(self.scenario, rollout)
         {
-            self.notices
-                .push(Notice::irreplaceable(self.path, replica_count));
+            self.notices.push(Notice::irreplaceable(self.path, replica_count));
         }
         impact
     }
@@ -419,11 +389,7 @@ impl TargetResolver<'_> {
             one_way,
         };
         let is_dynamic = !self.leader_targets.is_empty();
-        let links = if is_dynamic {
-            Vec::new()
-        } else {
-            links_between(self.shape, &sides)
-        };
+        let links = if is_dynamic { Vec::new() } else { links_between(self.shape, &sides) };
         if links.is_empty() && !is_dynamic {
             self.notices.push(Notice::between_nobody(self.path));
         }
@@ -470,8 +436,7 @@ impl TargetResolver<'_> {
     }
 
     fn report_missing_target(&mut self, notice: Notice) {
-        self.missing_target_notice
-            .get_or_insert_with(|| notice.clone());
+        self.missing_target_notice.get_or_insert_with(|| notice.clone());
         self.notices.push(notice);
     }
 
@@ -502,10 +467,7 @@ fn outage_schedule(fault: &FaultKind, earlier_faults: &[PlannedFault]) -> Option
             }))
         }
         FaultKind::Rollout(scenario::Rollout { serve, boot, .. }) => {
-            Some(Turns::Rollout(Rollout {
-                serve: *serve,
-                boot: *boot,
-            }))
+            Some(Turns::Rollout(Rollout { serve: *serve, boot: *boot }))
         }
         _ => None,
     }

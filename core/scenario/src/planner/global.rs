@@ -22,10 +22,7 @@ pub(super) fn with_added_latency<'a>(
     if global.latency == Span::ZERO {
         return Cow::Borrowed(latency);
     }
-    Cow::Owned(Distribution::Shifted {
-        offset: global.latency,
-        rest: Box::new(latency.clone()),
-    })
+    Cow::Owned(Distribution::Shifted { offset: global.latency, rest: Box::new(latency.clone()) })
 }
 
 /// True if the global error rate applies to the node. It applies to services and stores, but not to clients or infrastructure such as load balancers.
@@ -105,11 +102,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     if global.errors.0 > 0.0 && !scenario.nodes.values().any(error_rate_applies) {
         let problem = "the scenario has no service or store, so the error rate has no effect";
         let advice = "use an `errors` fault for other nodes";
-        notices.push(Notice::new(
-            &path.child("errors"),
-            problem.to_owned(),
-            advice,
-        ));
+        notices.push(Notice::new(&path.child("errors"), problem.to_owned(), advice));
     }
     for (name, workload) in &scenario.workload {
         if let Workload::Closed(closed) = workload

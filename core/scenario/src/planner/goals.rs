@@ -44,16 +44,8 @@ pub(crate) fn resolve(
 /// Checks that a claim makes exactly one kind of statement, and that a comparison names known results.
 fn check_claim_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &mut Issues) {
     let is_comparison = !claim.improves.is_empty();
-    let statements = [
-        claim.holds.is_some(),
-        claim.violates.is_some(),
-        is_comparison,
-    ];
-    let found = match statements
-        .into_iter()
-        .filter(|is_stated| *is_stated)
-        .count()
-    {
+    let statements = [claim.holds.is_some(), claim.violates.is_some(), is_comparison];
+    let found = match statements.into_iter().filter(|is_stated| *is_stated).count() {
         0 => Some("none"),
         1 => None,
         _ => Some("several"),
@@ -73,10 +65,8 @@ fn check_claim_form(claim: &Claim, catalogue: &Catalogue, path: &Path, issues: &
     for (key, ids) in [("improves", &claim.improves), ("price", &claim.price)] {
         for id in ids.iter().filter(|id| catalogue.unit_of(id).is_none()) {
             if key == "price" {
-                issues.add(
-                    &path.child(key),
-                    format!("expected a metric id, found {}", shorten(id)),
-                );
+                issues
+                    .add(&path.child(key), format!("expected a metric id, found {}", shorten(id)));
             } else if !catalogue.verdicts.contains(&id.as_str()) {
                 let problem = format!("expected a metric or verdict id, found {}", shorten(id));
                 issues.add(&path.child(key), problem);

@@ -10,11 +10,8 @@ use crate::scenario::extension::WholeCall;
 use crate::scenario::{self, Call, Eject, Failed, Scenario};
 
 /// Failures of the caller's own policies, in which no instance is involved.
-const LOCAL_FAILURES: [Failed; 3] = [
-    Failed::BreakerOpen,
-    Failed::BulkheadFull,
-    Failed::NoConnection,
-];
+const LOCAL_FAILURES: [Failed; 3] =
+    [Failed::BreakerOpen, Failed::BulkheadFull, Failed::NoConnection];
 
 pub(super) fn ejection_settings(eject: &Eject) -> EjectionSettings {
     EjectionSettings {
@@ -40,15 +37,9 @@ pub(super) fn ejection_rules(call: &Call) -> EjectionRules {
 /// The outcomes that count against an instance. If errors count, so do failures of the callee's own call policies that it propagates.
 pub(super) fn ejection_outcomes(call: &Call) -> Outcomes {
     let failure_types = call.eject.as_ref().map_or(&[][..], |eject| &eject.on);
-    let propagated_failures = LOCAL_FAILURES
-        .iter()
-        .filter(|_| failure_types.contains(&Failed::Error));
-    failure_types
-        .iter()
-        .chain(propagated_failures)
-        .copied()
-        .map(failure_outcome)
-        .collect()
+    let propagated_failures =
+        LOCAL_FAILURES.iter().filter(|_| failure_types.contains(&Failed::Error));
+    failure_types.iter().chain(propagated_failures).copied().map(failure_outcome).collect()
 }
 
 /// The host selection rules of a call, or `None` if load balancing alone selects the instance.

@@ -43,11 +43,7 @@ fn lay_out_nodes(scenario: &Scenario) -> Shape {
                 1 => name.clone(),
                 _ => instance_name,
             };
-            processes.push(ProcessPlan {
-                node: index as u16,
-                replica,
-                entity,
-            });
+            processes.push(ProcessPlan { node: index as u16, replica, entity });
             topology.processes.push(ProcessShape {
                 label: label.unwrap_or_else(|| name.clone()),
                 name,
@@ -73,11 +69,7 @@ fn lay_out_nodes(scenario: &Scenario) -> Shape {
                 node_kinds::of(node).traits_in(Site::new(scenario, name, node_kinds::of))
             })
             .collect(),
-        entities: scenario
-            .nodes
-            .keys()
-            .map(|name| Entity::named(name))
-            .collect(),
+        entities: scenario.nodes.keys().map(|name| Entity::named(name)).collect(),
         routes_of: vec![Vec::new(); scenario.nodes.len()],
         client_routes: vec![None; scenario.nodes.len()],
         peer_routes: vec![None; scenario.nodes.len()],
@@ -95,13 +87,7 @@ fn lay_out_nodes(scenario: &Scenario) -> Shape {
 
 fn add_routes(shape: &mut Shape, scenario: &Scenario) -> Result<(), Issues> {
     // Validation has already checked that every callee exists.
-    let node_index = |name: &str| {
-        scenario
-            .nodes
-            .keys()
-            .take_while(|other| *other != name)
-            .count()
-    };
+    let node_index = |name: &str| scenario.nodes.keys().take_while(|other| *other != name).count();
     let index = |name: &str| node_index(name) as u16;
     for (caller, callee) in calls::all(scenario) {
         let (from, to) = (index(&caller), index(&callee));
@@ -129,17 +115,12 @@ fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16,
         let problem = format!(
             "expected at most {MAX_LINKS} links between instances, found {link_count}; use fewer replicas"
         );
-        return Err(Issue {
-            path: format!("calls.{name}"),
-            problem,
-        }
-        .into());
+        return Err(Issue { path: format!("calls.{name}"), problem }.into());
     }
     let endpoints = shape.topology.nodes[to as usize].endpoints();
     let previous_route = shape.routes.last();
-    let first_load_balancer = previous_route.map_or(0, |route| {
-        route.first_load_balancer + shape.replicas(route.from)
-    });
+    let first_load_balancer =
+        previous_route.map_or(0, |route| route.first_load_balancer + shape.replicas(route.from));
     shape.routes.push(RoutePlan {
         from,
         to,
@@ -180,15 +161,8 @@ fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
         for callee in callees.clone() {
             let profile = intern_link_profile(shape, route, caller, callee, &mut profile_cache);
             shape.link_profiles.extend([profile, profile]);
-            let link = |from, to| LinkShape {
-                from,
-                to,
-                route: u32::from(route),
-            };
-            shape
-                .topology
-                .links
-                .extend([link(caller, callee), link(callee, caller)]);
+            let link = |from, to| LinkShape { from, to, route: u32::from(route) };
+            shape.topology.links.extend([link(caller, callee), link(callee, caller)]);
         }
     }
 }
@@ -246,9 +220,8 @@ fn process_name(name: &str, replica: u32, hosting: &Hosting<'_>) -> String {
 /// The label of a process: `Database 2` for a replica, `Database coordinator 1` for an auxiliary process, or `Database` for a node's only process. The
 /// replicas of `Shard 1` are `Shard 1a` and `Shard 1b`.
 fn process_label(label: &str, replica: u32, hosting: &Hosting<'_>) -> String {
-    let is_numbered = label
-        .rsplit_once(' ')
-        .is_some_and(|(_, last_word)| last_word.parse::<u32>().is_ok());
+    let is_numbered =
+        label.rsplit_once(' ').is_some_and(|(_, last_word)| last_word.parse::<u32>().is_ok());
     match replica.checked_sub(hosting.replicas) {
         _ if hosting.processes() == 1 => label.to_owned(),
         None if is_numbered && hosting.replicas <= 26 => {

@@ -21,14 +21,9 @@ pub(super) fn empty_region_notices(scenario: &Scenario, shape: &Shape) -> Vec<No
     let sides = pairs.flat_map(|pair| pair.split('~').map(move |side| (pair, side)));
     let unused_sides = sides.filter(|(_, side)| !used_regions.contains(side));
     let notice = |(pair, side): (&String, &str)| {
-        let problem = format!(
-            "no node runs in the region {}, so this latency has no effect",
-            shorten(side)
-        );
-        let advice = format!(
-            "use two of the regions {}",
-            listed(used_regions.iter().copied())
-        );
+        let problem =
+            format!("no node runs in the region {}, so this latency has no effect", shorten(side));
+        let advice = format!("use two of the regions {}", listed(used_regions.iter().copied()));
         Notice::new(&path.child(pair), problem, advice)
     };
     unused_sides.map(notice).collect()
@@ -45,40 +40,21 @@ pub(super) fn unused_latency_notices(scenario: &Scenario, shape: &Shape) -> Vec<
     };
     let mut notices = Vec::new();
     for (key, setting, default, ends) in [
-        (
-            "zones",
-            &network.zones,
-            &defaults.zones,
-            "two zones of one region",
-        ),
-        (
-            "wide",
-            &network.wide,
-            &defaults.wide,
-            "two regions without an entry in `regions`",
-        ),
+        ("zones", &network.zones, &defaults.zones, "two zones of one region"),
+        ("wide", &network.wide, &defaults.wide, "two regions without an entry in `regions`"),
     ] {
         if setting != default
             && !is_used(setting)
             && !is_variable(
                 scenario,
-                &[
-                    "nodes.*.zone",
-                    "nodes.*.zones",
-                    "nodes.*.replicas",
-                    "nodes.*.replication",
-                ],
+                &["nodes.*.zone", "nodes.*.zones", "nodes.*.replicas", "nodes.*.replication"],
             )
         {
             let (path, problem) = (
                 Path::root().child("network").child(key),
                 format!("has no effect, because no link connects {ends}"),
             );
-            notices.push(Notice::new(
-                &path,
-                problem,
-                "set the nodes' `zones`, or use `latency`",
-            ));
+            notices.push(Notice::new(&path, problem, "set the nodes' `zones`, or use `latency`"));
         }
     }
     notices
@@ -89,10 +65,7 @@ pub(super) fn unused_datagram_settings(network: &Network, profiles: &[LinkProfil
     if profiles.iter().any(|profile| !profile.stream) {
         return Vec::new();
     }
-    let settings = [
-        ("duplicate", network.duplicate),
-        ("reorder", network.reorder),
-    ];
+    let settings = [("duplicate", network.duplicate), ("reorder", network.reorder)];
     let enabled_settings = settings.into_iter().filter(|(_, ratio)| ratio.0 > 0.0);
     let notice = |(name, _)| {
         let problem = "no link carries datagrams, so this setting has no effect".to_owned();
@@ -133,9 +106,8 @@ fn in_process_profile(link: &LinkProfile) -> LinkProfile {
 fn profile(scenario: &Scenario, route: &str, distance: &Distance, is_gossip: bool) -> LinkProfile {
     let (network, global) = (&scenario.network, &scenario.global);
     let link = network.links.get(route);
-    let latency = link
-        .and_then(|link| link.latency.as_ref())
-        .unwrap_or_else(|| latency(network, distance));
+    let latency =
+        link.and_then(|link| link.latency.as_ref()).unwrap_or_else(|| latency(network, distance));
     LinkProfile {
         latency: super::global::with_added_latency(latency, global).sampler(),
         loss: link.and_then(|link| link.loss).unwrap_or(network.loss).0,
@@ -143,10 +115,7 @@ fn profile(scenario: &Scenario, route: &str, distance: &Distance, is_gossip: boo
         duplicate: network.duplicate.0,
         reorder: network.reorder.0,
         reorder_by: network.reorder_by,
-        bandwidth: link
-            .and_then(|link| link.bandwidth)
-            .or(network.bandwidth)
-            .map(|bytes| bytes.0),
+        bandwidth: link.and_then(|link| link.bandwidth).or(network.bandwidth).map(|bytes| bytes.0),
         stream: link.map_or(!is_gossip, |link| link.transport == Transport::Stream),
         retransmit: network.retransmit,
     }
@@ -159,9 +128,7 @@ fn latency<'a>(network: &'a Network, distance: &Distance) -> &'a Distribution {
         Distance::Wide(from, to) => {
             let region_latency =
                 |from: &str, to: &str| network.regions.get(&format!("{from}~{to}"));
-            region_latency(from, to)
-                .or_else(|| region_latency(to, from))
-                .unwrap_or(&network.wide)
+            region_latency(from, to).or_else(|| region_latency(to, from)).unwrap_or(&network.wide)
         }
     }
 }

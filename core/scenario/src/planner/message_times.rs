@@ -21,16 +21,10 @@ pub(super) fn resolve(scenario: &Scenario, route: &str) -> MessageTimes {
 pub(super) fn check(scenario: &Scenario, route_names: &[String], issues: &mut Issues) {
     let links = scenario.network.links.iter();
     for (route, link) in links.filter(|(route, _)| route_names.contains(route)) {
-        let kind_names = || {
-            message_kinds(scenario, route)
-                .iter()
-                .map(|kind| kind.word())
-        };
+        let kind_names = || message_kinds(scenario, route).iter().map(|kind| kind.word());
         let path = Path::root().child("network").child("links").child(route);
-        for kind_name in link
-            .kinds
-            .keys()
-            .filter(|name| kind_names().all(|valid_name| valid_name != *name))
+        for kind_name in
+            link.kinds.keys().filter(|name| kind_names().all(|valid_name| valid_name != *name))
         {
             let problem = unknown("message type", kind_name, kind_names());
             issues.add(&path.child("kinds").child(kind_name), problem);
@@ -42,11 +36,5 @@ pub(super) fn check(scenario: &Scenario, route_names: &[String], issues: &mut Is
 fn message_kinds(scenario: &Scenario, route: &str) -> &'static [MessageKind] {
     let (caller, callee) = route.split_once("->").unwrap_or((route, route));
     let kind = scenario.nodes.get(callee).map(node_kinds::of);
-    kind.map_or(&[], |kind| {
-        if caller == callee {
-            kind.peer_messages()
-        } else {
-            kind.messages()
-        }
-    })
+    kind.map_or(&[], |kind| if caller == callee { kind.peer_messages() } else { kind.messages() })
 }

@@ -105,11 +105,7 @@ pub fn plan(scenario: &Scenario, catalogue: &Catalogue) -> Result<Plan, Issues> 
             .values()
             .map(|request_type| request_type.stale_cost.0)
             .collect(),
-        price: scenario
-            .nodes
-            .keys()
-            .map(|name| node_kinds::monthly_cost(scenario, name))
-            .sum(),
+        price: scenario.nodes.keys().map(|name| node_kinds::monthly_cost(scenario, name)).sum(),
         limits: RunLimits::default(),
     })
 }
@@ -129,13 +125,7 @@ fn bin_width(duration: Span) -> Span {
 
 fn tracing_settings(duration: Span, expected_events: f64) -> Tracing {
     if expected_events <= FULL_TRACE_EVENTS {
-        return Tracing {
-            share: 1.0,
-            load_gap: Span::ZERO,
-        };
+        return Tracing { share: 1.0, load_gap: Span::ZERO };
     }
-    Tracing {
-        share: FULL_TRACE_EVENTS / expected_events,
-        load_gap: Span(duration.0 / 10_000),
-    }
+    Tracing { share: FULL_TRACE_EVENTS / expected_events, load_gap: Span(duration.0 / 10_000) }
 }

@@ -36,9 +36,7 @@ pub(super) fn resolve(
             let has_probes = settings.readiness.is_some() || settings.liveness.is_some();
             if has_probes || crate::node_kinds::health::is_health_checked(scenario, name) {
                 let empty_program = Program::of(Vec::new());
-                settings
-                    .handlers
-                    .add_type(RequestKind::HEALTH_CHECK, empty_program);
+                settings.handlers.add_type(RequestKind::HEALTH_CHECK, empty_program);
             }
             if global::error_rate_applies(node) {
                 settings.error_rate = scenario.global.errors.0;
@@ -58,10 +56,7 @@ pub(super) fn ignored_zone_notice(node: &Node, path: &Path) -> Option<Notice> {
 }
 
 fn forged_types(scenario: &Scenario) -> Vec<RequestKind> {
-    let types = scenario
-        .requests
-        .values()
-        .zip((1..=u8::MAX).map(RequestKind));
+    let types = scenario.requests.values().zip((1..=u8::MAX).map(RequestKind));
     let forged_requests = types.filter(|(request, _)| request.forged);
     forged_requests.map(|(_, kind)| kind).collect()
 }

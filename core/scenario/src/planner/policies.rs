@@ -30,11 +30,8 @@ pub(super) fn resolve(
     let has_consumer_groups = caller_has_groups(scenario, name);
     let has_leader = (traits.is_store || traits.is_led) && instances > 1;
     let limits_instances = call.keys.bulkhead.is_per_instance();
-    let has_shared_pool = !limits_instances
-        && call
-            .connections
-            .as_ref()
-            .is_some_and(|pool| !pool.per_instance);
+    let has_shared_pool =
+        !limits_instances && call.connections.as_ref().is_some_and(|pool| !pool.per_instance);
     policies::connections::add_implied_settings(
         &mut call.call,
         has_leader || has_consumer_groups || limits_instances,
@@ -58,10 +55,7 @@ pub(super) fn resolve(
         hosts: hosts::selection_rules(&call),
         cancels: call.cancel || call.hedge.as_ref().is_some_and(|hedge| hedge.tied),
         has_pool: call.connections.is_some(),
-        pools_per_instance: call
-            .connections
-            .as_ref()
-            .is_some_and(|pool| pool.per_instance),
+        pools_per_instance: call.connections.as_ref().is_some_and(|pool| pool.per_instance),
         dns_ttl: call.dns.as_ref().map(|dns| dns.ttl),
         connect_timeout: call.keys.connections.connect_timeout.or(connect_timeout),
         binds: call.connections.is_some() || has_consumer_groups || limits_instances,
@@ -154,11 +148,7 @@ fn check_transport(scenario: &Scenario, name: &str, call: &Call, path: &Path, is
     let link = scenario.network.links.get(name);
     let is_datagram = link.is_some_and(|link| link.transport == Transport::Datagram);
     for (key, is_set, feature) in [
-        (
-            "connections",
-            call.connections.is_some(),
-            "a connection pool",
-        ),
+        ("connections", call.connections.is_some(), "a connection pool"),
         ("reconnect", call.reconnect.is_some(), "reconnection"),
     ] {
         if is_set && is_datagram {
@@ -263,11 +253,9 @@ fn backoff_settings(retry: &scenario::Retry) -> Backoff {
     Backoff {
         growth: match retry.backoff {
             scenario::Growth::None => Growth::None,
-            scenario::Growth::Exponential => Growth::Exponential {
-                base: retry.base,
-                cap: retry.cap,
-                factor: retry.factor,
-            },
+            scenario::Growth::Exponential => {
+                Growth::Exponential { base: retry.base, cap: retry.cap, factor: retry.factor }
+            }
         },
         jitter: match retry.jitter {
             scenario::Jitter::None => Jitter::None,

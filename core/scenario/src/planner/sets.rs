@@ -141,10 +141,7 @@ pub(super) fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
     let param = scenario.find(&path.split('.').collect::<Vec<_>>());
     let section = path.split('.').next().unwrap_or_default();
     match param {
-        None => Err(issue_at(
-            path,
-            &crate::scenario::unknown_path_error(scenario, path),
-        )),
+        None => Err(issue_at(path, &crate::scenario::unknown_path_error(scenario, path))),
         Some(param)
             if !param.live
                 || !["nodes", "calls", "network", "workload", "global"].contains(&section) =>
@@ -157,8 +154,5 @@ pub(super) fn check_path(scenario: &Scenario, path: &str) -> Result<(), Issue> {
 }
 
 fn issue_at(path: &str, problem: &str) -> Issue {
-    Issue {
-        path: shorten(path),
-        problem: problem.to_owned(),
-    }
+    Issue { path: shorten(path), problem: problem.to_owned() }
 }

@@ -33,10 +33,7 @@ pub(super) fn resolve(
     let (mut options, mut issues) = (PlanOptions::default(), Issues::default());
     let mut leader_reads = Vec::new();
     for (node, name) in (0..).zip(scenario.nodes.keys()) {
-        let (keys, path) = (
-            NodeKeys::of(scenario, name),
-            Path::root().child("nodes").child(name),
-        );
+        let (keys, path) = (NodeKeys::of(scenario, name), Path::root().child("nodes").child(name));
         options.lifecycles.push(node_kinds::resolve_lifecycle(
             scenario,
             shape,
@@ -44,21 +41,13 @@ pub(super) fn resolve(
             &keys,
             &mut issues,
         ));
-        stores::check_followers(
-            &keys,
-            &settings.nodes[usize::from(node)],
-            &path,
-            &mut issues,
-        );
+        stores::check_followers(&keys, &settings.nodes[usize::from(node)], &path, &mut issues);
         let replicas = shape.topology.nodes[usize::from(node)].members();
         stores::check_first_leader(&keys, replicas, &path, &mut issues);
         leader_reads.push(keys.followers.leader_reads);
     }
     for (route, plan) in shape.topology.routes.iter().zip(&shape.routes) {
-        let (name, call) = (
-            &route.name,
-            balancing::effective_call(scenario, &route.name),
-        );
+        let (name, call) = (&route.name, balancing::effective_call(scenario, &route.name));
         policies::check_extension_keys(scenario, name, &call, &mut issues);
         let route_options = RouteOptions {
             waits_for_deadline: call.keys.retry.wait_for_deadline,
@@ -69,15 +58,12 @@ pub(super) fn resolve(
         let mut route = policies::resolve(scenario, shape, name, call);
         route.binds |= route_options.reads_from_followers;
         settings.routes.push(route);
-        settings
-            .message_times
-            .push(message_times::resolve(scenario, name));
+        settings.message_times.push(message_times::resolve(scenario, name));
         options.routes.push(route_options);
     }
     let faults = 0..scenario.faults.len() as u32;
-    options.serial_rollouts = faults
-        .filter(|fault| deployments::is_serial(scenario, *fault as usize))
-        .collect();
+    options.serial_rollouts =
+        faults.filter(|fault| deployments::is_serial(scenario, *fault as usize)).collect();
     options.store(&mut settings);
     issues.or(settings)
 }

@@ -45,10 +45,8 @@ pub(crate) fn notices(document: &Document, scenario: &Scenario, plan: &Plan) -> 
 
 /// Warns about a `set` fault that would split a shared pool by instance, or merge per-instance pools.
 fn layout_change_notice(plan: &Plan, route: usize) -> Option<Notice> {
-    let mut layouts = plan
-        .settings
-        .iter()
-        .map(|settings| settings.routes[route].pools_per_instance);
+    let mut layouts =
+        plan.settings.iter().map(|settings| settings.routes[route].pools_per_instance);
     let initial_layout = layouts.next()?;
     layouts.any(|layout| layout != initial_layout).then(|| {
         let name = &plan.shape.topology.routes[route].name;
@@ -71,10 +69,7 @@ fn split_reason(
     } else if let Some(policy) = limits.or(policy) {
         (policy, ", or remove that policy")
     } else if settings.has_primary {
-        (
-            "redirects to the leader",
-            ", or use `dns` for one pool behind the leader's name",
-        )
+        ("redirects to the leader", ", or use `dns` for one pool behind the leader's name")
     } else {
         ("requests that must reach a particular replica", "")
     }

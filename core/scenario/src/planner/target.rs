@@ -85,10 +85,7 @@ fn find_leader(shape: &Shape, store_spec: &str) -> Lookup {
         traits.is_store || traits.is_led
     };
     match (shape.node(name).filter(has_leader), followers) {
-        (Some(store), Some(followers)) => Lookup::Leader {
-            store,
-            beside: followers,
-        },
+        (Some(store), Some(followers)) => Lookup::Leader { store, beside: followers },
         (Some(_) | None, _) => Lookup::Unknown,
     }
 }
@@ -129,11 +126,7 @@ fn find_in_area(shape: &Shape, area: &str) -> Lookup {
 pub(super) fn monitors_in(shape: &Shape, targets: &[impl AsRef<str>]) -> Vec<u32> {
     let topology = &shape.topology;
     let zone = |process: u32| topology.processes[process as usize].zone.as_str();
-    let is_covered = |zone: &&&str| {
-        targets
-            .iter()
-            .any(|target| covers_zone(target.as_ref(), zone))
-    };
+    let is_covered = |zone: &&&str| targets.iter().any(|target| covers_zone(target.as_ref(), zone));
     let has_majority = |monitor: &u32| {
         let node = &topology.nodes[shape.processes[*monitor as usize].node as usize];
         let zones: SortedSet<_> = node.member_processes().map(zone).collect();
@@ -155,9 +148,8 @@ pub(super) fn unknown_target_error(shape: &Shape, target: &str) -> String {
     let names = nodes.iter().map(|node| node.name.as_str());
     let candidates = ["zone:", "region:", "leader:"]
         .map(|prefix| format!("{prefix}{}", target.rsplit(':').next().unwrap_or_default()));
-    let suggestion = candidates
-        .iter()
-        .find(|candidate| !matches!(find(shape, candidate), Lookup::Unknown));
+    let suggestion =
+        candidates.iter().find(|candidate| !matches!(find(shape, candidate), Lookup::Unknown));
     // Do not suggest a whole node in place of an instance, zone or region.
     let fix = match suggestion {
         Some(candidate) => Some(format!("; did you mean `{}`?", shorten(candidate))),

@@ -23,11 +23,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
             notices.push(Notice::new(&path, problem, "remove it"));
         }
         let path = Path::root().child("calls").child(route).child("eject");
-        notices.extend(
-            call.eject
-                .as_ref()
-                .and_then(|eject| ejection_notice(eject, &path)),
-        );
+        notices.extend(call.eject.as_ref().and_then(|eject| ejection_notice(eject, &path)));
         if call.limit.is_some() && CallKeys::of(scenario, route).limit.per_user {
             notices.extend(user_limit_notice(scenario, &format!("calls.{route}.limit")));
         }
@@ -49,25 +45,13 @@ fn user_limit_notice(scenario: &Scenario, policy_path: &str) -> Option<Notice> {
 fn ejection_notice(eject: &Eject, path: &Path) -> Option<Notice> {
     let (key, problem, fix) = if eject.on.is_empty() {
         let problem = "`on` lists no failure type, so no instance is ever ejected";
-        (
-            "on",
-            problem,
-            "list a failure, or remove `outlier_detection`",
-        )
+        ("on", problem, "list a failure, or remove `outlier_detection`")
     } else if eject.most.0 <= 0.0 && !eject.always_one {
         let problem = "the maximum ejection percentage is 0% and `always_one` is off, so no instance is ever ejected";
-        (
-            "most",
-            problem,
-            "raise `max`, or remove `outlier_detection`",
-        )
+        ("most", problem, "raise `max`, or remove `outlier_detection`")
     } else if eject.longest < eject.lasts {
         let problem = "the maximum ejection time (`max_duration`) is below the base ejection time (`duration`), so it cuts every ejection short";
-        (
-            "lasts",
-            problem,
-            "raise `max_duration`, or lower `duration`",
-        )
+        ("lasts", problem, "raise `max_duration`, or lower `duration`")
     } else {
         return None;
     };
@@ -88,21 +72,9 @@ fn ineffective_policies(
     let is_service = matches!(callee.kind, Kind::Service(_));
     let single_instance_reason = "has a single instance";
     let policies = [
-        (
-            "balance",
-            is_single && call.balance != Balance::RoundRobin,
-            single_instance_reason,
-        ),
-        (
-            "weights",
-            is_single && !call.weights.is_empty(),
-            single_instance_reason,
-        ),
-        (
-            "balance_factor",
-            is_single && call.balance_factor.is_some(),
-            single_instance_reason,
-        ),
+        ("balance", is_single && call.balance != Balance::RoundRobin, single_instance_reason),
+        ("weights", is_single && !call.weights.is_empty(), single_instance_reason),
+        ("balance_factor", is_single && call.balance_factor.is_some(), single_instance_reason),
         (
             "eject",
             is_single && call.eject.as_ref().is_some_and(|eject| eject.most.0 < 1.0),
@@ -119,19 +91,14 @@ fn ineffective_policies(
             "is a registry, whose callers keep their last list of instances anyway",
         ),
     ];
-    policies
-        .into_iter()
-        .filter_map(|(key, applies, reason)| applies.then_some((key, reason)))
+    policies.into_iter().filter_map(|(key, applies, reason)| applies.then_some((key, reason)))
 }
 
 /// True if one of the node's replicas leads the others.
 pub(super) fn elects_primary(node: &Node) -> bool {
     let traits = node_kinds::of(node).traits();
     let is_leaderless = |mode: &Replication| {
-        matches!(
-            mode,
-            Replication::Quorum(_) | Replication::MultiLeader(_) | Replication::Paxos(_)
-        )
+        matches!(mode, Replication::Quorum(_) | Replication::MultiLeader(_) | Replication::Paxos(_))
     };
     match &node.kind {
         Kind::Store(store) => !is_leaderless(&store.replication),

@@ -24,11 +24,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     }
     let endpoints = endpoints::names(scenario);
     for name in scenario.requests.keys() {
-        if !scenario
-            .workload
-            .values()
-            .any(|workload| workload.mix().requests.contains(name))
-        {
+        if !scenario.workload.values().any(|workload| workload.mix().requests.contains(name)) {
             let problem =
                 "no client sends this request type, because no workload lists it in `mix.requests`";
             let path = Path::root().child("requests").child(name);
@@ -52,8 +48,7 @@ pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
     let is_step_value = |path: &String| path.split('.').count() > 5;
     let changes_routes = || {
         let mut lab = scenario.clone();
-        lab.controls
-            .retain(|control| !control.path.as_ref().is_some_and(is_step_value));
+        lab.controls.retain(|control| !control.path.as_ref().is_some_and(is_step_value));
         is_variable(&lab, &routing_paths)
     };
     if !walk.notices.is_empty() && changes_routes() {
@@ -97,11 +92,7 @@ impl<'a> TrafficWalk<'a> {
     fn follow_request(&mut self, target: &'a str, kind: &'a str, operation: &'a str) {
         let mut to_visit = vec![[target, "", kind, operation]];
         while let Some(arrival @ [name, endpoint, _, operation]) = to_visit.pop() {
-            let Some(node) = self
-                .scenario
-                .nodes
-                .get(name)
-                .filter(|_| self.visited.insert(arrival))
+            let Some(node) = self.scenario.nodes.get(name).filter(|_| self.visited.insert(arrival))
             else {
                 continue;
             };
@@ -112,18 +103,16 @@ impl<'a> TrafficWalk<'a> {
                 // Nodes that do not simply forward, such as orchestrators, choose the operation themselves.
                 let operation = if traits.forwards { operation } else { "" };
                 let callees = node.callees(node_kinds::validation_site(self.scenario, name));
-                let callee_nodes = callees
-                    .iter()
-                    .filter_map(|callee| self.scenario.nodes.get_key_value(callee));
+                let callee_nodes =
+                    callees.iter().filter_map(|callee| self.scenario.nodes.get_key_value(callee));
                 let callee_nodes = callee_nodes.filter(|_| node.topics().is_empty());
                 to_visit.extend(
                     callee_nodes.map(|(callee, _)| [callee.as_str(), endpoint, kind, operation]),
                 );
                 continue;
             };
-            let chosen_handler = [endpoint, kind, operation, "any"]
-                .into_iter()
-                .find_map(|name| handlers.get(name));
+            let chosen_handler =
+                [endpoint, kind, operation, "any"].into_iter().find_map(|name| handlers.get(name));
             if chosen_handler.is_none() && !operation.is_empty() && !handlers.is_empty() {
                 let subject = if kind.is_empty() { operation } else { kind };
                 self.report_unhandled(name, &format!("{} requests", shorten(subject)), subject);
@@ -133,11 +122,8 @@ impl<'a> TrafficWalk<'a> {
                     || chosen_handler.is_some_and(|chosen| std::ptr::eq(*handler, chosen))
             });
             for step in possible_handlers.flatten().flat_map(Step::with_descendants) {
-                let endpoint = if let Step::Endpoint(call) = step {
-                    call.endpoint.as_str()
-                } else {
-                    ""
-                };
+                let endpoint =
+                    if let Step::Endpoint(call) = step { call.endpoint.as_str() } else { "" };
                 to_visit.extend(
                     step.own_callees()
                         .iter()
@@ -153,10 +139,8 @@ impl<'a> TrafficWalk<'a> {
         for broker in scenario.nodes.values().map(node_kinds::of) {
             for topic in broker.topics() {
                 for name in broker.subscribers(topic) {
-                    let handlers = scenario
-                        .nodes
-                        .get(name)
-                        .and_then(|node| node_kinds::of(node).handlers());
+                    let handlers =
+                        scenario.nodes.get(name).and_then(|node| node_kinds::of(node).handlers());
                     let lacks_handler = |handlers: &std::collections::BTreeMap<_, _>| {
                         !handlers.is_empty()
                             && ![topic, "write", "any"]
@@ -187,25 +171,17 @@ impl<'a> TrafficWalk<'a> {
     /// Reports the handlers of a request type that does not reach their service.
     fn report_idle_handlers(&mut self, kind: &'a str) {
         for (name, node) in &self.scenario.nodes {
-            let has_handler = node_kinds::of(node)
-                .handlers()
-                .is_some_and(|handlers| handlers.contains_key(kind));
+            let has_handler =
+                node_kinds::of(node).handlers().is_some_and(|handlers| handlers.contains_key(kind));
             if has_handler
                 && !self.reached_nodes.contains(&[name.as_str(), kind])
-                && !node_kinds::validation_site(self.scenario, name)
-                    .topics()
-                    .contains(&kind)
+                && !node_kinds::validation_site(self.scenario, name).topics().contains(&kind)
             {
-                let path = Path::root()
-                    .child("nodes")
-                    .child(name)
-                    .child("handlers")
-                    .child(kind);
+                let path = Path::root().child("nodes").child(name).child("handlers").child(kind);
                 let problem =
                     "no request of this type reaches the service, so the handler never runs";
                 let advice = "call the service for this request type; the handler of an event is named after its topic";
-                self.notices
-                    .push(Notice::new(&path, problem.to_owned(), advice));
+                self.notices.push(Notice::new(&path, problem.to_owned(), advice));
             }
         }
     }
@@ -216,10 +192,7 @@ pub(crate) fn overridden_key_notices(document: &Document, scenario: &Scenario) -
     let mut notices = Vec::new();
     for (client, workload) in &scenario.workload {
         let (mix, default_mix): (_, Mix) = (workload.mix(), defaults());
-        for (key, is_set) in [
-            ("keys", mix.keys != default_mix.keys),
-            ("skew", mix.skew > 0.0),
-        ] {
+        for (key, is_set) in [("keys", mix.keys != default_mix.keys), ("skew", mix.skew > 0.0)] {
             let mut is_used = false;
             for name in mix.requests.iter().filter(|_| is_set) {
                 let request_type = &scenario.requests[name];
@@ -242,11 +215,7 @@ pub(crate) fn overridden_key_notices(document: &Document, scenario: &Scenario) -
                 }
             }
             if is_set && !is_used && !mix.requests.is_empty() {
-                let path = Path::root()
-                    .child("workload")
-                    .child(client)
-                    .child("mix")
-                    .child(key);
+                let path = Path::root().child("workload").child(client).child("mix").child(key);
                 let problem =
                     format!("has no effect, because every request type sets its own `{key}`");
                 notices.push(Notice::new(&path, problem, "remove it"));

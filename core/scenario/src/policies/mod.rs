@@ -22,20 +22,13 @@ use crate::scenario::extension::WholeCall;
 pub(crate) use connections::per_instance_policy;
 
 /// The observers (metric, check and chart definitions) for admission control policies, such as circuit breakers.
-pub const OBSERVERS: &[Observer] = &[
-    breaker::observer::BREAKERS,
-    connections::observer::CONNECTIONS,
-];
+pub const OBSERVERS: &[Observer] =
+    &[breaker::observer::BREAKERS, connections::observer::CONNECTIONS];
 
 /// A call's admission controls, in order: limiter, bulkhead, circuit breaker, connection pool. The pool is last, so that the
 /// breaker counts a failure to get a connection.
 pub fn gates(call: &Call) -> Gates {
-    [
-        limiter::gate(call),
-        bulkhead::gate(call),
-        breaker::gate(call),
-        connections::gate(call),
-    ]
+    [limiter::gate(call), bulkhead::gate(call), breaker::gate(call), connections::gate(call)]
 }
 
 /// Like [`gates`], with the limits per user and per instance.
@@ -62,14 +55,10 @@ pub fn check(call: &Call, path: &Path, issues: &mut Issues) {
 
 /// True if every attempt of a call opens a new connection.
 pub(crate) fn connects_per_attempt(route: &RouteSettings) -> bool {
-    route
-        .gate_as::<connections::Settings>()
-        .is_some_and(|pool| !pool.reuse)
+    route.gate_as::<connections::Settings>().is_some_and(|pool| !pool.reuse)
 }
 
 /// True if a call has one pool for the DNS name of its callee's primary.
 pub(crate) fn follows_dns(route: &RouteSettings) -> bool {
-    route
-        .gate_as::<connections::Settings>()
-        .is_some_and(|pool| pool.follows_dns)
+    route.gate_as::<connections::Settings>().is_some_and(|pool| pool.follows_dns)
 }

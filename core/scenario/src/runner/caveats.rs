@@ -16,11 +16,8 @@ pub fn notice_text(notice: &Notice) -> String {
 
 /// The caveats that every seed of a plan has, apart from its assumptions.
 pub fn plan_caveats(plan: &Plan) -> Vec<Caveat> {
-    let mut caveats: Vec<_> = plan
-        .notices
-        .iter()
-        .map(|notice| CaveatCode::Setting.with(notice_text(notice)))
-        .collect();
+    let mut caveats: Vec<_> =
+        plan.notices.iter().map(|notice| CaveatCode::Setting.with(notice_text(notice))).collect();
     caveats.extend(
         plan.goals
             .iter()
@@ -34,44 +31,21 @@ pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
     let texts = |notices: &[Notice]| notices.iter().map(notice_text).collect();
     let (assumptions, targets) = (Assumptions::of(plan), recording.resolved_targets.iter());
     let sources = [
-        (
-            CaveatCode::Truncated,
-            Vec::from_iter(truncation_warning(plan, recording)),
-        ),
+        (CaveatCode::Truncated, Vec::from_iter(truncation_warning(plan, recording))),
         (
             CaveatCode::Assumption,
-            assumptions
-                .fit
-                .iter()
-                .chain(&assumptions.capacity)
-                .cloned()
-                .collect(),
+            assumptions.fit.iter().chain(&assumptions.capacity).cloned().collect(),
         ),
-        (
-            CaveatCode::Sampled,
-            Vec::from_iter(sampling_warning(recording)),
-        ),
+        (CaveatCode::Sampled, Vec::from_iter(sampling_warning(recording))),
         (CaveatCode::Setting, texts(&plan.notices)),
-        (
-            CaveatCode::NotExercised,
-            texts(&evaluation::missed_faults(plan, recording)),
-        ),
+        (CaveatCode::NotExercised, texts(&evaluation::missed_faults(plan, recording))),
         (
             CaveatCode::Setting,
             texts(evaluation::postponed_replica_notice(plan, recording).as_slice()),
         ),
-        (
-            CaveatCode::NotExercised,
-            targets.flat_map(|target| target.notices(plan)).collect(),
-        ),
-        (
-            CaveatCode::HiddenCause,
-            hidden_causes::notices(plan, recording),
-        ),
-        (
-            CaveatCode::ModelLimit,
-            model_limits::notices(plan, recording),
-        ),
+        (CaveatCode::NotExercised, targets.flat_map(|target| target.notices(plan)).collect()),
+        (CaveatCode::HiddenCause, hidden_causes::notices(plan, recording)),
+        (CaveatCode::ModelLimit, model_limits::notices(plan, recording)),
     ];
     let mut caveats = Vec::new();
     for (code, texts) in sources {
@@ -84,10 +58,9 @@ pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
 pub(super) fn truncation_warning(plan: &Plan, recording: &Recording) -> Option<String> {
     let why = match recording.truncated? {
         Budget::Events => format!("it reached the limit of {} events", recording.events),
-        Budget::Memory => format!(
-            "it reached the limit of {} MB of memory",
-            plan.limits.memory.0 as f64 / 1e6
-        ),
+        Budget::Memory => {
+            format!("it reached the limit of {} MB of memory", plan.limits.memory.0 as f64 / 1e6)
+        }
         Budget::Time => "simulating the rest would take too long".to_owned(),
     };
     Some(format!(

@@ -49,10 +49,7 @@ fn saturated_link(plan: &Plan, recording: &Recording, route: usize) -> Option<St
 }
 
 fn unretried_conflicts(plan: &Plan, recording: &Recording, route: usize) -> Option<String> {
-    let (call, outcomes) = (
-        &plan.settings[0].routes[route],
-        &recording.routes[route].outcomes,
-    );
+    let (call, outcomes) = (&plan.settings[0].routes[route], &recording.routes[route].outcomes);
     let conflicts = outcomes[Outcome::Conflict as usize];
     let is_common = conflicts as f64 > MIN_CONFLICT_RATIO * outcomes.iter().sum::<u64>() as f64;
     (is_common && call.retry.attempts > 1 && !call.retried.contain(Outcome::Conflict)).then(|| {

@@ -28,21 +28,13 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
     let verdicts = evaluation::check(facts);
     let (mut objectives, mut caveats) = (Vec::new(), caveats::run_caveats(plan, recording));
     for (want, goal) in &plan.goals {
-        let (result, caveat) = qualify_result(
-            facts,
-            goal,
-            &metrics,
-            objective(want, goal, &metrics, &verdicts),
-        );
+        let (result, caveat) =
+            qualify_result(facts, goal, &metrics, objective(want, goal, &metrics, &verdicts));
         objectives.push(result);
         caveats.extend(caveat);
     }
     let charts = evaluation::charts(facts);
-    caveats.extend(evaluation::warnings::run_warnings(
-        facts,
-        &charts,
-        &objectives,
-    ));
+    caveats.extend(evaluation::warnings::run_warnings(facts, &charts, &objectives));
     let summary = Summary {
         engine: ENGINE.to_owned(),
         topology: plan.shape.topology.clone(),
@@ -70,21 +62,14 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.
 fn rollout_ends(plan: &Plan, recording: &Recording) -> SortedMap<u32, Instant> {
     let (mut running, mut ends) = (SortedMap::new(), SortedMap::new());
-    if plan
-        .deployments
-        .iter()
-        .all(|deployment| deployment.releases.is_empty())
-    {
+    if plan.deployments.iter().all(|deployment| deployment.releases.is_empty()) {
         return ends;
     }
     for observation in &recording.observations {
         let ended_fault = match observation.what {
             Observed::Deployment(DeploymentChange::Released { version }) => {
                 let node = plan.shape.processes[observation.process as usize].node;
-                let deployment = plan
-                    .deployments
-                    .iter()
-                    .find(|deployment| deployment.node == node);
+                let deployment = plan.deployments.iter().find(|deployment| deployment.node == node);
                 let release =
                     deployment.map(|deployment| &deployment.releases[version as usize - 1]);
                 release.and_then(|release| running.insert(observation.process, release.fault))
@@ -108,10 +93,7 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
             resolved_targets.find(|resolved_targets| resolved_targets.fault as usize == index);
         let is_active = recording.does_something(plan, index as u32);
         let from = fault.from.as_secs().min(end);
-        let rolled_out = rollout_end_times
-            .get(&(index as u32))
-            .copied()
-            .unwrap_or(Instant::NEVER);
+        let rolled_out = rollout_end_times.get(&(index as u32)).copied().unwrap_or(Instant::NEVER);
         FaultSpan {
             origin: fault.origin,
             label: resolved_targets.map_or_else(
@@ -121,12 +103,7 @@ fn fault_spans(plan: &Plan, recording: &Recording) -> Vec<FaultSpan> {
             from,
             // A fault that changes nothing is active for no time at all.
             to: if is_active {
-                fault
-                    .to
-                    .min(fault.replaced)
-                    .min(rolled_out)
-                    .as_secs()
-                    .min(end)
+                fault.to.min(fault.replaced).min(rolled_out).as_secs().min(end)
             } else {
                 from
             },
@@ -143,13 +120,7 @@ pub fn objective_of(
     metrics: &[Metric],
     verdicts: &[Verdict],
 ) -> ObjectiveResult {
-    qualify_result(
-        facts,
-        goal,
-        metrics,
-        objective(want, goal, metrics, verdicts),
-    )
-    .0
+    qualify_result(facts, goal, metrics, objective(want, goal, metrics, verdicts)).0
 }
 
 /// Adjusts a result for the run's evidence and assumptions, and returns any caveat that makes a pass inconclusive.
@@ -205,10 +176,7 @@ fn require_evidence(
             }
             // This metric's note gives the reason, which is not unfinished work.
             InFlightEffect::Irrelevant if id == "visible_after" => {
-                return ObjectiveResult {
-                    holds: Holds::Undecided,
-                    ..result
-                };
+                return ObjectiveResult { holds: Holds::Undecided, ..result };
             }
             InFlightEffect::Irrelevant if id == "writes_lost" => format!(
                 "Some writes exist only on replicas that are down or unreachable at the end of the run. Apart from those: {says}"
@@ -218,11 +186,7 @@ fn require_evidence(
             ),
         }
     };
-    ObjectiveResult {
-        holds: Holds::Undecided,
-        says: message,
-        ..result
-    }
+    ObjectiveResult { holds: Holds::Undecided, says: message, ..result }
 }
 
 /// True if an upper bound on a duration or a count would fail if unfinished work never ended.
@@ -246,16 +210,9 @@ pub fn objective(
     let (holds, says) = match goal {
         Goal::Verdict(id) => match verdicts.iter().find(|verdict| verdict.id == *id) {
             Some(verdict) => (verdict.holds, verdict.says.clone()),
-            None => (
-                Holds::Undecided,
-                "This check does not apply to this scenario.".to_owned(),
-            ),
+            None => (Holds::Undecided, "This check does not apply to this scenario.".to_owned()),
         },
-        Goal::Metric {
-            id,
-            comparison,
-            bound,
-        } => {
+        Goal::Metric { id, comparison, bound } => {
             let metric = metrics.iter().find(|metric| metric.id == *id);
             match metric.and_then(|metric| Some((metric, metric.value?))) {
                 Some((metric, value)) => {
@@ -264,18 +221,11 @@ pub fn objective(
                     let message = value_says + &note.unwrap_or_default();
                     (comparison.holds(value, *bound), message)
                 }
-                None => (
-                    Holds::Undecided,
-                    "This metric has no value in this run.".to_owned(),
-                ),
+                None => (Holds::Undecided, "This metric has no value in this run.".to_owned()),
             }
         }
     };
-    ObjectiveResult {
-        want: want.to_owned(),
-        holds,
-        says,
-    }
+    ObjectiveResult { want: want.to_owned(), holds, says }
 }
 
 /// True if `run` met the SLO `plan.goals[index]`, which is inconclusive only because of [`Assumptions::capacity`].

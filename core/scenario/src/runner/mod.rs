@@ -35,9 +35,7 @@ pub struct Run {
 /// The ids of all metrics and verdicts (built-in checks) that an SLO may refer to.
 pub fn catalogue() -> Catalogue {
     Catalogue {
-        metrics: evaluation::metrics()
-            .map(|metric| (metric.id, metric.unit))
-            .collect(),
+        metrics: evaluation::metrics().map(|metric| (metric.id, metric.unit)).collect(),
         of_types: evaluation::requests::measured_of_types()
             .iter()
             .map(|metric| metric.id)
@@ -56,14 +54,9 @@ pub fn plan(document: &Document) -> Result<Plan, Issues> {
     plan.limits = document.limits();
     let split_pools = crate::planner::split_pools::notices(document, &scenario, &plan);
     plan.notices.extend(split_pools);
+    plan.notices.extend(crate::scenario::needs::no_effect_notices(document, &scenario));
     plan.notices
-        .extend(crate::scenario::needs::no_effect_notices(
-            document, &scenario,
-        ));
-    plan.notices
-        .extend(crate::planner::unused_traffic::overridden_key_notices(
-            document, &scenario,
-        ));
+        .extend(crate::planner::unused_traffic::overridden_key_notices(document, &scenario));
     crate::assumptions::attach_to_plan(document, &scenario, &mut plan);
     Ok(plan)
 }
@@ -84,11 +77,7 @@ pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Resul
     let plan = Arc::new(plan(document)?);
     let recording = simulation(&plan, seed, sample).run();
     let summary = judge(&plan, &recording);
-    Ok(Run {
-        plan,
-        recording: Arc::new(recording),
-        summary,
-    })
+    Ok(Run { plan, recording: Arc::new(recording), summary })
 }
 
 /// Creates a simulation of `plan`. With `sample` set to `Some(n)`, it records one in `n` requests and has no event limit.

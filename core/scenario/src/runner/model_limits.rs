@@ -192,13 +192,7 @@ const NODE_LIMITS: [NodeLimit; 25] = [
     (
         |plan, recording, node| {
             let is_kill = |observed: &Observed| {
-                matches!(
-                    observed,
-                    Observed::Health {
-                        change: HealthChange::Killed,
-                        ..
-                    }
-                )
+                matches!(observed, Observed::Health { change: HealthChange::Killed, .. })
             };
             plan.settings[0].nodes[node].liveness.is_some()
                 && has_observed(plan, recording, node, is_kill)
@@ -215,10 +209,8 @@ const NODE_LIMITS: [NodeLimit; 25] = [
     ),
     (
         |plan, recording, node| {
-            let is_long = recording
-                .windows
-                .get(node)
-                .is_some_and(|window| window.queue_max >= LONG_QUEUE);
+            let is_long =
+                recording.windows.get(node).is_some_and(|window| window.queue_max >= LONG_QUEUE);
             is_long && plan.settings[0].nodes[node].max_requests.is_none()
         },
         "10,000 or more requests are queued, and their memory is not modelled, so a real process might run out of memory",
@@ -261,9 +253,7 @@ const NODE_LIMITS: [NodeLimit; 25] = [
 pub(super) fn notices(plan: &Plan, recording: &Recording) -> Vec<String> {
     let topology = &plan.shape.topology;
     let routes = 0..topology.routes.len();
-    let calls: Vec<_> = routes
-        .filter_map(|route| UsedCall::new(plan, recording, route))
-        .collect();
+    let calls: Vec<_> = routes.filter_map(|route| UsedCall::new(plan, recording, route)).collect();
     let mut notices = Vec::new();
     let mut add = |name: &str, text: &str| notices.push(format!("Model limit at {name}: {text}."));
     for (applies, text) in CALL_LIMITS {
@@ -296,10 +286,7 @@ struct UsedCall<'a> {
 
 impl<'a> UsedCall<'a> {
     fn new(plan: &'a Plan, recording: &'a Recording, index: usize) -> Option<Self> {
-        recording
-            .routes
-            .get(index)
-            .filter(|series| series.was_used())?;
+        recording.routes.get(index).filter(|series| series.was_used())?;
         let (shape, route) = (&plan.shape, &plan.shape.routes[index]);
         let end = shape
             .routes
@@ -313,17 +300,13 @@ impl<'a> UsedCall<'a> {
             }
         }
         let any_link = |test: fn(&LinkProfile) -> bool| {
-            plan.settings.iter().any(|settings| {
-                profiles
-                    .iter()
-                    .any(|profile| test(&settings.profiles[*profile]))
-            })
+            plan.settings
+                .iter()
+                .any(|settings| profiles.iter().any(|profile| test(&settings.profiles[*profile])))
         };
         let (mut is_lossy, mut is_silenced) = (any_link(|link| link.loss > 0.0), false);
-        for fault in plan
-            .faults
-            .iter()
-            .filter(|fault| fault.from < recording.end && fault.does_something())
+        for fault in
+            plan.faults.iter().filter(|fault| fault.from < recording.end && fault.does_something())
         {
             // The target of a fault such as `leader:db` is not in the plan.
             let affects_call = || {
@@ -374,19 +357,14 @@ impl<'a> UsedCall<'a> {
         self.plan.faults.iter().filter(move |fault| {
             fault.effect.is_some_and(is_selected)
                 && fault.from < self.recording.end
-                && fault
-                    .processes
-                    .iter()
-                    .any(|process| callee_processes.contains(process))
+                && fault.processes.iter().any(|process| callee_processes.contains(process))
         })
     }
 
     /// True if the call has a circuit breaker and any of these outcomes, outside a lab.
     fn breaker_ignores(&self, outcomes: &[Outcome]) -> bool {
         let outcome_counts = &self.recording.routes[self.route].outcomes;
-        outcomes
-            .iter()
-            .any(|outcome| outcome_counts[*outcome as usize] > 0)
+        outcomes.iter().any(|outcome| outcome_counts[*outcome as usize] > 0)
             && self.plan.has_breaker(self.route)
             && !PlanOptions::of(&self.plan.settings[0]).is_lab
     }
@@ -402,9 +380,7 @@ impl<'a> UsedCall<'a> {
     /// True if attempts timed out, and the timeout allows one round trip but not the three of a new TLS 1.3 connection.
     fn cannot_reconnect_in_time(&self) -> bool {
         let too_short = self.round_trip..3.0 * self.round_trip;
-        self.settings
-            .timeout
-            .is_some_and(|timeout| too_short.contains(&timeout.as_secs()))
+        self.settings.timeout.is_some_and(|timeout| too_short.contains(&timeout.as_secs()))
             && self.recording.routes[self.route].outcomes[Outcome::Timeout as usize] > 0
     }
 
@@ -430,34 +406,22 @@ impl<'a> UsedCall<'a> {
     }
 
     fn is_multiplexed(&self) -> bool {
-        self.settings
-            .gates
-            .iter()
-            .flatten()
-            .any(|gate| gate.multiplexes())
+        self.settings.gates.iter().flatten().any(|gate| gate.multiplexes())
     }
 }
 
 fn shortest_round_trip(plan: &Plan, profiles: &[usize]) -> f64 {
-    let links = profiles
-        .iter()
-        .map(|profile| &plan.settings[0].profiles[*profile]);
-    let one_way = links
-        .filter(|link| link.stream)
-        .filter_map(|link| link.latency.mean());
+    let links = profiles.iter().map(|profile| &plan.settings[0].profiles[*profile]);
+    let one_way = links.filter(|link| link.stream).filter_map(|link| link.latency.mean());
     2.0 * one_way.reduce(f64::min).unwrap_or(0.0)
 }
 
 /// True if a rollout leaves a service behind a load balancer without a ready replica.
 fn replaces_all_at_once(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let mut deployments = plan
-        .deployments
-        .iter()
-        .filter(|deployment| usize::from(deployment.node) == node);
+    let mut deployments =
+        plan.deployments.iter().filter(|deployment| usize::from(deployment.node) == node);
     deployments.any(|deployment| {
-        let has_downtime = |Release {
-                                settings, fault, ..
-                            }: &Release| {
+        let has_downtime = |Release { settings, fault, .. }: &Release| {
             let stops_all = settings.strategy == Strategy::Recreate
                 || settings.strategy == Strategy::Rolling
                     && settings.spare(deployment.replicas, deployment.replicas)
@@ -477,10 +441,7 @@ fn deployment_of(plan: &Plan, node: usize) -> Option<&DeploymentPlan> {
 /// True if a standby takes over a database whose outbox uses change data capture.
 fn has_cdc_failover(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let settings = &plan.settings[0].nodes[node];
-    let leadership = settings
-        .machine
-        .as_ref()
-        .and_then(|machine| machine.leadership());
+    let leadership = settings.machine.as_ref().and_then(|machine| machine.leadership());
     database::has_cdc(settings)
         && leadership == Some(Leadership::Appointed)
         && has_observed(plan, recording, node, is_promotion)
@@ -493,13 +454,7 @@ fn fails_over_without_lag(plan: &Plan, recording: &Recording, node: usize) -> bo
 }
 
 fn is_promotion(observed: &Observed) -> bool {
-    matches!(
-        observed,
-        Observed::Became {
-            role: ReplicaRole::Leader,
-            term: 2..
-        }
-    )
+    matches!(observed, Observed::Became { role: ReplicaRole::Leader, term: 2.. })
 }
 
 /// True if a replica boots under an autoscaler that watches CPU use and never scales up.
@@ -515,10 +470,7 @@ fn has_booted_without_scaling(plan: &Plan, recording: &Recording, node: usize) -
 /// True if a preStop delay of a few seconds covers only the default endpoint delay.
 fn relies_on_endpoint_delay(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let is_terminating = |observed: &Observed| {
-        matches!(
-            observed,
-            Observed::Deployment(DeploymentChange::Terminating)
-        )
+        matches!(observed, Observed::Deployment(DeploymentChange::Terminating))
     };
     let shutdown = deployment_of(plan, node).and_then(|deployment| deployment.shutdown);
     let endpoint_delay = plan.settings[0].lifecycle(node as u16).endpoint_delay;
@@ -536,10 +488,7 @@ fn restarts_without_handover(plan: &Plan, recording: &Recording, node: usize) ->
     let restarts = |fault: &PlannedFault| {
         matches!(fault.turns, Some(Turns::Rollout(_)))
             && fault.from < recording.end
-            && fault
-                .processes
-                .iter()
-                .any(|process| processes.contains(process))
+            && fault.processes.iter().any(|process| processes.contains(process))
     };
     leadership.is_some_and(|leadership| leadership != Leadership::ByMajority)
         && plan.faults.iter().any(restarts)
@@ -547,9 +496,7 @@ fn restarts_without_handover(plan: &Plan, recording: &Recording, node: usize) ->
 
 /// Linux adds the round-trip time to its minimum timeout, which matters from about half of that minimum.
 fn has_long_round_trip(link: &LinkProfile) -> bool {
-    link.latency
-        .mean()
-        .is_some_and(|one_way| 4.0 * one_way > link.retransmit.as_secs())
+    link.latency.mean().is_some_and(|one_way| 4.0 * one_way > link.retransmit.as_secs())
 }
 
 fn has_observed(
@@ -559,26 +506,19 @@ fn has_observed(
     test: fn(&Observed) -> bool,
 ) -> bool {
     let processes = plan.shape.topology.nodes[node].processes();
-    recording
-        .observations
-        .iter()
-        .any(|seen| processes.contains(&seen.process) && test(&seen.what))
+    recording.observations.iter().any(|seen| processes.contains(&seen.process) && test(&seen.what))
 }
 
 fn has_scaled_up(plan: &Plan, recording: &Recording, node: usize) -> bool {
     let is_up = |observed: &Observed| matches!(observed, Observed::Deployment(DeploymentChange::Scaled { from, to }) if to > from);
-    let mut autoscaled = plan
-        .deployments
-        .iter()
-        .filter(|deployment| deployment.autoscale.is_some());
+    let mut autoscaled =
+        plan.deployments.iter().filter(|deployment| deployment.autoscale.is_some());
     autoscaled.any(|deployment| usize::from(deployment.node) == node)
         && has_observed(plan, recording, node, is_up)
 }
 
 fn exceeds_cpu_request(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let cpu_and_usage = plan.settings[0].nodes[node]
-        .cpu
-        .zip(recording.cpus.get(&(node as u16)));
+    let cpu_and_usage = plan.settings[0].nodes[node].cpu.zip(recording.cpus.get(&(node as u16)));
     cpu_and_usage.is_some_and(|(cpu, series)| {
         let guaranteed_ratio = cpu.request / cpu.capacity();
         guaranteed_ratio < 1.0

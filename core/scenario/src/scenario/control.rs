@@ -104,10 +104,7 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
         let text = current_text(control, &scenario, &json);
         let mut original_text = current_text(control, &base_scenario, &base_json);
         if original_text.is_empty() && !control.when.is_empty() {
-            original_text = control
-                .default
-                .as_ref()
-                .map_or_else(|| text.clone(), input_text);
+            original_text = control.default.as_ref().map_or_else(|| text.clone(), input_text);
         }
         let mut control_state = build_state(control, &scenario, &json, text, original_text)?;
         if let Some(path) = &control.path {
@@ -161,24 +158,14 @@ fn apply_control(
     control: &Control,
     text: &str,
 ) -> Result<(), Issue> {
-    let to_issue = |problem: String| Issue {
-        path: control.name.clone(),
-        problem,
-    };
+    let to_issue = |problem: String| Issue { path: control.name.clone(), problem };
     let json = scenario.write();
     if let Some(problem) = unmet_condition(control, &json) {
         return Err(to_issue(problem));
     }
     let labels = labels_of(control, scenario);
-    let is_option = control
-        .options
-        .iter()
-        .any(|option| option.name == text.trim());
-    let text = if is_option {
-        text
-    } else {
-        labels::value_for_label(&labels, text)
-    };
+    let is_option = control.options.iter().any(|option| option.name == text.trim());
+    let text = if is_option { text } else { labels::value_for_label(&labels, text) };
     if !control.options.is_empty() {
         let (options, text) = (|| control.options.iter(), text.trim());
         let option = options()
@@ -227,12 +214,7 @@ fn parse_control_value(
         };
         let (max, text) = match &expanded_text {
             Some(expanded) => (param.max, expanded.as_str()),
-            None => (
-                param
-                    .max
-                    .min(at_most_limit(control, param.kind, scenario, json)),
-                text,
-            ),
+            None => (param.max.min(at_most_limit(control, param.kind, scenario, json)), text),
         };
         first_value.get_or_insert(parse_input(&param, (param.min, max), text)?);
     }
@@ -249,10 +231,7 @@ fn labels_of(control: &Control, scenario: &Scenario) -> Vec<(String, String)> {
     for (value, label) in &control.labels {
         // Normalise the key, so that a label for `0ms` also matches the printed form `0s`.
         let formatted_value = kind.and_then(|kind| Some(kind.print(kind.parse(value).ok()?)));
-        value_labels.push((
-            formatted_value.unwrap_or_else(|| value.clone()),
-            label.clone(),
-        ));
+        value_labels.push((formatted_value.unwrap_or_else(|| value.clone()), label.clone()));
     }
     if let (Some(path), None) = (&control.path, &control.template)
         && let Some(param) = find_param(scenario, path)
@@ -280,20 +259,13 @@ fn clamped_range(
     json: &Value,
     param: Option<&Param>,
 ) -> (f64, f64) {
-    let kind = param.map_or_else(
-        || template_kind(control),
-        |param| slider_kind(control, param),
-    );
+    let kind = param.map_or_else(|| template_kind(control), |param| slider_kind(control, param));
     let (low, high) = param.map_or((0.0, f64::MAX), |param| (param.min, param.max));
     let parse_bound =
         |value: &Option<Value>| value.as_ref().and_then(|value| kind.magnitude(value));
     let min = parse_bound(&control.from).map_or(low, |from| from.max(low));
     let max = parse_bound(&control.to).map_or(high, |to| to.min(high));
-    (
-        min,
-        max.min(at_most_limit(control, kind, scenario, json))
-            .max(min),
-    )
+    (min, max.min(at_most_limit(control, kind, scenario, json)).max(min))
 }
 
 /// The kind of quantity that a control edits, if it is numeric.
@@ -329,10 +301,7 @@ fn template_kind(control: &Control) -> Kind {
 
 /// The multiplier between the braces of a placeholder.
 fn placeholder_factor(placeholder: &str) -> f64 {
-    placeholder
-        .strip_prefix('*')
-        .and_then(|factor| factor.parse().ok())
-        .unwrap_or(1.0)
+    placeholder.strip_prefix('*').and_then(|factor| factor.parse().ok()).unwrap_or(1.0)
 }
 
 /// Writes a value into a template: `{}` is the value, `{*3}` three times the value.
@@ -354,11 +323,7 @@ fn extract_template_value(template: &str, kind: Kind, text: &str) -> Option<f64>
     let (placeholder, after) = after.split_once('}')?;
     let rest = text.strip_prefix(before)?;
     let delimiter = after.split('{').next().unwrap_or("");
-    let value = if delimiter.is_empty() {
-        rest
-    } else {
-        rest.split(delimiter).next()?
-    };
+    let value = if delimiter.is_empty() { rest } else { rest.split(delimiter).next()? };
     let magnitude = kind.parse(value).ok()? / placeholder_factor(placeholder);
     (expand_template(template, kind, magnitude) == text).then_some(magnitude)
 }
@@ -382,9 +347,8 @@ fn current_text(control: &Control, scenario: &Scenario, json: &Value) -> String 
     match &control.template {
         Some(template) => {
             let kind = template_kind(control);
-            let magnitude = value
-                .as_str()
-                .and_then(|text| extract_template_value(template, kind, text));
+            let magnitude =
+                value.as_str().and_then(|text| extract_template_value(template, kind, text));
             magnitude.map_or_else(|| CUSTOM.to_owned(), |magnitude| kind.print(magnitude))
         }
         None => find_param(scenario, path)
@@ -409,10 +373,7 @@ fn contains_values(full: &Value, subset: &Value) -> bool {
             .all(|(name, subset)| contains_values(full.get(name).unwrap_or(&Value::Null), subset)),
         (Value::Array(full), Value::Array(subset)) => {
             full.len() == subset.len()
-                && full
-                    .iter()
-                    .zip(subset)
-                    .all(|(full, subset)| contains_values(full, subset))
+                && full.iter().zip(subset).all(|(full, subset)| contains_values(full, subset))
         }
         (Value::String(full), Value::String(subset)) => {
             full == subset || is_same_value(full, subset)
@@ -424,13 +385,7 @@ fn contains_values(full: &Value, subset: &Value) -> bool {
 
 /// Returns true if two strings denote the same value, such as `1h` and `3600s`.
 fn is_same_value(left: &str, right: &str) -> bool {
-    let unit_kinds = [
-        Kind::Time,
-        Kind::Share,
-        Kind::Rate,
-        Kind::Bytes,
-        Kind::Money,
-    ];
+    let unit_kinds = [Kind::Time, Kind::Share, Kind::Rate, Kind::Bytes, Kind::Money];
     let is_equal_in = |unit: &Kind| {
         let (left, right) = (unit.parse(left), unit.parse(right));
         left.is_ok() && left == right
@@ -458,10 +413,7 @@ fn build_state(
     text: String,
     original: String,
 ) -> Option<ControlState> {
-    let param = control
-        .path
-        .as_deref()
-        .and_then(|path| find_param(scenario, path));
+    let param = control.path.as_deref().and_then(|path| find_param(scenario, path));
     let kind = match (&control.template, &param) {
         (Some(_), _) => template_kind(control),
         (None, Some(param)) => slider_kind(control, param),
@@ -482,11 +434,7 @@ fn build_state(
         editor
     } else {
         Editor::Choice {
-            options: control
-                .options
-                .iter()
-                .map(|option| option.name.clone())
-                .collect(),
+            options: control.options.iter().map(|option| option.name.clone()).collect(),
         }
     };
     let help = match &param {
@@ -510,12 +458,8 @@ fn build_state(
 pub(super) fn editor_for_kind(kind: Kind, (min, max): (f64, f64), text: &str) -> Editor {
     let owned_words = |words: &[&str]| words.iter().map(ToString::to_string).collect();
     match kind {
-        Kind::Choice(words) => Editor::Choice {
-            options: owned_words(words),
-        },
-        Kind::Several(words) => Editor::Several {
-            options: owned_words(words),
-        },
+        Kind::Choice(words) => Editor::Choice { options: owned_words(words) },
+        Kind::Several(words) => Editor::Several { options: owned_words(words) },
         Kind::Flag => Editor::Flag,
         Kind::Distribution | Kind::Text | Kind::Names | Kind::Any => Editor::Text,
         Kind::Group => Editor::Part,

@@ -58,10 +58,8 @@ impl Document {
     /// If it is too long, not JSON, has a key twice, is not an object, or is of a version that this engine does not know.
     pub fn parse(text: &str) -> Result<Self, Issues> {
         if text.len() > LONGEST {
-            let problem = format!(
-                "expected a scenario of at most {LONGEST} bytes, found {}",
-                text.len()
-            );
+            let problem =
+                format!("expected a scenario of at most {LONGEST} bytes, found {}", text.len());
             return Err(Issue::whole(problem).into());
         }
         let text = text.trim_start_matches('\u{feff}');
@@ -76,13 +74,7 @@ impl Document {
     /// # Errors
     /// If it is not an object, or of a version that this engine does not know.
     pub fn from_value(value: Value) -> Result<Self, Issues> {
-        let version_error = |problem: String| {
-            Err(Issue {
-                path: "v".to_owned(),
-                problem,
-            }
-            .into())
-        };
+        let version_error = |problem: String| Err(Issue { path: "v".to_owned(), problem }.into());
         if !value.is_object() {
             return Err(Issue::whole(
                 "expected a scenario { \"v\": 1, ... }, found JSON that is not an object",
@@ -179,10 +171,8 @@ impl Document {
     }
 
     fn set_canonical(&mut self, path: &str, value: Value) -> Result<(), Issue> {
-        let path_error = |problem: &str| Issue {
-            path: path.to_owned(),
-            problem: problem.to_owned(),
-        };
+        let path_error =
+            |problem: &str| Issue { path: path.to_owned(), problem: problem.to_owned() };
         let (parent, name) = path.rsplit_once('.').unwrap_or(("", path));
         let mut current = self.value_mut();
         for part in parent.split('.').filter(|part| !part.is_empty()) {
@@ -228,10 +218,7 @@ impl Document {
             current = current.and_then(|value| child_value(value, part));
             let name = current.and_then(item_name);
             let is_number = part.bytes().all(|c| c.is_ascii_digit());
-            parts.push(
-                name.filter(|_| is_number && parts == ["faults"])
-                    .unwrap_or(part),
-            );
+            parts.push(name.filter(|_| is_number && parts == ["faults"]).unwrap_or(part));
         }
         parts.join(".")
     }
@@ -241,9 +228,7 @@ impl Document {
         aliases::normalize_at(&self.value, "faults.*", &mut fault);
         aliases::normalize_targets(&self.value, &mut fault);
         if let Value::Object(map) = self.value_mut() {
-            let faults = map
-                .entry("faults")
-                .or_insert_with(|| Value::Array(Vec::new()));
+            let faults = map.entry("faults").or_insert_with(|| Value::Array(Vec::new()));
             if let Value::Array(faults) = faults {
                 faults.push(fault);
             }

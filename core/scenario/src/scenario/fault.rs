@@ -350,9 +350,7 @@ impl Fault {
     pub fn path(&self, index: usize) -> Path {
         let index_text = index.to_string();
         let name = self.name().filter(|name| is_item_name(name));
-        Path::root()
-            .child("faults")
-            .child(name.unwrap_or(&index_text))
+        Path::root().child("faults").child(name.unwrap_or(&index_text))
     }
 }
 
@@ -385,10 +383,9 @@ impl Field for Fault {
         let occasion = Occasion::schema();
         let mut schema = FaultKind::schema();
         for variant in schema["oneOf"].as_array_mut().into_iter().flatten() {
-            if let (Some(properties), Value::Object(common_properties)) = (
-                variant["properties"].as_object_mut(),
-                &occasion["properties"],
-            ) {
+            if let (Some(properties), Value::Object(common_properties)) =
+                (variant["properties"].as_object_mut(), &occasion["properties"])
+            {
                 properties.extend(common_properties.clone());
             }
             if let (Some(required), Value::Array(common_required)) =

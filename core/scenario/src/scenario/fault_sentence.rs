@@ -12,13 +12,9 @@ impl Fault {
             (FaultKind::Chaos(Chaos { lasts: None, .. }), _) | (_, None) => {
                 " until the end of the run".to_owned()
             }
-            (
-                &FaultKind::Chaos(Chaos {
-                    lasts: Some(lasts), ..
-                }),
-                _,
-            )
-            | (_, Some(lasts)) => format!(" for {}", format_duration(lasts)),
+            (&FaultKind::Chaos(Chaos { lasts: Some(lasts), .. }), _) | (_, Some(lasts)) => {
+                format!(" for {}", format_duration(lasts))
+            }
         };
         let disabled_suffix = if self.is_enabled() { "" } else { " (disabled)" };
         format!(
@@ -54,15 +50,11 @@ impl FaultKind {
             Self::Outages(outages) => format!("{} fails and recovers at random", outages.target),
             Self::Chaos(chaos) => format!("random faults hit {}", chaos.targets.join(", ")),
             Self::Pause(pause) => format!("{} is paused", pause.target),
-            Self::Slow(slow) => format!(
-                "work on {} takes {} times as long",
-                slow.target, slow.factor
-            ),
+            Self::Slow(slow) => {
+                format!("work on {} takes {} times as long", slow.target, slow.factor)
+            }
             Self::Cut(cut) if cut.one_way => {
-                let to = cut
-                    .to
-                    .as_ref()
-                    .map_or("all other nodes".to_owned(), |to| to.join(", "));
+                let to = cut.to.as_ref().map_or("all other nodes".to_owned(), |to| to.join(", "));
                 format!(
                     "a one-way network partition blocks messages from {} to {to}",
                     cut.from.join(", ")
@@ -74,10 +66,7 @@ impl FaultKind {
             ),
             Self::Latency(latency) => {
                 let links = link_text(&latency.from, &latency.to);
-                format!(
-                    "messages {links} take {} longer",
-                    format_duration(latency.add)
-                )
+                format!("messages {links} take {} longer", format_duration(latency.add))
             }
             Self::Loss(loss) => format!(
                 "{} of the messages {} are lost",

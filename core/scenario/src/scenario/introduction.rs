@@ -42,16 +42,11 @@ declare! {
 pub(super) fn check(object: &mut Object<'_>, path: &Path, issues: &mut Issues) {
     let introduction =
         IntroductionSection::read_fields(object, issues).and_then(|keys| keys.introduction);
-    for (index, (start_time, page)) in introduction
-        .iter()
-        .flat_map(Introduction::timed_pages)
-        .enumerate()
+    for (index, (start_time, page)) in
+        introduction.iter().flat_map(Introduction::timed_pages).enumerate()
     {
         if page.until <= start_time {
-            let path = path
-                .child(INTRODUCTION_KEY)
-                .child("pages")
-                .child(&index.to_string());
+            let path = path.child(INTRODUCTION_KEY).child("pages").child(&index.to_string());
             issues.add(
                 &path.child("until"),
                 format!("expected a time after {start_time}, found {}", page.until),

@@ -16,16 +16,11 @@ use serde_json::{Map, Number, Value};
 pub fn read(text: &[u8]) -> Result<Value, Issues> {
     let mut issues = Issues::default();
     let mut deserializer = serde_json::Deserializer::from_slice(text);
-    let root_reader = UniqueKeyReader {
-        linked_path: &LinkedPath::Root,
-        issues: &mut issues,
-    };
-    let result = root_reader
-        .deserialize(&mut deserializer)
-        .and_then(|value| {
-            deserializer.end()?;
-            Ok(value)
-        });
+    let root_reader = UniqueKeyReader { linked_path: &LinkedPath::Root, issues: &mut issues };
+    let result = root_reader.deserialize(&mut deserializer).and_then(|value| {
+        deserializer.end()?;
+        Ok(value)
+    });
     match result {
         Ok(value) => issues.or(value),
         Err(error) => {
@@ -105,10 +100,7 @@ impl<'de> Visitor<'de> for UniqueKeyReader<'_> {
         let mut list = Vec::new();
         loop {
             let place = LinkedPath::Item(self.linked_path, list.len());
-            let reader = UniqueKeyReader {
-                linked_path: &place,
-                issues: self.issues,
-            };
+            let reader = UniqueKeyReader { linked_path: &place, issues: self.issues };
             match items.next_element_seed(reader)? {
                 Some(item) => list.push(item),
                 None => return Ok(Value::Array(list)),
@@ -124,10 +116,7 @@ impl<'de> Visitor<'de> for UniqueKeyReader<'_> {
                 let problem = "expected each key once, found this key twice; remove the duplicate";
                 self.issues.add(&place.path(), problem);
             }
-            let reader = UniqueKeyReader {
-                linked_path: &place,
-                issues: self.issues,
-            };
+            let reader = UniqueKeyReader { linked_path: &place, issues: self.issues };
             let value = entries.next_value_seed(reader)?;
             map.insert(key, value);
         }

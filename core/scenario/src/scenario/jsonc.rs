@@ -38,11 +38,7 @@ pub fn strict_json(text: &str) -> String {
             pending_comma = (character == ',' && after_value).then_some(json.len());
             after_value = !matches!(character, '{' | '[' | ',' | ':');
         }
-        let length = if character == '"' {
-            string_length(rest)
-        } else {
-            character.len_utf8()
-        };
+        let length = if character == '"' { string_length(rest) } else { character.len_utf8() };
         json.push_str(&rest[..length]);
         rest = &rest[length..];
     }

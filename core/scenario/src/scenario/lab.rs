@@ -264,13 +264,8 @@ choices! {
 
 impl Tab {
     /// Every tab, in display order.
-    pub const ALL: [Self; 5] = [
-        Self::Charts,
-        Self::Latencies,
-        Self::Operations,
-        Self::SpaceTime,
-        Self::Log,
-    ];
+    pub const ALL: [Self; 5] =
+        [Self::Charts, Self::Latencies, Self::Operations, Self::SpaceTime, Self::Log];
 
     /// Looks up a tab by name.
     pub fn named(word: &str) -> Option<Self> {
@@ -352,11 +347,7 @@ impl Field for TryEntry {
 
     fn schema() -> Value {
         let mut step_schema = Try::schema();
-        for (key, schema) in Lesson::schema()["properties"]
-            .as_object()
-            .into_iter()
-            .flatten()
-        {
+        for (key, schema) in Lesson::schema()["properties"].as_object().into_iter().flatten() {
             step_schema["properties"][key] = schema.clone();
         }
         serde_json::json!({ "anyOf": [String::schema(), step_schema] })

@@ -11,11 +11,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("faults.", "from", "any node"),
     ("faults.", "to", "all other nodes"),
     ("faults.", "name", "unnamed"),
-    (
-        "network.links.",
-        "latency loss bandwidth",
-        "network default",
-    ),
+    ("network.links.", "latency loss bandwidth", "network default"),
     ("network.", "bandwidth", "unlimited"),
     ("workload.", "ramp spike", "off"),
     ("workload.", "users", "new user per request"),
@@ -24,11 +20,7 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("calls.", "connect_timeout", "call timeout"),
     ("calls.", "deadline", "no deadline"),
     ("calls.", "connections", "no pool"),
-    (
-        "calls.",
-        "budget active lifetime balance_factor",
-        "unlimited",
-    ),
+    ("calls.", "budget active lifetime balance_factor", "unlimited"),
     ("calls.", "dns reconnect health_check", "off"),
     ("calls.", "check_timeout", "the interval"),
     ("calls.", "endpoint", "no handler"),
@@ -37,43 +29,23 @@ const NONE_LABELS: &[(&str, &str, &str)] = &[
     ("calls.", "interval", "no sweep"),
     ("calls.", "redispatch backoff_on", "every retry"),
     ("calls.", "calls", "time window"),
-    (
-        "calls.",
-        "hedge limit bulkhead breaker eject discovery tokens rate slow",
-        "off",
-    ),
+    ("calls.", "hedge limit bulkhead breaker eject discovery tokens rate slow", "off"),
     ("nodes.", "cpu", "a core per thread"),
     ("nodes.", "cores request", "automatic"),
-    (
-        "nodes.",
-        "out_of_memory autoscale liveness readiness",
-        "off",
-    ),
-    (
-        "nodes.",
-        "behavior window tolerance endpoint compensate_endpoint",
-        "automatic",
-    ),
+    ("nodes.", "out_of_memory autoscale liveness readiness", "off"),
+    ("nodes.", "behavior window tolerance endpoint compensate_endpoint", "automatic"),
     ("nodes.", "pods percent max_poll_interval", "not set"),
     ("nodes.", "lag", "scales on utilisation"),
     ("nodes.", "shutdown", "killed at once"),
     ("nodes.", "rollout", "replaced in place"),
     ("nodes.", "analysis", "only for a canary"),
     ("nodes.", "canary", "one replica"),
-    (
-        "nodes.",
-        "max_surge max_unavailable",
-        "a quarter of the replicas",
-    ),
+    ("nodes.", "max_surge max_unavailable", "a quarter of the replicas"),
     ("nodes.", "apply", "same as a write"),
     ("nodes.", "replicas", "same as copies"),
     ("nodes.", "compensate", "no compensation"),
     ("nodes.", "queue versions bound", "unbounded"),
-    (
-        "nodes.",
-        "connections compensations deliveries retention bandwidth",
-        "unlimited",
-    ),
+    ("nodes.", "connections compensations deliveries retention bandwidth", "unlimited"),
     ("nodes.", "limit", "no time limit"),
     ("nodes.", "ttl", "never expires"),
     ("nodes.", "hit_ratio", "simulated"),
@@ -165,16 +137,13 @@ pub(super) fn default_labels(path: &str, param: &Param) -> Vec<(String, String)>
         Kind::Choice(words) | Kind::Several(words) => words,
         _ => &[],
     };
-    let terms = OPTION_TERMS
-        .iter()
-        .filter(|(key, value, _)| *key == param.name && words.contains(value));
+    let terms =
+        OPTION_TERMS.iter().filter(|(key, value, _)| *key == param.name && words.contains(value));
     let unset_label = none_label(path).filter(|_| param.optional);
-    let labels = terms
-        .map(|(_, value, term)| (*value, *term))
-        .chain(unset_label.map(|label| (NONE, label)));
-    let mut labels: Vec<_> = labels
-        .map(|(value, label)| (value.to_owned(), label.to_owned()))
-        .collect();
+    let labels =
+        terms.map(|(_, value, term)| (*value, *term)).chain(unset_label.map(|label| (NONE, label)));
+    let mut labels: Vec<_> =
+        labels.map(|(value, label)| (value.to_owned(), label.to_owned())).collect();
     labels.dedup_by(|later, earlier| later.0 == earlier.0);
     labels
 }

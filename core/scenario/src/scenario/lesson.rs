@@ -41,9 +41,7 @@ impl Lesson {
         let mut new_settings = settings.filter(|(name, value)| {
             index == 0 || steps[index - 1]["set"].get(name) != Some(*value)
         });
-        let only_change = new_settings
-            .next()
-            .filter(|_| new_settings.next().is_none());
+        let only_change = new_settings.next().filter(|_| new_settings.next().is_none());
         // The paths in `set` are already in canonical spelling.
         let control = string_at("control").map(|name| match step["set"].get(&name) {
             Some(_) => name,

@@ -62,10 +62,7 @@ fn source_position(prefix: &str) -> Option<(usize, usize)> {
 /// Returns the offsets of the entry called `name` and of its value. `text` must start with a JSON object or list.
 fn find_entry(text: &str, name: &str) -> Option<(usize, usize)> {
     let mut offset = text.find(['{', '['])?;
-    let is_object = text[..offset]
-        .trim()
-        .is_empty()
-        .then(|| text[offset..].starts_with('{'))?;
+    let is_object = text[..offset].trim().is_empty().then(|| text[offset..].starts_with('{'))?;
     for index in 0.. {
         offset += 1;
         let (start, end) = next_value_range(text, offset)?;

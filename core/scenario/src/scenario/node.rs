@@ -103,10 +103,7 @@ impl Field for Node {
         let common = Common::read_fields(&mut object, issues);
         let kind = Kind::read_variant(tag, &mut object, issues);
         object.close(issues);
-        Some(Self {
-            common: common?,
-            kind: kind?,
-        })
+        Some(Self { common: common?, kind: kind? })
     }
 
     fn write(&self) -> Value {

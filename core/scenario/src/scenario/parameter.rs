@@ -43,10 +43,7 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
             && value_at(&scenario_json, path).is_none()
     };
     // Cap time sliders at the run's duration instead of the one-day limit.
-    let (duration, rules) = (
-        current_scenario.duration.as_secs(),
-        original.challenge_rules(),
-    );
+    let (duration, rules) = (current_scenario.duration.as_secs(), original.challenge_rules());
     let editable_params = params
         .into_iter()
         .filter(|(path, param)| is_editable(path, param) && !is_opaque_group(path, param));
@@ -83,11 +80,7 @@ fn field_state(
         label: labels::param_title(path),
         help: param.help.clone(),
         editor: editor_for_kind(param.kind, (param.min, param.max), &text),
-        original: if is_new {
-            text.clone()
-        } else {
-            text_in(original_json)
-        },
+        original: if is_new { text.clone() } else { text_in(original_json) },
         text,
         optional: param.optional,
         live: param.live,
@@ -102,10 +95,7 @@ pub(super) fn assign_parameter(
     name: &str,
     text: &str,
 ) -> Result<(), Issue> {
-    let to_issue = |problem: String| Issue {
-        path: name.to_owned(),
-        problem,
-    };
+    let to_issue = |problem: String| Issue { path: name.to_owned(), problem };
     let path = document.path_with_fault_names(name);
     if let Some(steps) = path.strip_suffix(".order")
         && let Some(reordered_steps) = step_order::rearranged(document, steps, text)
@@ -129,11 +119,7 @@ pub(super) fn assign_parameter(
     let value = parse_input(&param, (param.min, param.max), text).map_err(to_issue)?;
     let is_fault_toggle = path.starts_with("faults.") && param.name == "enabled";
     if is_fault_toggle || path.starts_with("global.") {
-        let value = if value == param.default {
-            Value::Null
-        } else {
-            value
-        };
+        let value = if value == param.default { Value::Null } else { value };
         return set_without_defaults(document, &path, value);
     }
     // `parse` has already range-checked simple values. Objects, lists and counts given as text need a full validation.
@@ -204,11 +190,7 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
         if text == old_text || is_group && text != NONE && old_text != NONE {
             continue;
         }
-        let text = if is_group && text != NONE {
-            DEFAULT.to_owned()
-        } else {
-            text
-        };
+        let text = if is_group && text != NONE { DEFAULT.to_owned() } else { text };
         if settings.len() == MAX_DIFFERENCES {
             return None;
         }
@@ -260,9 +242,7 @@ fn initial_parent(scenario: &Scenario, part: &str) -> Option<Value> {
     if let Some(param) = find_param(scenario, part) {
         return Some(param.bare).filter(|bare| !bare.is_null());
     }
-    let pair = part
-        .strip_prefix("calls.")
-        .or_else(|| part.strip_prefix("network.links."))?;
+    let pair = part.strip_prefix("calls.").or_else(|| part.strip_prefix("network.links."))?;
     let (from, to) = pair.split_once("->")?;
     let is_node = |name: &str| scenario.nodes.contains_key(name);
     (is_node(from) && is_node(to)).then(|| Value::Object(Map::new()))
@@ -273,9 +253,8 @@ pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
     let mut params = Vec::new();
     scenario.list("", &mut params);
     let keys_under = |prefix: &str| {
-        let child_keys = params
-            .iter()
-            .filter_map(|(path, _)| path.strip_prefix(prefix)?.split('.').next());
+        let child_keys =
+            params.iter().filter_map(|(path, _)| path.strip_prefix(prefix)?.split('.').next());
         let mut keys: Vec<_> = child_keys.collect();
         keys.dedup();
         keys
@@ -290,10 +269,7 @@ pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
     }
     for (dot, _) in path.rmatch_indices('.') {
         let (group, rest) = path.split_at(dot + 1);
-        let (known_keys, key) = (
-            keys_under(group),
-            rest.split('.').next().unwrap_or_default(),
-        );
+        let (known_keys, key) = (keys_under(group), rest.split('.').next().unwrap_or_default());
         if known_keys.contains(&key) {
             return format!(
                 "expected the path of a parameter, found that `{key}` contains no parameter with that name"
@@ -306,21 +282,14 @@ pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
         }
     }
     let controls = super::control_names(&scenario.controls);
-    let terms = STANDARD_TERMS
-        .iter()
-        .filter(|(_, term)| is_same_term(term, path));
+    let terms = STANDARD_TERMS.iter().filter(|(_, term)| is_same_term(term, path));
     let mut suggestions = terms.filter_map(|(key, _)| {
         let ends_with_key = |path: &String| path.rsplit('.').next() == Some(key);
         let control = scenario
             .controls
             .iter()
             .find(|control| control.path.as_ref().is_some_and(ends_with_key));
-        let path = || {
-            params
-                .iter()
-                .map(|(path, _)| path)
-                .find(|path| ends_with_key(path))
-        };
+        let path = || params.iter().map(|(path, _)| path).find(|path| ends_with_key(path));
         control.map(|control| &control.name).or_else(path)
     });
     if let Some(name) = suggestions.next() {
@@ -343,10 +312,7 @@ pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
 fn drop_unsupported_fields(document: &mut Document, tag: &str) {
     let group = tag.rsplit_once('.').map_or("", |(group, _)| group);
     let issues = document.scenario().err().unwrap_or_default();
-    let is_sibling = |path: &str| {
-        path.rsplit_once('.')
-            .is_some_and(|(parent, _)| parent == group)
-    };
+    let is_sibling = |path: &str| path.rsplit_once('.').is_some_and(|(parent, _)| parent == group);
     for issue in issues.0.iter().filter(|issue| is_sibling(&issue.path)) {
         // An error means that the path is already gone.
         let _ = document.set(&issue.path, Value::Null);
@@ -361,28 +327,19 @@ pub(super) fn write_value(
     value: Value,
 ) -> Result<(), Issue> {
     let ancestors = path.match_indices('.').map(|(end, _)| &path[..end]);
-    if let Some(missing_parent) = ancestors
-        .into_iter()
-        .find(|group| document.get(group).is_none())
+    if let Some(missing_parent) = ancestors.into_iter().find(|group| document.get(group).is_none())
         && let Some(group) = value_at(scenario_json, missing_parent)
     {
         document.set(missing_parent, group.clone())?;
     }
     let is_none = value.is_null();
     document.set(path, value)?;
-    if is_none {
-        write_explicit_null(document, path)
-    } else {
-        Ok(())
-    }
+    if is_none { write_explicit_null(document, path) } else { Ok(()) }
 }
 
 /// Writes an explicit `null` for a removed optional parameter that would otherwise return to its default, such as a cache's `ttl`.
 fn write_explicit_null(document: &mut Document, path: &str) -> Result<(), Issue> {
-    let param = document
-        .scenario()
-        .ok()
-        .and_then(|scenario| find_param(&scenario, path));
+    let param = document.scenario().ok().and_then(|scenario| find_param(&scenario, path));
     if let Some(param) = param.filter(|param| param.optional && !param.default.is_null())
         && let Some((parent, _)) = path.rsplit_once('.')
         && let Some(Value::Object(mut fields)) = document.get(parent).cloned()

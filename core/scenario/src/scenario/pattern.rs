@@ -40,10 +40,7 @@ pub fn each_value(value: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mu
 pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mut Value)) {
     for union in ["oneOf", "anyOf"] {
         if let Some(Value::Array(variants)) = schema.get_mut(union) {
-            for variant in variants
-                .iter_mut()
-                .filter(|variant| variant["type"] != "null")
-            {
+            for variant in variants.iter_mut().filter(|variant| variant["type"] != "null") {
                 each_schema(variant, pattern, visit);
             }
             return;
@@ -58,9 +55,7 @@ pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&
         }
         None if *segment == "*" && schema["type"] == "array" => schema.get_mut("items"),
         None if *segment == "*" => schema.get_mut("additionalProperties"),
-        None => schema
-            .get_mut("properties")
-            .and_then(|properties| properties.get_mut(segment)),
+        None => schema.get_mut("properties").and_then(|properties| properties.get_mut(segment)),
     };
     if let Some(next) = next {
         each_schema(next, rest, visit);
@@ -96,12 +91,7 @@ pub(super) fn for_each_path(
             let parent_length = path.len();
             path.extend((parent_length > 0).then_some('.'));
             path.push_str(key);
-            for_each_path(
-                inner,
-                if is_recursive { pattern } else { rest },
-                path,
-                visit,
-            );
+            for_each_path(inner, if is_recursive { pattern } else { rest }, path, visit);
             path.truncate(parent_length);
         }
     };
@@ -113,9 +103,6 @@ pub(super) fn for_each_path(
             (items.iter().enumerate())
                 .for_each(|(index, inner)| descend(&index.to_string(), inner));
         }
-        _ => value
-            .get(segment)
-            .into_iter()
-            .for_each(|inner| descend(segment, inner)),
+        _ => value.get(segment).into_iter().for_each(|inner| descend(segment, inner)),
     }
 }

@@ -68,11 +68,7 @@ pub(super) fn check(object: &mut Object<'_>, nodes: &Value, root: &Path, issues:
     else {
         return;
     };
-    for name in diagram
-        .positions
-        .keys()
-        .filter(|name| !nodes.contains_key(*name))
-    {
+    for name in diagram.positions.keys().filter(|name| !nodes.contains_key(*name)) {
         let problem = format!(
             "expected the name of a node, found \"{}\"; rename or remove this position",
             shorten(name)
@@ -105,10 +101,7 @@ pub(super) fn merge_positions(document: &mut Document, text: &str) -> Result<(),
     }
     positions.retain(|_, position| !position.is_null());
     let mut draft = document.clone();
-    draft.set(
-        POSITIONS,
-        (!positions.is_empty()).then_some(positions).into(),
-    )?;
+    draft.set(POSITIONS, (!positions.is_empty()).then_some(positions).into())?;
     parameter::validated_scenario(&draft)?;
     *document = draft;
     Ok(())

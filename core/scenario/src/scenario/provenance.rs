@@ -20,14 +20,8 @@ choices! {
 const PROVENANCE_KEY: &str = "provenance";
 
 /// The top-level sections whose values may come from an import.
-const IMPORTED_SECTIONS: [&str; 6] = [
-    "nodes",
-    "calls",
-    "network",
-    "requests",
-    "workload",
-    "objectives",
-];
+const IMPORTED_SECTIONS: [&str; 6] =
+    ["nodes", "calls", "network", "requests", "workload", "objectives"];
 
 impl Document {
     fn provenance_entries(&self) -> Option<&Map<String, Value>> {
@@ -88,10 +82,8 @@ impl Document {
     /// Marks `path` as declared by the user, even if its value is the same as in `before`.
     pub(super) fn mark_declared(&mut self, path: &str, before: &Self) -> Result<(), Issue> {
         let section = path.split('.').next().unwrap_or_default();
-        let Some(mut entries) = self
-            .provenance_entries()
-            .filter(|_| IMPORTED_SECTIONS.contains(&section))
-            .cloned()
+        let Some(mut entries) =
+            self.provenance_entries().filter(|_| IMPORTED_SECTIONS.contains(&section)).cloned()
         else {
             return Ok(());
         };

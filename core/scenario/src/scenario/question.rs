@@ -41,10 +41,7 @@ pub(super) fn describe(schema: &mut Value) {
 
 /// The scenario's `question`; empty if it has none.
 pub fn question(document: &Document) -> &str {
-    document
-        .get(QUESTION_KEY)
-        .and_then(Value::as_str)
-        .unwrap_or_default()
+    document.get(QUESTION_KEY).and_then(Value::as_str).unwrap_or_default()
 }
 
 /// The names under [`SLIDERS`] or [`IMMUNE_TO`].

@@ -82,10 +82,7 @@ impl Document {
     /// Returns the `recorded` section with defaults filled in. An omitted rate defaults to the sum of the workloads' rates, or stays `None` if any
     /// workload is closed-loop.
     pub(crate) fn recorded_section(&self) -> Recorded {
-        let parsed = self
-            .value()
-            .get(RECORDED_KEY)
-            .and_then(|section| params::read(section).ok());
+        let parsed = self.value().get(RECORDED_KEY).and_then(|section| params::read(section).ok());
         let mut recorded: Recorded = parsed.unwrap_or_else(defaults);
         recorded.rate = recorded.rate.or_else(|| {
             let scenario = self.scenario().ok()?;
@@ -93,10 +90,7 @@ impl Document {
                 Workload::Open(open) => Some(open.rate.0),
                 Workload::Closed(_) => None,
             });
-            rates
-                .sum::<Option<f64>>()
-                .filter(|sum| *sum > 0.0)
-                .map(Rate)
+            rates.sum::<Option<f64>>().filter(|sum| *sum > 0.0).map(Rate)
         });
         recorded
     }

@@ -8,13 +8,7 @@ use super::{Control, ControlState, Document, Editor, Global, StandardSlider, Wor
 
 /// Each slider's label, minimum, maximum and step. A slider without a step is logarithmic.
 const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
-    (
-        StandardSlider::Latency,
-        "Added latency",
-        0.0,
-        0.2,
-        Some(0.001),
-    ),
+    (StandardSlider::Latency, "Added latency", 0.0, 0.2, Some(0.001)),
     (StandardSlider::Loss, "Packet loss", 0.0, 0.3, Some(0.001)),
     (StandardSlider::Errors, "Error rate", 0.0, 0.5, Some(0.005)),
     (StandardSlider::Load, "Load factor", 0.1, 10.0, None),
@@ -23,8 +17,7 @@ const SLIDERS: [(StandardSlider, &str, f64, f64, Option<f64>); 4] = [
 impl Control {
     /// True if the control only customises a standard slider: it replaces that slider, and has the same name and path.
     pub(crate) fn is_standard(&self) -> bool {
-        self.replaces
-            .is_some_and(|slider| slider.path() == self.name)
+        self.replaces.is_some_and(|slider| slider.path() == self.name)
             && self.path.as_ref() == Some(&self.name)
     }
 }
@@ -33,10 +26,7 @@ impl Control {
 pub fn control_names(controls: &[Control]) -> Vec<String> {
     let custom_controls = controls.iter().filter(|control| !control.is_standard());
     let standard_names = SLIDERS.iter().map(|(slider, ..)| slider.path());
-    custom_controls
-        .map(|control| control.name.clone())
-        .chain(standard_names)
-        .collect()
+    custom_controls.map(|control| control.name.clone()).chain(standard_names).collect()
 }
 
 /// The sliders for the four `global` settings (latency, packet loss, error rate and load), including any that a lab replaces with its own control.
@@ -47,34 +37,31 @@ pub fn global_controls(document: &Document, original: &Document) -> Vec<ControlS
     let values = [scenario.global.write(), base_scenario.global.write()];
     let mut workloads = scenario.workload.values();
     let is_open_loop = workloads.all(|workload| matches!(workload, Workload::Open(_)));
-    let states = SLIDERS
-        .iter()
-        .filter_map(|&(slider, label, min, max, step)| {
-            let param = Global::param_of(slider.word())?;
-            let kind = param.kind;
-            let [text, original] =
-                [0, 1].map(|side| display_text(kind, &values[side][slider.word()]));
-            let magnitude = kind.parse(&text).ok()?;
-            Some(ControlState {
-                name: slider.path(),
-                label: label.to_owned(),
-                help: param.help,
-                editor: Editor::Slider {
-                    kind,
-                    min: min.min(magnitude),
-                    max: max.max(magnitude),
-                    magnitude: Some(magnitude),
-                    logarithmic: step.is_none(),
-                    step,
-                },
-                text,
-                original,
-                optional: false,
-                live: slider != StandardSlider::Load || is_open_loop,
-                standard: Some(slider),
-                labels: Vec::new(),
-            })
-        });
+    let states = SLIDERS.iter().filter_map(|&(slider, label, min, max, step)| {
+        let param = Global::param_of(slider.word())?;
+        let kind = param.kind;
+        let [text, original] = [0, 1].map(|side| display_text(kind, &values[side][slider.word()]));
+        let magnitude = kind.parse(&text).ok()?;
+        Some(ControlState {
+            name: slider.path(),
+            label: label.to_owned(),
+            help: param.help,
+            editor: Editor::Slider {
+                kind,
+                min: min.min(magnitude),
+                max: max.max(magnitude),
+                magnitude: Some(magnitude),
+                logarithmic: step.is_none(),
+                step,
+            },
+            text,
+            original,
+            optional: false,
+            live: slider != StandardSlider::Load || is_open_loop,
+            standard: Some(slider),
+            labels: Vec::new(),
+        })
+    });
     states.collect()
 }
 
@@ -87,9 +74,7 @@ pub fn standard_among(declared: &[ControlState], global: &[ControlState]) -> Vec
     let default_values = defaults::<Global>().write();
     let mut sliders = Vec::new();
     for slider in global {
-        let replacement = declared
-            .iter()
-            .find(|control| control.standard == slider.standard);
+        let replacement = declared.iter().find(|control| control.standard == slider.standard);
         sliders.extend(replacement.cloned());
         if replacement.is_some_and(|control| control.name == slider.name) {
             continue;
@@ -109,8 +94,5 @@ pub fn standard_among(declared: &[ControlState], global: &[ControlState]) -> Vec
 
 /// The sliders to show for a scenario's latency, packet loss, error rate and load. See [`standard_among`].
 pub fn standard_controls(document: &Document, original: &Document) -> Vec<ControlState> {
-    standard_among(
-        &controls(document, original),
-        &global_controls(document, original),
-    )
+    standard_among(&controls(document, original), &global_controls(document, original))
 }

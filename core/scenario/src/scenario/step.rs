@@ -214,9 +214,7 @@ impl Step {
             | Self::Read(callee)
             | Self::CompareAndSet(callee)
             | Self::Endpoint(EndpointCall { call: callee, .. })
-            | Self::FanOut(FanOut {
-                fan_out: callee, ..
-            })
+            | Self::FanOut(FanOut { fan_out: callee, .. })
             | Self::Transaction(Transaction { at: callee, .. })
             | Self::Publish(Publish { to: callee, .. })
             | Self::Cached(Cached { cached: callee, .. })
@@ -239,23 +237,19 @@ impl Step {
     pub fn bodies(&self) -> Vec<(String, &[Self])> {
         fn with_indexed_paths<'a>(field: &str, lists: &'a StepLists) -> Vec<(String, &'a [Step])> {
             let lists = lists.0.iter().enumerate();
-            lists
-                .map(|(index, steps)| (format!("{field}.{index}"), &steps.0[..]))
-                .collect()
+            lists.map(|(index, steps)| (format!("{field}.{index}"), &steps.0[..])).collect()
         }
         match self {
-            Self::Try(step) => vec![
-                ("try".to_owned(), &step.r#try.0[..]),
-                ("else".to_owned(), &step.r#else.0[..]),
-            ],
+            Self::Try(step) => {
+                vec![("try".to_owned(), &step.r#try.0[..]), ("else".to_owned(), &step.r#else.0[..])]
+            }
             Self::Cached(step) => vec![("load".to_owned(), &step.load.0[..])],
             Self::Locked(Locked { r#do, .. }) | Self::Repeat(Repeat { r#do, .. }) => {
                 vec![("do".to_owned(), &r#do.0[..])]
             }
             Self::Branch(arms) => {
                 let arms = arms.iter().enumerate();
-                arms.map(|(index, arm)| (format!("branch.{index}.do"), &arm.r#do.0[..]))
-                    .collect()
+                arms.map(|(index, arm)| (format!("branch.{index}.do"), &arm.r#do.0[..])).collect()
             }
             Self::ParallelSteps(step) => with_indexed_paths("parallel", &step.parallel),
             Self::AsyncSteps(step) => with_indexed_paths("async", &step.r#async),

@@ -13,12 +13,7 @@ fn participants(document: &Document, steps_path: &str) -> Option<Vec<String>> {
     let Kind::Orchestrator(node) = &scenario.nodes.get(name)?.kind else {
         return None;
     };
-    Some(
-        node.steps
-            .iter()
-            .map(|step| step.participant().to_owned())
-            .collect(),
-    )
+    Some(node.steps.iter().map(|step| step.participant().to_owned()).collect())
 }
 
 /// Returns the order field for the list at `steps_path`, or `None` if the list has fewer than two steps.
@@ -54,26 +49,18 @@ pub(super) fn rearranged(
     text: &str,
 ) -> Option<Result<Value, String>> {
     let names = participants(document, steps_path)?;
-    let mut remaining_steps: Vec<_> = names
-        .iter()
-        .zip(document.get(steps_path)?.as_array()?)
-        .collect();
+    let mut remaining_steps: Vec<_> =
+        names.iter().zip(document.get(steps_path)?.as_array()?).collect();
     let take_step = |name: &str| {
-        let index = remaining_steps
-            .iter()
-            .position(|(known, _)| *known == name.trim())?;
+        let index = remaining_steps.iter().position(|(known, _)| *known == name.trim())?;
         Some(remaining_steps.remove(index).1.clone())
     };
     let ordered_steps: Option<Value> = text.split(',').map(take_step).collect();
-    Some(
-        ordered_steps
-            .filter(|_| remaining_steps.is_empty())
-            .ok_or_else(|| {
-                format!(
-                    "expected {} in any order, found \"{}\"",
-                    listed(names.iter().map(String::as_str)),
-                    shorten(text)
-                )
-            }),
-    )
+    Some(ordered_steps.filter(|_| remaining_steps.is_empty()).ok_or_else(|| {
+        format!(
+            "expected {} in any order, found \"{}\"",
+            listed(names.iter().map(String::as_str)),
+            shorten(text)
+        )
+    }))
 }

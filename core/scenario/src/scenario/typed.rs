@@ -18,9 +18,7 @@ pub(super) fn parse_input(param: &Param, range: (f64, f64), text: &str) -> Resul
     }
     match param.kind {
         Kind::Count if text.ends_with('%') && super::extension::takes_percentage(param.name) => {
-            Kind::Share
-                .parse(text)
-                .map(|ratio| Kind::Share.value(ratio))
+            Kind::Share.parse(text).map(|ratio| Kind::Share.value(ratio))
         }
         Kind::Rate if text.parse::<f64>().is_ok() => {
             parse_input(param, range, &format!("{text}/s"))
@@ -31,17 +29,16 @@ pub(super) fn parse_input(param: &Param, range: (f64, f64), text: &str) -> Resul
             .parse::<bool>()
             .map(Value::from)
             .map_err(|_| format!("expected true or false, found \"{}\"", shorten(text))),
-        Kind::Distribution => text
-            .parse::<Distribution>()
-            .map(|time| Value::from(time.to_string())),
+        Kind::Distribution => {
+            text.parse::<Distribution>().map(|time| Value::from(time.to_string()))
+        }
         Kind::Text => Ok(Value::from(text)),
         Kind::Any => Ok(serde_json::from_str(text).unwrap_or_else(|_| Value::from(text))),
         Kind::Names | Kind::Several(_) if text.starts_with('[') => parse_json(text),
         Kind::Names => Ok(split_names(text).into_iter().map(Value::from).collect()),
-        Kind::Several(words) => split_names(text)
-            .into_iter()
-            .map(|word| parse_choice(param, words, word))
-            .collect(),
+        Kind::Several(words) => {
+            split_names(text).into_iter().map(|word| parse_choice(param, words, word)).collect()
+        }
         Kind::Group => parse_group(param, text),
         Kind::Count
         | Kind::Factor
@@ -59,8 +56,7 @@ pub(super) fn parse_input(param: &Param, range: (f64, f64), text: &str) -> Resul
 
 fn parse_choice(param: &Param, words: &[&str], text: &str) -> Result<Value, String> {
     let word = super::aliases::canonical_word(param.name, text, words);
-    word.map(Value::from)
-        .ok_or_else(|| unknown("option", text, words.iter().copied()))
+    word.map(Value::from).ok_or_else(|| unknown("option", text, words.iter().copied()))
 }
 
 /// Splits a comma-separated list of names.
@@ -105,12 +101,7 @@ pub(super) fn check_in_range(
     if magnitude >= min - tolerance && magnitude <= max + tolerance {
         return Ok(());
     }
-    Err(format!(
-        "expected {} to {}, found {}",
-        kind.print(min),
-        kind.print(max),
-        shorten(text)
-    ))
+    Err(format!("expected {} to {}, found {}", kind.print(min), kind.print(max), shorten(text)))
 }
 
 /// Formats a JSON value for display.
@@ -134,7 +125,5 @@ pub(super) fn display_text(kind: Kind, value: &Value) -> String {
 
 /// A JSON value as a user would type it.
 pub fn input_text(value: &Value) -> String {
-    value
-        .as_str()
-        .map_or_else(|| value.to_string(), str::to_owned)
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }

@@ -53,11 +53,7 @@ pub(super) fn improve_messages(scenario: &Value, keys: &[UnknownKey], issues: &m
 /// The right form for a value that users often get wrong.
 fn value_example(scenario: &Value, path: &str) -> Option<&'static str> {
     let mut keys = path.rsplit('.');
-    match (
-        keys.next()?,
-        keys.next()?,
-        super::document::value_at(scenario, path)?,
-    ) {
+    match (keys.next()?, keys.next()?, super::document::value_at(scenario, path)?) {
         ("backoff", "retry", _) => Some("backoff: exponential, base: 100ms"),
         (_, "parallel", Value::Object(_)) => Some("parallel: [db, cache]"),
         _ => None,
@@ -75,15 +71,12 @@ fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Opt
     let extensions = extension::keys_at(scenario, parent);
     let mut known_keys = declared_keys.to_vec();
     known_keys.extend(extensions.iter().map(String::as_str));
-    let name = parts
-        .last()
-        .map_or("", |name| if name.contains("->") { "->" } else { name });
+    let name = parts.last().map_or("", |name| if name.contains("->") { "->" } else { name });
     let kind =
         super::document::value_at(scenario, parent).and_then(|object| object["kind"].as_str());
     let applies_here = |objects: &str| has_word(objects, kind.unwrap_or(name));
-    let nearby_key = NEARBY_KEYS
-        .iter()
-        .find(|(objects, keys, _)| applies_here(objects) && has_word(keys, key));
+    let nearby_key =
+        NEARBY_KEYS.iter().find(|(objects, keys, _)| applies_here(objects) && has_word(keys, key));
     match nearby_key {
         Some((.., location)) => Some(misplaced_key_error(key, location)),
         None => Some(unknown_key_error(key, known_keys, &aliases)),
@@ -110,9 +103,7 @@ pub(super) fn unknown_key_error<'a>(
     let mut spellings = known_keys.clone();
     spellings.extend(aliases.iter().map(|[alias, ..]| *alias));
     let standard_name = |spelling: &'a str| {
-        let alias = aliases
-            .iter()
-            .find(|[_, canonical, _]| *canonical == spelling);
+        let alias = aliases.iter().find(|[_, canonical, _]| *canonical == spelling);
         alias.map_or(spelling, |[.., preferred]| preferred)
     };
     if let Some(closest_key) = term_match

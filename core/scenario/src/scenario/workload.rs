@@ -150,19 +150,9 @@ choices! {
 impl Mix {
     /// Returns the key count and skew for a request type. Where the type has the default value, the mix's value applies.
     pub(crate) fn key_count_and_skew(&self, request_type: &RequestType) -> (u32, f64) {
-        let keys = if request_type.keys == DEFAULT_KEY_COUNT {
-            self.keys
-        } else {
-            request_type.keys
-        };
-        (
-            keys,
-            if request_type.skew > 0.0 {
-                request_type.skew
-            } else {
-                self.skew
-            },
-        )
+        let keys =
+            if request_type.keys == DEFAULT_KEY_COUNT { self.keys } else { request_type.keys };
+        (keys, if request_type.skew > 0.0 { request_type.skew } else { self.skew })
     }
 }
 

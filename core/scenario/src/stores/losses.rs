@@ -37,21 +37,12 @@ fn node_unsynced_losses(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Ve
     let losses = facts.observations_of(node).filter_map(|observation| {
         let (key, value) = match observation.what {
             Observed::Lost { key, value } => (key, value),
-            Observed::Transaction {
-                request,
-                change: TransactionChange::Lost { .. },
-            } => (
-                facts.recording.operations.get(request as usize)?.key,
-                written_by(request),
-            ),
+            Observed::Transaction { request, change: TransactionChange::Lost { .. } } => {
+                (facts.recording.operations.get(request as usize)?.key, written_by(request))
+            }
             _ => return None,
         };
-        Some(Loss {
-            at: observation.at,
-            process: observation.process,
-            key,
-            value,
-        })
+        Some(Loss { at: observation.at, process: observation.process, key, value })
     });
     let mut losses: Vec<_> = losses.collect();
     if losses.is_empty() {
@@ -59,11 +50,7 @@ fn node_unsynced_losses(facts: &Facts<'_>, index: usize, node: &NodeShape) -> Ve
     }
     // A write does not count as acknowledged if a crash or timeout kept the response from the caller.
     let mut is_acknowledged = SortedMap::<_, bool>::new();
-    for call in facts
-        .calls_of(index)
-        .into_iter()
-        .filter(|call| call.kind.mutates())
-    {
+    for call in facts.calls_of(index).into_iter().filter(|call| call.kind.mutates()) {
         *is_acknowledged.entry((call.value, call.key)).or_default() |=
             call.outcome == Some(Outcome::Success);
     }

@@ -60,11 +60,7 @@ pub trait StoreMode {
 
     /// The processing load that one client request puts on the replicas, beyond the process that received the request.
     fn replica_work(&self) -> ReplicaWork {
-        if self.spreads_reads() {
-            ReplicaWork::Apply
-        } else {
-            ReplicaWork::None
-        }
+        if self.spreads_reads() { ReplicaWork::Apply } else { ReplicaWork::None }
     }
 
     /// The reason why compare-and-set is unsupported; `None` if it is supported.

@@ -19,10 +19,8 @@ impl DraftDesign {
         let old_count = controls.len();
         controls.retain(|control| control["path"] != path);
         if controls.len() == old_count {
-            let names: Vec<_> = controls
-                .iter()
-                .filter_map(|control| control["name"].as_str())
-                .collect();
+            let names: Vec<_> =
+                controls.iter().filter_map(|control| control["name"].as_str()).collect();
             let added_control = self.new_control(path, &names)?;
             controls.push(added_control);
         }
@@ -44,27 +42,13 @@ impl DraftDesign {
         let mut parts = path.split('.');
         let owner_name = parts.nth(1).unwrap_or_default();
         let mut control = Map::new();
-        control.insert(
-            "name".to_owned(),
-            unused_control_name(path, used_names).into(),
-        );
+        control.insert("name".to_owned(), unused_control_name(path, used_names).into());
         control.insert(
             "label".to_owned(),
-            format!(
-                "{}: {}",
-                self.node_label(owner_name),
-                state.label.to_lowercase()
-            )
-            .into(),
+            format!("{}: {}", self.node_label(owner_name), state.label.to_lowercase()).into(),
         );
         control.insert("path".to_owned(), path.into());
-        if let Editor::Slider {
-            kind,
-            min,
-            max,
-            magnitude: Some(current_value),
-            ..
-        } = state.editor
+        if let Editor::Slider { kind, min, max, magnitude: Some(current_value), .. } = state.editor
             && current_value > 0.0
         {
             control.insert(
@@ -83,20 +67,12 @@ impl DraftDesign {
 /// A control name for links: the shortest suffix of the path that is not taken.
 fn unused_control_name(path: &str, used_names: &[&str]) -> String {
     let to_slug_char = |c: char| {
-        if c.is_ascii_alphanumeric() {
-            c.to_ascii_lowercase()
-        } else {
-            '-'
-        }
+        if c.is_ascii_alphanumeric() { c.to_ascii_lowercase() } else { '-' }
     };
-    let parts: Vec<String> = path
-        .split('.')
-        .map(|part| part.chars().map(to_slug_char).collect())
-        .collect();
+    let parts: Vec<String> =
+        path.split('.').map(|part| part.chars().map(to_slug_char).collect()).collect();
     let names = (1..=parts.len()).map(|count| parts[parts.len() - count..].join("-"));
     let mut free_names = names
         .filter(|name| is_name(name) && !used_names.contains(&name.as_str()) && !is_reserved(name));
-    free_names
-        .next()
-        .unwrap_or_else(|| format!("control-{}", used_names.len() + 1))
+    free_names.next().unwrap_or_else(|| format!("control-{}", used_names.len() + 1))
 }

@@ -13,16 +13,10 @@ impl DraftDesign {
         let first_zone_of = |node| node_kinds::of(node).hosting().zones.first();
         let region_of = |node| first_zone_of(node).and_then(|zone| zone.split('/').next());
         let neighbour = selected.and_then(|part| before.nodes.get(part.rsplit("->").next()?));
-        let target_zone = neighbour
-            .or(before.nodes.values().next())
-            .and_then(first_zone_of);
+        let target_zone = neighbour.or(before.nodes.values().next()).and_then(first_zone_of);
         let mut document = (*self.document()?).clone();
         for (name, node) in &after.nodes {
-            if before
-                .nodes
-                .values()
-                .all(|old| region_of(old) != region_of(node))
-            {
+            if before.nodes.values().all(|old| region_of(old) != region_of(node)) {
                 document.set(&format!("nodes.{name}.zone"), target_zone.cloned().into())?;
             }
         }
@@ -44,10 +38,7 @@ impl DraftDesign {
             return Ok(self);
         }
         let original_callers = Self::of(&self.original)?.transaction_callers()?;
-        for client in callers
-            .iter()
-            .filter(|name| !original_callers.contains(name))
-        {
+        for client in callers.iter().filter(|name| !original_callers.contains(name)) {
             self.value["workload"][client]["mix"]["reads"] = "0%".into();
         }
         self.validate_and_prune()
@@ -61,9 +52,8 @@ impl DraftDesign {
             .map(|(name, _)| name.clone())
             .collect();
         let routes = self.routes()?;
-        while let Some((caller, _)) = routes
-            .iter()
-            .find(|(from, to)| names.contains(to) && !names.contains(from))
+        while let Some((caller, _)) =
+            routes.iter().find(|(from, to)| names.contains(to) && !names.contains(from))
         {
             names.push(caller.clone());
         }

@@ -35,17 +35,10 @@ impl DraftDesign {
             let existing_issues = original_issues
                 .get_or_init(|| experiment::plan(&self.original).err().unwrap_or_default());
             let is_new = |path: &&str| {
-                existing_issues
-                    .0
-                    .iter()
-                    .all(|old| section_name(&old.path) != section_name(path))
+                existing_issues.0.iter().all(|old| section_name(&old.path) != section_name(path))
             };
             // Drop one item at a time, because a removal shifts the later indices.
-            let mut paths = issues
-                .0
-                .iter()
-                .map(|issue| issue.path.as_str())
-                .filter(is_new);
+            let mut paths = issues.0.iter().map(|issue| issue.path.as_str()).filter(is_new);
             match paths.find_map(|path| self.drop_policy(path).or_else(|| self.drop_item_at(path)))
             {
                 Some(description) => self.dropped_items.push(description),
@@ -57,20 +50,15 @@ impl DraftDesign {
     /// Drops the call policy that contains `path`, and returns its description.
     fn drop_policy(&mut self, path: &str) -> Option<String> {
         let (call, rest) = path.strip_prefix("calls.")?.split_once('.')?;
-        let policies = self
-            .value
-            .get_mut("calls")?
-            .get_mut(call)?
-            .as_object_mut()?;
+        let policies = self.value.get_mut("calls")?.get_mut(call)?.as_object_mut()?;
         let (policy, _) = policies.remove_entry(section_name(rest))?;
         Some(format!("call policy {policy} of {call}"))
     }
 
     /// Drops the item that contains `path` if its section is in [`DROPPABLE_SECTIONS`], and returns its description.
     fn drop_item_at(&mut self, path: &str) -> Option<String> {
-        let (_, segment_count, noun) = DROPPABLE_SECTIONS
-            .iter()
-            .find(|(key, ..)| section_name(path) == *key)?;
+        let (_, segment_count, noun) =
+            DROPPABLE_SECTIONS.iter().find(|(key, ..)| section_name(path) == *key)?;
         let item = path.split('.').nth(segment_count - 1)?;
         let mut parent = &mut self.value;
         for part in path.split('.').take(segment_count - 1) {
@@ -86,10 +74,7 @@ impl DraftDesign {
         };
         let name_keys = ["label", "name", "says", "want", "fault"].iter();
         let mut descriptions = name_keys.filter_map(|key| item.get(key)?.as_str());
-        Some(format!(
-            "{noun} {}",
-            name.or_else(|| descriptions.next()).unwrap_or_default()
-        ))
+        Some(format!("{noun} {}", name.or_else(|| descriptions.next()).unwrap_or_default()))
     }
 }
 

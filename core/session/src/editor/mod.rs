@@ -114,11 +114,7 @@ pub(crate) fn edit_and_plan(
     }
     update_provenance(document.value(), &mut edited);
     let plan = design.plan.filter(|_| edited == *validated);
-    let edited = Edited {
-        document: edited,
-        new,
-        dropped: design.dropped_items,
-    };
+    let edited = Edited { document: edited, new, dropped: design.dropped_items };
     Ok((edited, plan))
 }
 
@@ -160,9 +156,7 @@ impl DraftDesign {
     }
 
     fn reset_layout(mut self) -> Self {
-        self.value
-            .as_object_mut()
-            .map(|fields| fields.remove(POSITIONS));
+        self.value.as_object_mut().map(|fields| fields.remove(POSITIONS));
         for (_, node) in self.value["nodes"].as_object_mut().into_iter().flatten() {
             node.as_object_mut().map(|node| node.remove("place"));
         }
@@ -246,10 +240,7 @@ impl DraftDesign {
                 })
             }
         };
-        Ok((
-            design?.place_new_nodes(at)?.switch_clients_to_writes()?,
-            Some(name),
-        ))
+        Ok((design?.place_new_nodes(at)?.switch_clients_to_writes()?, Some(name)))
     }
 
     /// The call to insert a node into: the selected call, or the call of a selected node that can have only one callee.
@@ -260,10 +251,7 @@ impl DraftDesign {
         if let Some((from, to)) = at.split_once("->") {
             return Ok(Some((from.to_owned(), to.to_owned())));
         }
-        let single_callee = self
-            .has_single_callee(at)?
-            .then(|| self.callees(at))
-            .transpose()?;
+        let single_callee = self.has_single_callee(at)?.then(|| self.callees(at)).transpose()?;
         let callee = single_callee.and_then(|callees| callees.into_iter().next());
         Ok(callee.map(|callee| (at.to_owned(), callee)))
     }
@@ -294,23 +282,16 @@ impl DraftDesign {
         let mut redirected_design = self.clone();
         redirected_design.connect_unvalidated(new, to)?;
         redirected_design.redirect_call(from, to, new);
-        redirected_design
-            .validate_and_prune()
-            .or_else(|edit_error| {
-                let mut rewired_design = self.clone();
-                rewired_design.connect_unvalidated(new, to)?;
-                rewired_design.remove_call(from, to);
-                let call = format!("{from}->{to}");
-                if self.value["calls"]
-                    .get(&call)
-                    .is_some_and(|policies| *policies != json!({}))
-                {
-                    rewired_design
-                        .dropped_items
-                        .push(format!("call policies of {call}"));
-                }
-                rewired_design.connect(from, new).map_err(|_| edit_error)
-            })
+        redirected_design.validate_and_prune().or_else(|edit_error| {
+            let mut rewired_design = self.clone();
+            rewired_design.connect_unvalidated(new, to)?;
+            rewired_design.remove_call(from, to);
+            let call = format!("{from}->{to}");
+            if self.value["calls"].get(&call).is_some_and(|policies| *policies != json!({})) {
+                rewired_design.dropped_items.push(format!("call policies of {call}"));
+            }
+            rewired_design.connect(from, new).map_err(|_| edit_error)
+        })
     }
 
     /// Makes `new` call `to`. A pass-through node, such as a load balancer, also takes over the callers of `to`.
@@ -395,10 +376,7 @@ impl DraftDesign {
     /// An unused node name that is also not the prefix of another name.
     fn unused_name(&self, base: &str) -> String {
         let is_taken = |name: &str| {
-            let nodes = self.value["nodes"]
-                .as_object()
-                .into_iter()
-                .flat_map(Map::keys);
+            let nodes = self.value["nodes"].as_object().into_iter().flat_map(Map::keys);
             let prefix = format!("{name}-");
             nodes
                 .into_iter()

@@ -23,10 +23,8 @@ pub(crate) fn rename_to_match_label(
         .trim_end()
         == previous_label;
     let label = design.node_label(node).to_ascii_lowercase();
-    let words: Vec<_> = label
-        .split(|c: char| !c.is_ascii_alphanumeric())
-        .filter(|word| !word.is_empty())
-        .collect();
+    let words: Vec<_> =
+        label.split(|c: char| !c.is_ascii_alphanumeric()).filter(|word| !word.is_empty()).collect();
     let key = words.join("-");
     if !had_default_label
         || design.node_label(node) == previous_label
@@ -37,19 +35,10 @@ pub(crate) fn rename_to_match_label(
     }
     design.rename_node(node, &key).ok()?;
     // Keep the old key if renaming would drop another reference to the node, such as a claim.
-    let design = design
-        .validate_and_prune()
-        .ok()
-        .filter(|renamed| renamed.dropped_items.is_empty())?;
-    let mentions_node = |section| {
-        design.value[section]
-            .to_string()
-            .contains(&format!(".{node}."))
-    };
-    if ["story", "claims", "provenance"]
-        .into_iter()
-        .any(mentions_node)
-    {
+    let design =
+        design.validate_and_prune().ok().filter(|renamed| renamed.dropped_items.is_empty())?;
+    let mentions_node = |section| design.value[section].to_string().contains(&format!(".{node}."));
+    if ["story", "claims", "provenance"].into_iter().any(mentions_node) {
         return None;
     }
     Some((Document::clone(&*design.document().ok()?), key))
@@ -89,19 +78,15 @@ impl DraftDesign {
 /// Renames a node in fault targets and parameter paths, where its name follows the first `.`, a `->` or `leader:`.
 fn rename_in_paths(value: &mut Value, old: &str, new: &str) {
     match value {
-        Value::Array(items) => items
-            .iter_mut()
-            .for_each(|element| rename_in_paths(element, old, new)),
+        Value::Array(items) => {
+            items.iter_mut().for_each(|element| rename_in_paths(element, old, new))
+        }
         Value::String(text) if !text.starts_with("zone:") && !text.starts_with("region:") => {
             let mut parts: Vec<_> = text.split('.').map(str::to_owned).collect();
             let index = usize::from(parts.len() > 1);
             let endpoints = parts[index].split("->").map(|end| {
                 let name = end.trim_start_matches("leader:").split(['/', '+']).next();
-                if name == Some(old) {
-                    end.replacen(old, new, 1)
-                } else {
-                    end.to_owned()
-                }
+                if name == Some(old) { end.replacen(old, new, 1) } else { end.to_owned() }
             });
             parts[index] = endpoints.collect::<Vec<_>>().join("->");
             *text = parts.join(".");

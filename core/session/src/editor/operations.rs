@@ -21,9 +21,7 @@ pub struct OperationChoice {
 /// The read/write choices for a call `caller->callee`. The list is empty unless the caller's read or write handler makes the call.
 pub fn operation_choices(document: &Document, call: &str) -> Vec<OperationChoice> {
     let choices = |(from, to)| {
-        DraftDesign::of(document)
-            .and_then(|design| design.operation_choices(from, to))
-            .ok()
+        DraftDesign::of(document).and_then(|design| design.operation_choices(from, to)).ok()
     };
     call.split_once("->").and_then(choices).unwrap_or_default()
 }
@@ -33,17 +31,9 @@ impl DraftDesign {
         let node = &self.value["nodes"][from];
         let default_handlers =
             || Some(self.original.scenario().ok()?.nodes.get(from)?.write()["handlers"].take());
-        let handlers = node
-            .get("handlers")
-            .cloned()
-            .or_else(default_handlers)
-            .unwrap_or_default();
+        let handlers = node.get("handlers").cloned().or_else(default_handlers).unwrap_or_default();
         let steps_for = |operation| {
-            handlers
-                .get(operation)
-                .or(handlers.get("any"))
-                .cloned()
-                .unwrap_or_else(|| json!([]))
+            handlers.get(operation).or(handlers.get("any")).cloned().unwrap_or_else(|| json!([]))
         };
         let current_steps = ["read", "write"].map(steps_for);
         let without_call = current_steps.clone().map(|mut steps| {
@@ -67,11 +57,7 @@ impl DraftDesign {
         }
         let build_choice = |(label, should_call): (&str, [bool; 2])| {
             let [read, write] = [0, 1].map(|index| {
-                if should_call[index] {
-                    &with_call[index]
-                } else {
-                    &without_call[index]
-                }
+                if should_call[index] { &with_call[index] } else { &without_call[index] }
             });
             let mut handlers = handlers.as_object().cloned().unwrap_or_default();
             handlers.retain(|name, _| !["read", "write", "any"].contains(&name.as_str()));
@@ -86,10 +72,7 @@ impl DraftDesign {
             OperationChoice {
                 label: label.to_owned(),
                 is_current: should_call == makes_call,
-                setting: (
-                    format!("nodes.{from}.handlers"),
-                    Value::from(handlers).to_string(),
-                ),
+                setting: (format!("nodes.{from}.handlers"), Value::from(handlers).to_string()),
             }
         };
         let options = [

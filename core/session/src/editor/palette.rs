@@ -73,10 +73,7 @@ impl Palette {
         let template = self.parts.iter().find(|part| part.kind == kind);
         template.ok_or_else(|| {
             let known_kinds = listed(self.parts.iter().map(|part| part.kind.as_str()));
-            edit_error(format!(
-                "expected a node kind ({known_kinds}), found \"{}\"",
-                shorten(kind)
-            ))
+            edit_error(format!("expected a node kind ({known_kinds}), found \"{}\"", shorten(kind)))
         })
     }
 

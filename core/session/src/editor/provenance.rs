@@ -7,14 +7,8 @@ use serde_json::{Map, Value};
 const PROVENANCE_KEY: &str = "provenance";
 
 /// Top-level keys that do not describe the system, and so have no provenance.
-const UNTRACKED_KEYS: [&str; 6] = [
-    PROVENANCE_KEY,
-    POSITIONS,
-    "controls",
-    "recorded",
-    "story",
-    "title",
-];
+const UNTRACKED_KEYS: [&str; 6] =
+    [PROVENANCE_KEY, POSITIONS, "controls", "recorded", "story", "title"];
 
 /// The provenance (origin) of the scenario value at `path`; `None` if the scenario records no provenance.
 ///
@@ -26,9 +20,8 @@ pub fn provenance(document: &Document, path: &str) -> Option<Provenance> {
 
 /// Sets the provenance of each value that differs from `before` to declared, and drops the provenance of removed values.
 pub(crate) fn update_provenance(before: &Value, after: &mut Document) {
-    let Some(Value::Object(marks)) = after
-        .get(PROVENANCE_KEY)
-        .filter(|_| before.get(PROVENANCE_KEY).is_some())
+    let Some(Value::Object(marks)) =
+        after.get(PROVENANCE_KEY).filter(|_| before.get(PROVENANCE_KEY).is_some())
     else {
         return;
     };
@@ -78,9 +71,8 @@ impl ProvenanceEntries {
             }
             return;
         }
-        let old_marks: Vec<_> = (0..before.len())
-            .map(|index| self.take_entries_under(&item_path(index)))
-            .collect();
+        let old_marks: Vec<_> =
+            (0..before.len()).map(|index| self.take_entries_under(&item_path(index))).collect();
         for (index, value) in after.iter().enumerate() {
             let Some(old_index) = before.iter().position(|old_value| old_value == value) else {
                 self.mark_declared(item_path(index));
@@ -157,14 +149,8 @@ mod tests {
         document.set("nodes.app.concurrency", json!(4)).unwrap();
         update_provenance(imported_document().value(), &mut document);
         let provenance_of = |path| provenance(&document, path);
-        assert_eq!(
-            provenance_of("nodes.app.concurrency"),
-            Some(Provenance::Declared)
-        );
-        assert_eq!(
-            provenance_of("nodes.app.replicas"),
-            Some(Provenance::Measured)
-        );
+        assert_eq!(provenance_of("nodes.app.concurrency"), Some(Provenance::Declared));
+        assert_eq!(provenance_of("nodes.app.replicas"), Some(Provenance::Measured));
     }
 
     #[test]

@@ -43,9 +43,7 @@ fn is_placeholder(key: &str, steps: &Value) -> bool {
 
 /// The placeholder within the last step, at any depth.
 pub(super) fn find_placeholder_mut(steps: &mut [Value]) -> Option<&mut Value> {
-    let last_step = steps
-        .last_mut()
-        .filter(|step| step.get("repeat").is_none())?;
+    let last_step = steps.last_mut().filter(|step| step.get("repeat").is_none())?;
     let mut fields = last_step.as_object_mut()?.iter_mut();
     let (key, nested_steps) = fields.find(|(key, _)| NESTED_STEP_KEYS.contains(&key.as_str()))?;
     if is_placeholder(key, nested_steps) {
@@ -86,18 +84,12 @@ pub(super) fn rename_references(value: &mut Value, old: &str, new: &str) {
                     {
                         weights.insert(new.to_owned(), weight);
                     }
-                    value
-                        .as_array_mut()
-                        .into_iter()
-                        .flatten()
-                        .for_each(rename_if_old);
+                    value.as_array_mut().into_iter().flatten().for_each(rename_if_old);
                 }
                 rename_references(value, old, new);
             }
         }
-        Value::Array(items) => items
-            .iter_mut()
-            .for_each(|item| rename_references(item, old, new)),
+        Value::Array(items) => items.iter_mut().for_each(|item| rename_references(item, old, new)),
         _ => {}
     }
 }
@@ -142,10 +134,7 @@ pub(super) fn remove_references(value: &mut Value, name: &str) {
 fn is_empty_step(item: &Value) -> bool {
     let is_empty = |value: &Value| value.as_array().is_some_and(Vec::is_empty);
     let repeats_nothing = item.get("repeat").is_some() && is_empty(&item["do"]);
-    repeats_nothing
-        || [item, &item["parallel"], &item["async"]]
-            .into_iter()
-            .any(is_empty)
+    repeats_nothing || [item, &item["parallel"], &item["async"]].into_iter().any(is_empty)
 }
 
 /// True if one of the object's own fields refers to this node and no other.

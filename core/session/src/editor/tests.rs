@@ -12,10 +12,7 @@ fn blank_document() -> Document {
 }
 
 fn add_node(document: &Document, kind: &str, at: Option<&str>) -> Edited {
-    let edit = Edit::Add {
-        kind: kind.to_owned(),
-        at: at.map(str::to_owned),
-    };
+    let edit = Edit::Add { kind: kind.to_owned(), at: at.map(str::to_owned) };
     super::edit(document, &edit).unwrap_or_else(|issues| panic!("{kind} at {at:?}: {issues}"))
 }
 
@@ -26,11 +23,7 @@ fn connect(document: &Document, from: &str, to: &str) -> Result<Document, Issues
 
 /// Every call of a document, as `caller->callee`.
 fn call_names(document: &Document) -> Vec<String> {
-    let routes = DraftDesign::of(document)
-        .unwrap()
-        .routes()
-        .unwrap()
-        .into_iter();
+    let routes = DraftDesign::of(document).unwrap().routes().unwrap().into_iter();
     distinct(routes.map(|(from, to)| format!("{from}->{to}")))
 }
 
@@ -40,14 +33,8 @@ fn every_kind_can_be_added_to_a_service() {
         let edited = add_node(&blank_document(), kind, Some("service"));
         let new_node = edited.new.unwrap();
         let calls = call_names(&edited.document);
-        assert!(
-            calls.iter().any(|call| call.contains(&new_node)),
-            "{kind}: {calls:?}"
-        );
-        let add_unconnected = Edit::Add {
-            kind: (*kind).to_owned(),
-            at: None,
-        };
+        assert!(calls.iter().any(|call| call.contains(&new_node)), "{kind}: {calls:?}");
+        let add_unconnected = Edit::Add { kind: (*kind).to_owned(), at: None };
         if let Err(issues) = edit(&blank_document(), &add_unconnected) {
             assert!(issues.to_string().contains("select"), "{kind}: {issues}");
         }
@@ -81,20 +68,12 @@ fn edits_build_a_complete_architecture() {
 #[test]
 fn pass_through_nodes_can_be_inserted_and_removed() {
     let with_store = add_node(&blank_document(), "store", Some("service")).document;
-    for (kind, at) in [
-        ("balancer", "service"),
-        ("cache", "store"),
-        ("balancer", "users"),
-    ] {
+    for (kind, at) in [("balancer", "service"), ("cache", "store"), ("balancer", "users")] {
         let with_node = add_node(&with_store, kind, Some(at));
         assert_ne!(call_names(&with_node.document), call_names(&with_store));
         let without_node =
             edit(&with_node.document, &Edit::Remove(with_node.new.unwrap())).unwrap();
-        assert_eq!(
-            call_names(&without_node.document),
-            call_names(&with_store),
-            "{kind} at {at}"
-        );
+        assert_eq!(call_names(&without_node.document), call_names(&with_store), "{kind} at {at}");
     }
 }
 
@@ -124,40 +103,22 @@ fn removing_any_lab_node_or_call_succeeds_or_reports_an_error() {
 #[test]
 fn nodes_are_duplicated_with_their_callers() {
     let two_clients = edit(&blank_document(), &Edit::Duplicate("users".to_owned())).unwrap();
-    assert_eq!(
-        call_names(&two_clients.document),
-        ["users->service", "users2->service"]
-    );
+    assert_eq!(call_names(&two_clients.document), ["users->service", "users2->service"]);
     let with_store = add_node(&blank_document(), "store", Some("service")).document;
     let two_stores = edit(&with_store, &Edit::Duplicate("store".to_owned())).unwrap();
     let expected = ["service->store", "service->store2", "users->service"];
     assert_eq!(call_names(&two_stores.document), expected);
-    assert_eq!(
-        two_stores.document.get("nodes.store2.label"),
-        Some(&"Database 2".into())
-    );
+    assert_eq!(two_stores.document.get("nodes.store2.label"), Some(&"Database 2".into()));
 }
 
 #[test]
 fn invalid_edits_report_their_cause() {
     let with_store = add_node(&blank_document(), "store", Some("service")).document;
     let cases = [
-        (
-            connect(&with_store, "store", "service").unwrap_err(),
-            "Database cannot call other nodes",
-        ),
-        (
-            connect(&with_store, "service", "store").unwrap_err(),
-            "Service already calls Database",
-        ),
-        (
-            connect(&with_store, "service", "users").unwrap_err(),
-            "clients cannot receive calls",
-        ),
-        (
-            connect(&with_store, "nobody", "store").unwrap_err(),
-            "found \"nobody\"",
-        ),
+        (connect(&with_store, "store", "service").unwrap_err(), "Database cannot call other nodes"),
+        (connect(&with_store, "service", "store").unwrap_err(), "Service already calls Database"),
+        (connect(&with_store, "service", "users").unwrap_err(), "clients cannot receive calls"),
+        (connect(&with_store, "nobody", "store").unwrap_err(), "found \"nobody\""),
         (
             edit(&with_store, &Edit::Remove("users->service".into())).unwrap_err(),
             "connect it to another node",
@@ -177,10 +138,7 @@ fn removing_a_node_drops_the_items_that_refer_to_it() {
     let document = presets::find("own-architecture").unwrap().document();
     let edited = edit(&document, &Edit::Remove("orders".into())).unwrap();
     assert!(
-        edited
-            .dropped
-            .iter()
-            .any(|description| description == "fault cut"),
+        edited.dropped.iter().any(|description| description == "fault cut"),
         "{:?}",
         edited.dropped
     );
@@ -189,34 +147,19 @@ fn removing_a_node_drops_the_items_that_refer_to_it() {
 #[test]
 fn any_parameter_can_be_a_control() {
     let path = "nodes.service.concurrency";
-    let toggle = |document: &Document| {
-        edit(document, &Edit::Control(path.to_owned()))
-            .unwrap()
-            .document
-    };
+    let toggle =
+        |document: &Document| edit(document, &Edit::Control(path.to_owned())).unwrap().document;
     let with_control = toggle(&blank_document());
     let control_states = netsplit_model::scenario::controls(&with_control, &with_control);
     assert_eq!(control_states.len(), 1);
     assert_eq!(
-        (
-            control_states[0].label.as_str(),
-            control_states[0].text.as_str()
-        ),
+        (control_states[0].label.as_str(), control_states[0].text.as_str()),
         ("Service: concurrency", "16")
     );
     assert_eq!(with_control.get("controls.0.to"), Some(&160.into()));
-    assert_eq!(
-        with_control.get("controls.0.name"),
-        Some(&"concurrency".into())
-    );
+    assert_eq!(with_control.get("controls.0.name"), Some(&"concurrency".into()));
     assert!(netsplit_model::scenario::controls(&toggle(&with_control), &with_control).is_empty());
-    assert!(
-        edit(
-            &blank_document(),
-            &Edit::Control("nodes.service.colour".into())
-        )
-        .is_err()
-    );
+    assert!(edit(&blank_document(), &Edit::Control("nodes.service.colour".into())).is_err());
 }
 
 #[test]
@@ -227,9 +170,7 @@ fn toggling_a_zone_spreads_or_moves_a_node() {
     };
     let zone_names = |document: &Document, node| {
         let zones = Zones::of(document, node).unwrap().all.into_iter();
-        let occupied = zones
-            .filter(|(_, is_occupied)| *is_occupied)
-            .map(|(name, _)| name);
+        let occupied = zones.filter(|(_, is_occupied)| *is_occupied).map(|(name, _)| name);
         occupied.collect::<Vec<_>>().join(" ")
     };
     let mut document = add_node(&blank_document(), "store", Some("service")).document;
@@ -247,20 +188,10 @@ fn toggling_a_zone_spreads_or_moves_a_node() {
     assert_eq!(zone_names(&document, "store"), "eu/a");
     document = toggle_zone(&document, "users", "eu/a").unwrap();
     assert_eq!(zone_names(&document, "users"), "eu/a");
-    let no_zone_error = toggle_zone(&document, "store", "eu/a")
-        .unwrap_err()
-        .to_string();
-    assert!(
-        no_zone_error.contains("needs at least one zone"),
-        "{no_zone_error}"
-    );
-    let format_error = toggle_zone(&document, "store", "eu")
-        .unwrap_err()
-        .to_string();
-    assert!(
-        format_error.contains("expected region/zone"),
-        "{format_error}"
-    );
+    let no_zone_error = toggle_zone(&document, "store", "eu/a").unwrap_err().to_string();
+    assert!(no_zone_error.contains("needs at least one zone"), "{no_zone_error}");
+    let format_error = toggle_zone(&document, "store", "eu").unwrap_err().to_string();
+    assert!(format_error.contains("expected region/zone"), "{format_error}");
 }
 
 #[test]
@@ -269,19 +200,10 @@ fn every_kind_of_node_moves_to_another_zone() {
         let Edited { document, new, .. } = add_node(&blank_document(), kind, Some("service"));
         let node = new.unwrap();
         let zone = "eu/b".to_owned();
-        let moved = edit(
-            &document,
-            &Edit::Zone {
-                node: node.clone(),
-                zone,
-            },
-        );
+        let moved = edit(&document, &Edit::Zone { node: node.clone(), zone });
         let moved = moved.unwrap_or_else(|issues| panic!("{kind}: {issues}"));
         let zones = Zones::of(&moved.document, &node).unwrap();
-        assert!(
-            zones.all.contains(&("eu/b".to_owned(), true)),
-            "{kind}: {zones:?}"
-        );
+        assert!(zones.all.contains(&("eu/b".to_owned(), true)), "{kind}: {zones:?}");
     }
 }
 
@@ -315,11 +237,7 @@ fn a_backend_replaces_the_placeholder_of_a_cache_or_a_lock() {
         }
         let removed =
             super::edit(&design_with(&[wrapper]), &Edit::Remove(wrapper.to_owned())).unwrap();
-        assert_eq!(
-            handlers_of(&removed.document),
-            handlers_of(&blank_document()),
-            "{wrapper}"
-        );
+        assert_eq!(handlers_of(&removed.document), handlers_of(&blank_document()), "{wrapper}");
     }
 }
 
@@ -338,9 +256,7 @@ fn extended_design(changes: &[(&str, Value)]) -> Document {
 }
 
 fn remove(document: &Document, part: &str) -> Document {
-    edit(document, &Edit::Remove(part.to_owned()))
-        .unwrap()
-        .document
+    edit(document, &Edit::Remove(part.to_owned())).unwrap().document
 }
 
 #[test]
@@ -355,15 +271,9 @@ fn a_weighted_balancer_gains_and_loses_pools() {
     let balancer = json!({ "kind": "balancer", "to": { "a": 9, "b": 1 } });
     let three_pools =
         connect(&extended_design(&[("nodes.lb", balancer)]), "lb", "service").unwrap();
-    assert_eq!(
-        three_pools.get("nodes.lb.to"),
-        Some(&json!({ "a": 9, "b": 1, "service": 9 }))
-    );
+    assert_eq!(three_pools.get("nodes.lb.to"), Some(&json!({ "a": 9, "b": 1, "service": 9 })));
     let single_pool = remove(&remove(&three_pools, "a"), "lb->b");
-    assert_eq!(
-        single_pool.get("nodes.lb.to"),
-        Some(&json!({ "service": 9 }))
-    );
+    assert_eq!(single_pool.get("nodes.lb.to"), Some(&json!({ "service": 9 })));
     assert!(edit(&single_pool, &Edit::Remove("lb->service".to_owned())).is_err());
 }
 
@@ -371,15 +281,9 @@ fn a_weighted_balancer_gains_and_loses_pools() {
 fn a_saga_gains_and_loses_steps_and_compensations() {
     let step = json!({ "call": "a", "compensate": "b", "compensate_endpoint": "any" });
     let document = extended_design(&[
-        (
-            "nodes.saga",
-            json!({ "kind": "orchestrator", "steps": [step] }),
-        ),
+        ("nodes.saga", json!({ "kind": "orchestrator", "steps": [step] })),
         ("nodes.db.values", json!({ "n": 0 })),
-        (
-            "nodes.db.transactions",
-            json!({ "add": [{ "write": { "n": "n + 1" } }] }),
-        ),
+        ("nodes.db.transactions", json!({ "add": [{ "write": { "n": "n + 1" } }] })),
     ]);
     let document = connect(&remove(&document, "b"), "saga", "db").unwrap();
     let document = connect(&document, "saga", "service").unwrap();
@@ -391,15 +295,9 @@ fn a_saga_gains_and_loses_steps_and_compensations() {
 
 #[test]
 fn removing_a_node_removes_the_step_lists_that_only_called_it() {
-    let (call_a, call_b) = (
-        json!([{ "call": "a", "endpoint": "any" }]),
-        json!([{ "call": "b" }]),
-    );
+    let (call_a, call_b) = (json!([{ "call": "a", "endpoint": "any" }]), json!([{ "call": "b" }]));
     let steps = json!([{ "repeat": 3, "do": call_a }, { "async": [call_a] }, { "parallel": [call_a, call_b] }]);
-    let document = remove(
-        &extended_design(&[("nodes.service.handlers.any", steps)]),
-        "a",
-    );
+    let document = remove(&extended_design(&[("nodes.service.handlers.any", steps)]), "a");
     let remaining_steps = document.get("nodes.service.handlers.any");
     assert_eq!(remaining_steps, Some(&json!([{ "parallel": [call_b] }])));
 }
@@ -407,10 +305,7 @@ fn removing_a_node_removes_the_step_lists_that_only_called_it() {
 /// The design after `call` is restricted with the choice that has this label, such as "Reads only".
 fn restrict_call(document: &Document, call: &str, label: &str) -> Document {
     let mut choices = operations::operation_choices(document, call).into_iter();
-    let (path, text) = choices
-        .find(|choice| choice.label == label)
-        .unwrap()
-        .setting;
+    let (path, text) = choices.find(|choice| choice.label == label).unwrap().setting;
     let mut document = document.clone();
     netsplit_model::scenario::apply(&mut document, &path, &text).unwrap();
     document
@@ -424,31 +319,15 @@ fn reads_and_writes_take_separate_paths() {
     let split_design = restrict_call(&read_only_store, "service->broker", "Writes only");
     let summary = experiment::summarise(&split_design, 1).unwrap();
     let attempts = |call: &str| {
-        summary
-            .routes
-            .iter()
-            .find(|route| route.route == call)
-            .unwrap()
-            .attempts as f64
+        summary.routes.iter().find(|route| route.route == call).unwrap().attempts as f64
     };
     // The workload has 80 % reads.
     assert!((attempts("service->store") / attempts("users->service") - 0.8).abs() < 0.04);
     assert!((attempts("service->broker") / attempts("users->service") - 0.2).abs() < 0.04);
     let partly_restored = restrict_call(&split_design, "service->store", "Reads and writes");
     let restored = restrict_call(&partly_restored, "service->broker", "Reads and writes");
-    assert_eq!(
-        restored
-            .get("nodes.service.handlers.any")
-            .unwrap()
-            .as_array()
-            .unwrap()
-            .len(),
-        3
-    );
-    assert_eq!(
-        restrict_call(&read_only_store, "service->store", "Reads and writes"),
-        unrestricted
-    );
+    assert_eq!(restored.get("nodes.service.handlers.any").unwrap().as_array().unwrap().len(), 3);
+    assert_eq!(restrict_call(&read_only_store, "service->store", "Reads and writes"), unrestricted);
     assert!(operations::operation_choices(&split_design, "users->service").is_empty());
 }
 
@@ -456,35 +335,20 @@ fn reads_and_writes_take_separate_paths() {
 fn only_the_first_label_renames_a_node_key() {
     let mut document = add_node(&blank_document(), "store", Some("service")).document;
     document.intervene(json!({ "fault": "crash", "at": "1s", "target": "service/1" }));
-    document
-        .set("nodes.service.label", "Chat API".into())
-        .unwrap();
-    assert_eq!(
-        naming::rename_to_match_label(&document, "service", "Gateway"),
-        None
-    );
+    document.set("nodes.service.label", "Chat API".into()).unwrap();
+    assert_eq!(naming::rename_to_match_label(&document, "service", "Gateway"), None);
     let (renamed_document, key) =
         naming::rename_to_match_label(&document, "service", "Service").unwrap();
     assert_eq!(key, "chat-api");
-    assert_eq!(
-        call_names(&renamed_document),
-        ["chat-api->store", "users->chat-api"]
-    );
-    assert_eq!(
-        renamed_document.get("faults.0.target"),
-        Some(&json!("chat-api/1"))
-    );
+    assert_eq!(call_names(&renamed_document), ["chat-api->store", "users->chat-api"]);
+    assert_eq!(renamed_document.get("faults.0.target"), Some(&json!("chat-api/1")));
     assert_eq!(
         renamed_document.get("calls"),
         Some(&json!({ "users->chat-api": { "timeout": "1s" } }))
     );
     for label in ["Store", "\u{65e5}\u{672c}", "7"] {
         document.set("nodes.service.label", label.into()).unwrap();
-        assert_eq!(
-            naming::rename_to_match_label(&document, "service", "Service"),
-            None,
-            "{label}"
-        );
+        assert_eq!(naming::rename_to_match_label(&document, "service", "Service"), None, "{label}");
     }
 }
 
@@ -495,18 +359,12 @@ fn clients_keep_sending_during_a_region_outage() {
     for (path, value) in [
         ("nodes.service.replicas", json!(2)),
         ("nodes.service.zones", json!(["home/a", "us/a"])),
-        (
-            "calls.users->service",
-            json!({ "timeout": "300ms", "retry": { "attempts": 2 } }),
-        ),
+        ("calls.users->service", json!({ "timeout": "300ms", "retry": { "attempts": 2 } })),
     ] {
         document.set(path, value).unwrap();
     }
     let targets = zones::fault_domains(&document);
-    assert_eq!(
-        targets,
-        ["region:home", "region:us", "zone:home/a", "zone:us/a"]
-    );
+    assert_eq!(targets, ["region:home", "region:us", "zone:home/a", "zone:us/a"]);
     document
         .intervene(json!({ "fault": "crash", "scope": "host", "at": "0s", "target": targets[0] }));
     let summary = experiment::summarise(&document, 1).unwrap();
@@ -517,18 +375,12 @@ fn clients_keep_sending_during_a_region_outage() {
 fn new_nodes_join_the_region_of_the_design() {
     let mut document = blank_document();
     for node in ["users", "service"] {
-        document
-            .set(&format!("nodes.{node}.zone"), json!("eu/a"))
-            .unwrap();
+        document.set(&format!("nodes.{node}.zone"), json!("eu/a")).unwrap();
     }
     for kind in Kind::WORDS {
         let plan = experiment::plan(&add_node(&document, kind, Some("service")).document).unwrap();
         assert!(
-            plan.shape
-                .topology
-                .processes
-                .iter()
-                .all(|process| process.zone == "eu/a"),
+            plan.shape.topology.processes.iter().all(|process| process.zone == "eu/a"),
             "{kind}"
         );
     }
@@ -548,11 +400,7 @@ fn a_saga_gets_writes_and_its_form_sets_compensations_and_order() {
         let path = format!("{STEPS}.{key}");
         apply(&mut saga, &path, text).unwrap();
         let fields = parameters(&saga, &saga, "nodes.orchestrator");
-        assert!(
-            fields
-                .iter()
-                .any(|field| field.name == path && field.text == text)
-        );
+        assert!(fields.iter().any(|field| field.name == path && field.text == text));
     }
     assert_eq!(
         saga.get(STEPS).unwrap()[0],

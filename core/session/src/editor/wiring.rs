@@ -14,9 +14,7 @@ impl DraftDesign {
     pub(super) fn has_single_callee(&self, name: &str) -> Result<bool, Issues> {
         let kind = self.node_kind(name)?;
         let mut wires = self.palette.wires.iter();
-        let has_pools = self
-            .pool_weights(name)
-            .is_some_and(|weights| weights.len() > 1);
+        let has_pools = self.pool_weights(name).is_some_and(|weights| weights.len() > 1);
         Ok(!has_pools && wires.any(|wire| wire.from == kind && wire.only))
     }
 
@@ -54,10 +52,7 @@ impl DraftDesign {
     /// Adds a call with the preferred connection rule, without validating the result.
     pub(super) fn connect_unvalidated(&mut self, from: &str, to: &str) -> Result<(), Issues> {
         if self.connection_rule_count(from, to)? == 0 {
-            return Err(edit_error(format!(
-                "{} cannot call other nodes",
-                self.node_label(from)
-            )));
+            return Err(edit_error(format!("{} cannot call other nodes", self.node_label(from))));
         }
         self.apply_connection_rule(from, to, 0);
         Ok(())
@@ -69,19 +64,14 @@ impl DraftDesign {
 
     /// The connection rules between two nodes, except those that need a missing transaction or topic.
     fn connection_rules(&self, from: &str, to: &str) -> Result<Vec<Wire>, Issues> {
-        let wires = self
-            .palette
-            .connection_rules(self.node_kind(from)?, self.node_kind(to)?);
+        let wires = self.palette.connection_rules(self.node_kind(from)?, self.node_kind(to)?);
         let resolved_rules = wires.filter_map(|wire| {
             let patch = resolve_list_placeholders(
                 &wire.adds,
                 &self.value,
                 &[("$from", from), ("$to", to)],
             )?;
-            Some(Wire {
-                adds: patch,
-                ..wire.clone()
-            })
+            Some(Wire { adds: patch, ..wire.clone() })
         });
         Ok(resolved_rules.collect())
     }
@@ -97,11 +87,8 @@ impl DraftDesign {
             self.value["nodes"][from]["to"][to] = weight;
             return;
         }
-        let Some(wire) = self
-            .connection_rules(from, to)
-            .unwrap_or_default()
-            .into_iter()
-            .nth(wire_index)
+        let Some(wire) =
+            self.connection_rules(from, to).unwrap_or_default().into_iter().nth(wire_index)
         else {
             return;
         };
@@ -209,9 +196,7 @@ fn resolve_list_placeholders(
 ) -> Option<Value> {
     match patch {
         Value::String(text) => {
-            let reference = text
-                .strip_prefix('$')
-                .and_then(|text| text.split_once(" of "));
+            let reference = text.strip_prefix('$').and_then(|text| text.split_once(" of "));
             let Some((list, node_placeholder)) = reference else {
                 return Some(patch.clone());
             };
@@ -220,10 +205,9 @@ fn resolve_list_placeholders(
                 .as_object()?;
             Some(Value::from(list.keys().next()?.as_str()))
         }
-        Value::Array(items) => items
-            .iter()
-            .map(|item| resolve_list_placeholders(item, design, names))
-            .collect(),
+        Value::Array(items) => {
+            items.iter().map(|item| resolve_list_placeholders(item, design, names)).collect()
+        }
         Value::Object(map) => {
             let mut fields = map.clone();
             for value in fields.values_mut() {
@@ -237,9 +221,7 @@ fn resolve_list_placeholders(
 
 fn fill_placeholders(text: &str, names: &Substitutions<'_>) -> String {
     let replacements = names.iter();
-    replacements.fold(text.to_owned(), |text, (placeholder, name)| {
-        text.replace(placeholder, name)
-    })
+    replacements.fold(text.to_owned(), |text, (placeholder, name)| text.replace(placeholder, name))
 }
 
 /// Merges a patch into a value. Objects merge by key, where `*` matches every existing key; list items are added.
@@ -282,26 +264,17 @@ fn add_item(items: &mut Vec<Value>, item: &Value, names: &Substitutions<'_>) {
     }
     merge_patch(&mut new_item, item, names);
     // A cache or lock is added to wrap a backend, so the first backend call replaces its placeholder step.
-    let is_backend = ["call", "read", "transaction"]
-        .iter()
-        .any(|key| new_item.get(key).is_some());
+    let is_backend = ["call", "read", "transaction"].iter().any(|key| new_item.get(key).is_some());
     if is_backend && let Some(placeholder_steps) = references::find_placeholder_mut(items) {
         *placeholder_steps = Value::Array(vec![new_item]);
         return;
     }
-    let fields = new_item
-        .as_object_mut()
-        .into_iter()
-        .flat_map(Map::values_mut);
+    let fields = new_item.as_object_mut().into_iter().flat_map(Map::values_mut);
     for list in fields {
         if let Some(default_steps) = list.get("rest").cloned() {
             let is_work_step = |item: &&Value| item.get("work").is_some();
             let wrapped_steps = items.split_off(items.iter().take_while(is_work_step).count());
-            *list = if wrapped_steps.is_empty() {
-                default_steps
-            } else {
-                wrapped_steps.into()
-            };
+            *list = if wrapped_steps.is_empty() { default_steps } else { wrapped_steps.into() };
         }
     }
     items.push(new_item);

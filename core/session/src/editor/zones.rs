@@ -27,16 +27,11 @@ impl Zones {
         let design_zones: SortedSet<&String> = scenario.nodes.values().flat_map(zones_of).collect();
         let region = node_zones.first()?.split('/').next().unwrap_or_default();
         let mut candidate_names = ('a'..='z').map(|letter| format!("{region}/{letter}"));
-        let unused_zone = candidate_names
-            .find(|name| !design_zones.contains(name))
-            .unwrap_or_default();
-        let choices = design_zones
-            .into_iter()
-            .map(|zone| (zone.clone(), node_zones.contains(zone)));
-        Some(Self {
-            all: choices.collect(),
-            next: unused_zone,
-        })
+        let unused_zone =
+            candidate_names.find(|name| !design_zones.contains(name)).unwrap_or_default();
+        let choices =
+            design_zones.into_iter().map(|zone| (zone.clone(), node_zones.contains(zone)));
+        Some(Self { all: choices.collect(), next: unused_zone })
     }
 }
 
@@ -45,22 +40,13 @@ pub fn fault_domains(document: &Document) -> Vec<String> {
     let Ok(scenario) = document.scenario() else {
         return Vec::new();
     };
-    let servers = scenario
-        .nodes
-        .values()
-        .filter(|node| !node_kinds::of(node).traits().sends);
+    let servers = scenario.nodes.values().filter(|node| !node_kinds::of(node).traits().sends);
     let zones: SortedSet<&str> = servers.flat_map(zones_of).map(String::as_str).collect();
-    let regions: SortedSet<_> = zones
-        .iter()
-        .filter_map(|zone| zone.split('/').next())
-        .collect();
+    let regions: SortedSet<_> = zones.iter().filter_map(|zone| zone.split('/').next()).collect();
     let mut targets = Vec::new();
     for (prefix, names) in [("region", regions), ("zone", zones)] {
         targets.extend(
-            names
-                .iter()
-                .filter(|_| names.len() > 1)
-                .map(|name| format!("{prefix}:{name}")),
+            names.iter().filter(|_| names.len() > 1).map(|name| format!("{prefix}:{name}")),
         );
     }
     targets

@@ -92,20 +92,10 @@ impl Clip {
 
     /// The figure query for an instant. Outside the loop, the figure follows the operation at the cursor.
     pub fn query(&self, id: &str, at: f64, is_playing: bool) -> String {
-        let from = if is_playing {
-            self.range.0
-        } else {
-            self.range.0.max(self.focus_range.0)
-        };
-        let focus = self
-            .focus
-            .filter(|_| (from..=self.range.1.min(self.focus_range.1)).contains(&at));
-        Query {
-            id,
-            is_playing: is_playing && !self.is_exact,
-            focus,
-        }
-        .to_string()
+        let from = if is_playing { self.range.0 } else { self.range.0.max(self.focus_range.0) };
+        let focus =
+            self.focus.filter(|_| (from..=self.range.1.min(self.focus_range.1)).contains(&at));
+        Query { id, is_playing: is_playing && !self.is_exact, focus }.to_string()
     }
 }
 
@@ -126,9 +116,7 @@ pub(super) struct ClipTiming<'a> {
 
 impl<'a> ClipTiming<'a> {
     pub(super) fn of(design: &'a Design, brief: &Brief) -> Self {
-        let step = brief
-            .step
-            .filter(|_| brief.fault.is_none() && brief.check.is_none());
+        let step = brief.step.filter(|_| brief.fault.is_none() && brief.check.is_none());
         let step_time = |index: u32| design.outline.tries.get(index as usize)?.at;
         let mut timing = Self {
             design,
@@ -140,26 +128,20 @@ impl<'a> ClipTiming<'a> {
             is_fixed: false,
         };
         let step_settings = |index: u32| {
-            let matching_settings = design
-                .try_settings()
-                .iter()
-                .filter(move |setting| setting.index == index);
+            let matching_settings =
+                design.try_settings().iter().filter(move |setting| setting.index == index);
             matching_settings.map(|setting| (&setting.name, &setting.value))
         };
         let next_step_time = step
             .filter(|index| step_settings(*index).eq(step_settings(index + 1)))
             .and_then(|index| step_time(index + 1));
-        if let Some((start, next)) = timing
-            .start
-            .zip(next_step_time)
-            .filter(|(start, next)| start < next)
+        if let Some((start, next)) =
+            timing.start.zip(next_step_time).filter(|(start, next)| start < next)
         {
-            let next_event_time = timing
-                .last_fault_start(f64::midpoint(start, next), next)
-                .unwrap_or(next);
-            timing.latest_end = timing
-                .latest_end
-                .min(next_event_time - (next_event_time - start) / 1e3);
+            let next_event_time =
+                timing.last_fault_start(f64::midpoint(start, next), next).unwrap_or(next);
+            timing.latest_end =
+                timing.latest_end.min(next_event_time - (next_event_time - start) / 1e3);
         }
         if let Some((at, drawn)) = brief.fault {
             let start = (at - timing.playback_second() / 2.0).max(0.0);
@@ -181,9 +163,7 @@ impl<'a> ClipTiming<'a> {
 
     fn last_fault_start(&self, from: f64, to: f64) -> Option<f64> {
         let starts = self.design.fault_starts.iter().copied();
-        starts
-            .filter(|at| (from..=to).contains(at))
-            .reduce(f64::max)
+        starts.filter(|at| (from..=to).contains(at)).reduce(f64::max)
     }
 
     /// True if the loop can show an occurrence in this time range.
@@ -209,10 +189,7 @@ impl<'a> ClipTiming<'a> {
 
     pub(super) fn clip_without_witness(&self) -> Clip {
         let at = Instant::from_secs(self.moment);
-        Clip {
-            focus: None,
-            ..self.clip_for_episode(&Episode::at(Focus::instant(at), at), at)
-        }
+        Clip { focus: None, ..self.clip_for_episode(&Episode::at(Focus::instant(at), at), at) }
     }
 
     /// The loop for an episode whose harm shows at `observed`.
@@ -224,28 +201,15 @@ impl<'a> ClipTiming<'a> {
             focus_range: episode_time_range(episode),
             is_excerpt: episode.is_excerpt,
             is_exact: false,
-            pace: episode
-                .pace
-                .iter()
-                .map(|(at, seconds)| (at.as_secs(), *seconds))
-                .collect(),
+            pace: episode.pace.iter().map(|(at, seconds)| (at.as_secs(), *seconds)).collect(),
         };
         if episode.is_excerpt {
             self.slow_down_waits(&mut clip);
         } else {
             self.extend_with_context(&mut clip, observed.as_secs());
         }
-        let to = if self.is_fixed {
-            self.latest_end
-        } else {
-            clip.range.1.min(self.latest_end)
-        };
-        let from = self
-            .start
-            .filter(|start| *start < to)
-            .unwrap_or(clip.range.0)
-            .max(0.0)
-            .min(to);
+        let to = if self.is_fixed { self.latest_end } else { clip.range.1.min(self.latest_end) };
+        let from = self.start.filter(|start| *start < to).unwrap_or(clip.range.0).max(0.0).min(to);
         (clip.range, clip.still) = ((from, to), clip.still.clamp(from, to));
         if !self.is_fixed
             && clip.speed(&self.design.outline).distance(from, to)
@@ -269,10 +233,7 @@ impl<'a> ClipTiming<'a> {
             added_seconds += shortfall_seconds.max(0.0);
             clip.pace[index].1 += added_seconds;
         }
-        if let Some(start) = self
-            .start
-            .filter(|start| *start < clip.range.0 && !self.is_fixed)
-        {
+        if let Some(start) = self.start.filter(|start| *start < clip.range.0 && !self.is_fixed) {
             clip.pace.insert(0, (start, -LEAD_IN_SECONDS));
         }
     }
@@ -282,41 +243,24 @@ impl<'a> ClipTiming<'a> {
         let (playback_second, (start, end)) = (self.playback_second(), clip.range);
         let nearby_range = start - MAX_WITNESS_DISTANCE * playback_second
             ..=start + MAX_WITNESS_DISTANCE * playback_second;
-        let end = if nearby_range.contains(&observed) {
-            observed
-        } else {
-            start
-        }
-        .max(end.min(start + MARGIN_SECONDS.1 * playback_second));
+        let end = if nearby_range.contains(&observed) { observed } else { start }
+            .max(end.min(start + MARGIN_SECONDS.1 * playback_second));
         let is_current =
             nearby_range.contains(&self.moment) || (start..=clip.range.1).contains(&self.moment);
-        clip.still = if self.is_stated && is_current {
-            self.moment
-        } else {
-            clip.still.min(end)
-        };
+        clip.still = if self.is_stated && is_current { self.moment } else { clip.still.min(end) };
         let earliest_time = start.min(clip.still);
         let cause_time = self
-            .last_fault_start(
-                earliest_time - MAX_WITNESS_DISTANCE * playback_second,
-                earliest_time,
-            )
+            .last_fault_start(earliest_time - MAX_WITNESS_DISTANCE * playback_second, earliest_time)
             .unwrap_or(earliest_time);
         // Slow motion already makes the loop long, so it gets shorter margins.
-        let scale = if clip.pace.is_empty() {
-            playback_second
-        } else {
-            playback_second / 3.0
-        };
+        let scale = if clip.pace.is_empty() { playback_second } else { playback_second / 3.0 };
         let (from, to) = (
             (cause_time - playback_second / 2.0).min(earliest_time - MARGIN_SECONDS.0 * scale),
             end.max(clip.still) + MARGIN_SECONDS.1 * scale,
         );
         if let Some(&(last, seconds)) = clip.pace.last() {
-            clip.pace
-                .insert(0, (from, (from - start) / playback_second));
-            clip.pace
-                .extend((last < to).then(|| (to, seconds + (to - last) / playback_second)));
+            clip.pace.insert(0, (from, (from - start) / playback_second));
+            clip.pace.extend((last < to).then(|| (to, seconds + (to - last) / playback_second)));
         }
         (clip.range, clip.focus_range) = ((from, to), (0.0, self.latest_end));
     }
@@ -324,16 +268,6 @@ impl<'a> ClipTiming<'a> {
 
 /// The start and the end of an episode, in seconds.
 pub(super) fn episode_time_range(episode: &Episode) -> (f64, f64) {
-    let from = episode
-        .pace
-        .first()
-        .map_or(episode.focus.at, |first| first.0);
-    (
-        from.as_secs(),
-        episode
-            .pace
-            .last()
-            .map_or(episode.still, |last| last.0)
-            .as_secs(),
-    )
+    let from = episode.pace.first().map_or(episode.focus.at, |first| first.0);
+    (from.as_secs(), episode.pace.last().map_or(episode.still, |last| last.0).as_secs())
 }

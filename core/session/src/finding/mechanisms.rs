@@ -25,13 +25,7 @@ impl<'a> CauseLocation<'a> {
         let (node, route) = match cause.place {
             Place::Process(process) => {
                 let node = topology.processes[process as usize].node;
-                (
-                    node,
-                    topology
-                        .routes
-                        .iter()
-                        .find(|route| route.to == node && route.from != node),
-                )
+                (node, topology.routes.iter().find(|route| route.to == node && route.from != node))
             }
             Place::Call(route) => {
                 let route = &topology.routes[usize::from(route)];
@@ -47,14 +41,9 @@ impl<'a> CauseLocation<'a> {
 
     /// The path of the first setting at this node or call that affects the mechanism.
     pub(super) fn relevant_setting_path(&self, document: &Document) -> Option<String> {
-        let owner_paths = [
-            format!("nodes.{}", self.node),
-            format!("calls.{}", self.call),
-        ];
-        let controls = owner_paths
-            .each_ref()
-            .map(|owner| parameters(document, document, owner))
-            .concat();
+        let owner_paths = [format!("nodes.{}", self.node), format!("calls.{}", self.call)];
+        let controls =
+            owner_paths.each_ref().map(|owner| parameters(document, document, owner)).concat();
         let settings = self.mechanism.settings(self.node, self.call);
         let mut paths = settings.into_iter().map(|(path, _)| path);
         paths.find(|path| {
@@ -139,9 +128,8 @@ pub(super) fn figure_for_subject(
         .and_then(families_of_harm)
         .or_else(|| families_of_mechanism(location?.mechanism))
         .or(is_verdict.then_some(PROTOCOL_FIGURES))?;
-    let node_figures = families
-        .iter()
-        .filter_map(|family| Some(format!("{family}:{}", location?.node)));
+    let node_figures =
+        families.iter().filter_map(|family| Some(format!("{family}:{}", location?.node)));
     let mut ids = node_figures.chain(families.iter().map(|family| (*family).to_owned()));
     ids.find_map(|id| Some(names.iter().find(|name| name.matches(&id))?.id.clone()))
 }

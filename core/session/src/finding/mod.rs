@@ -164,8 +164,7 @@ impl Finder {
         brief: Brief,
     ) -> Result<FindingInputs, Issues> {
         let ((first, first_seed), (document, seed)) = (before.unwrap_or(run), run);
-        self.study
-            .ask([first, document], Scope::Runs([first_seed, seed]), &[])?;
+        self.study.ask([first, document], Scope::Runs([first_seed, seed]), &[])?;
         Ok(FindingInputs {
             design: Design::of(document, String::new(), document)?,
             document: document.clone(),
@@ -194,10 +193,8 @@ impl Finder {
         let summary = self.study.shown_profile(shown_side).map(Profile::summary);
         let mut metrics = question.brief.metrics.clone();
         if let Some(summary) = summary {
-            metrics = default_metrics(summary, &metrics)
-                .iter()
-                .map(|metric| metric.id.clone())
-                .collect();
+            metrics =
+                default_metrics(summary, &metrics).iter().map(|metric| metric.id.clone()).collect();
         }
         self.study.focus.clone_from(&metrics);
         self.study.topics =

@@ -76,19 +76,11 @@ impl<'a> FindingSearch<'a> {
     }
 
     pub(super) fn build_finding(&self, change: Change, mut metrics: Vec<String>) -> Finding {
-        let FindingInputs {
-            document, brief, ..
-        } = self.inputs;
-        let (location, timing) = (
-            self.cause_location(),
-            ClipTiming::of(&self.inputs.design, brief),
-        );
+        let FindingInputs { document, brief, .. } = self.inputs;
+        let (location, timing) =
+            (self.cause_location(), ClipTiming::of(&self.inputs.design, brief));
         let figure = self.choose_figure(location.as_ref());
-        let picker = WitnessPicker {
-            replay: self.replay,
-            figure: &figure,
-            timing: &timing,
-        };
+        let picker = WitnessPicker { replay: self.replay, figure: &figure, timing: &timing };
         let candidates = self.candidate_causes(&change.causes);
         let (selected, clip) = candidates
             .iter()
@@ -116,9 +108,9 @@ impl<'a> FindingSearch<'a> {
         Finding {
             metrics,
             says: explanation,
-            defaults: self.shown_profile.map_or_else(Vec::new, |profile| {
-                unset_defaults(profile, self.replay.recording())
-            }),
+            defaults: self
+                .shown_profile
+                .map_or_else(Vec::new, |profile| unset_defaults(profile, self.replay.recording())),
             is_better: change.is_better,
             cause: selected
                 .map(|(attribution, _)| attribution.cause.mechanism)
@@ -137,16 +129,12 @@ impl<'a> FindingSearch<'a> {
             return self.violation_clip(picker);
         }
         let episode = picker.episode(self.followed_request()?)?;
-        episode
-            .is_excerpt
-            .then(|| picker.timing.clip_for_episode(&episode, episode.still))
+        episode.is_excerpt.then(|| picker.timing.clip_for_episode(&episode, episode.still))
     }
 
     /// The request that was drawn at the reader's fault, or else the one that the step names.
     fn followed_request(&self) -> Option<Focus> {
-        let FindingInputs {
-            document, brief, ..
-        } = self.inputs;
+        let FindingInputs { document, brief, .. } = self.inputs;
         if let Some((_, drawn)) = brief.fault {
             return drawn;
         }
@@ -161,13 +149,9 @@ impl<'a> FindingSearch<'a> {
 
     /// The main cause of a subject. In a custom design, a subject without a cause takes that of an underlying metric.
     fn attribution(&self, profile: &Profile, id: &str) -> Option<(Attribution, String)> {
-        let underlying = subjects::underlying_metrics(id)
-            .iter()
-            .filter(|_| self.is_unscripted());
-        let (mut cause, reason) = [&id]
-            .into_iter()
-            .chain(underlying)
-            .find_map(|id| profile.attribution(id))?;
+        let underlying = subjects::underlying_metrics(id).iter().filter(|_| self.is_unscripted());
+        let (mut cause, reason) =
+            [&id].into_iter().chain(underlying).find_map(|id| profile.attribution(id))?;
         id.clone_into(&mut cause.subject);
         // Not every occurrence of a verdict's cause violates it: a rejected order stays consistent if its event is lost.
         let mut violators = Vec::new();
@@ -176,9 +160,7 @@ impl<'a> FindingSearch<'a> {
         }
         sort::ascending(&mut violators);
         let violates = |witness: &Witness| {
-            witness
-                .request
-                .is_some_and(|request| violators.binary_search(&request).is_ok())
+            witness.request.is_some_and(|request| violators.binary_search(&request).is_ok())
         };
         if cause.witnesses.iter().any(violates) {
             cause.witnesses.retain(violates);
@@ -189,30 +171,18 @@ impl<'a> FindingSearch<'a> {
     /// Where the harm of the first subject arises, or arose before the change.
     fn cause_location(&self) -> Option<CauseLocation<'a>> {
         let subject = self.subject_ids.first().filter(|_| self.is_unscripted())?;
-        let mut profiles = [self.baseline_profile, self.shown_profile]
-            .into_iter()
-            .flatten();
+        let mut profiles = [self.baseline_profile, self.shown_profile].into_iter().flatten();
         profiles.find_map(|profile| {
-            Some(CauseLocation::of(
-                self.attribution(profile, subject)?.0.cause,
-                profile.plan(),
-            ))
+            Some(CauseLocation::of(self.attribution(profile, subject)?.0.cause, profile.plan()))
         })
     }
 
     /// The id of the figure to show. If a setting has removed the chosen figure's mechanism, the most specific available figure is used instead.
     fn choose_figure(&self, location: Option<&CauseLocation<'_>>) -> String {
-        let FindingInputs {
-            document,
-            design,
-            brief,
-            ..
-        } = self.inputs;
+        let FindingInputs { document, design, brief, .. } = self.inputs;
         let (names, step) = (
             self.replay.figures(),
-            brief
-                .step
-                .and_then(|index| design.outline.tries.get(index as usize)),
+            brief.step.and_then(|index| design.outline.tries.get(index as usize)),
         );
         let derive_figure = || {
             let subject = self
@@ -225,11 +195,8 @@ impl<'a> FindingSearch<'a> {
                 location,
             )
         };
-        let chosen_figure = brief
-            .figure
-            .clone()
-            .or_else(|| step?.figure.clone())
-            .or_else(derive_figure);
+        let chosen_figure =
+            brief.figure.clone().or_else(|| step?.figure.clone()).or_else(derive_figure);
         let id = chosen_figure.unwrap_or_else(|| design.opening_figure.clone());
         if id == DIAGRAM || names.iter().any(|name| name.matches(&id)) {
             return id;
@@ -239,15 +206,8 @@ impl<'a> FindingSearch<'a> {
 
     /// The candidate causes in order of preference: the cause that the step teaches, then changed causes. Ties favour causes of the step's subjects.
     fn candidate_causes(&self, changed: &[Attribution]) -> Vec<CandidateCause> {
-        let FindingInputs {
-            document,
-            design,
-            brief,
-            ..
-        } = self.inputs;
-        let taught_cause = brief
-            .step
-            .and_then(|index| Lesson::of(document, index as usize).cause);
+        let FindingInputs { document, design, brief, .. } = self.inputs;
+        let taught_cause = brief.step.and_then(|index| Lesson::of(document, index as usize).cause);
         let is_taught = |cause: &Attribution| Some(cause.cause.mechanism.name()) == taught_cause;
         let is_subject = |cause: &Attribution| self.subject_ids.contains(&cause.subject);
         // A lab's step that names no cause shows only what has changed.
@@ -257,25 +217,14 @@ impl<'a> FindingSearch<'a> {
             || self.is_unscripted();
         let changed_causes: Vec<_> = changed
             .iter()
-            .flat_map(|cause| {
-                self.remaining_occurrences(cause)
-                    .into_iter()
-                    .chain([cause.clone()])
-            })
+            .flat_map(|cause| self.remaining_occurrences(cause).into_iter().chain([cause.clone()]))
             .collect();
-        let mut candidates: Vec<CandidateCause> = changed_causes
-            .iter()
-            .map(|cause| (cause.clone(), None))
-            .collect();
-        let ids = self
-            .subject_ids
-            .iter()
-            .chain(&design.outline.tiles)
-            .filter(|_| allows_unchanged);
+        let mut candidates: Vec<CandidateCause> =
+            changed_causes.iter().map(|cause| (cause.clone(), None)).collect();
+        let ids = self.subject_ids.iter().chain(&design.outline.tiles).filter(|_| allows_unchanged);
         for (cause, reason) in ids.filter_map(|id| self.attribution(self.shown_profile?, id)) {
-            let is_new = changed_causes
-                .iter()
-                .all(|other| other.cause.mechanism != cause.cause.mechanism);
+            let is_new =
+                changed_causes.iter().all(|other| other.cause.mechanism != cause.cause.mechanism);
             if is_subject(&cause) || is_taught(&cause) {
                 candidates.push((cause, is_new.then_some(reason)));
             }
@@ -299,8 +248,7 @@ impl<'a> FindingSearch<'a> {
     /// The occurrences of a reduced cause that still fails its SLO, and so is not cured.
     fn remaining_occurrences(&self, reduced: &Attribution) -> Option<Attribution> {
         let slos = subjects::slos_failing_first(self.summary().filter(|_| reduced.is_before)?);
-        slos.iter()
-            .find(|slo| slo.subject() == reduced.subject && slo.holds == Holds::No)?;
+        slos.iter().find(|slo| slo.subject() == reduced.subject && slo.holds == Holds::No)?;
         let (rest, _) = self.shown_profile?.attribution(&reduced.subject)?;
         (rest.cause.mechanism == reduced.cause.mechanism).then_some(rest)
     }
@@ -309,13 +257,11 @@ impl<'a> FindingSearch<'a> {
     fn has_worsened(&self) -> bool {
         let [before, after] = [self.baseline_profile, self.shown_profile]
             .map(|profile| profile?.summary().metric(self.subject_ids.first()?));
-        before
-            .zip(after)
-            .is_some_and(|(before, after)| match after.better {
-                Better::Higher => after.value < before.value,
-                Better::Lower => after.value > before.value,
-                Better::Neither => false,
-            })
+        before.zip(after).is_some_and(|(before, after)| match after.better {
+            Better::Higher => after.value < before.value,
+            Better::Lower => after.value > before.value,
+            Better::Neither => false,
+        })
     }
 
     /// The loop for a cause. If the cause was fixed, it shows a request that was affected before and no longer is.
@@ -352,13 +298,10 @@ impl<'a> FindingSearch<'a> {
 
     /// The loop for the counterexample of a verdict without a measured cause, in this run or else in the other.
     fn violation_clip(&self, picker: &WitnessPicker<'_>) -> Option<Clip> {
-        [(self.shown_profile, false), (self.baseline_profile, true)]
-            .into_iter()
-            .find_map(|(profile, is_from_other_run)| {
-                let verdicts = self
-                    .subject_ids
-                    .iter()
-                    .filter_map(|id| profile?.summary().verdict(id));
+        [(self.shown_profile, false), (self.baseline_profile, true)].into_iter().find_map(
+            |(profile, is_from_other_run)| {
+                let verdicts =
+                    self.subject_ids.iter().filter_map(|id| profile?.summary().verdict(id));
                 let evidence = verdicts
                     .filter(|verdict| verdict.holds == Holds::No)
                     .find_map(|verdict| verdict.evidence.as_ref())?;
@@ -373,21 +316,15 @@ impl<'a> FindingSearch<'a> {
                 focus_candidates
                     .into_iter()
                     .find_map(|focus| picker.best_clip(vec![(focus, witness.at)], None))
-            })
+            },
+        )
     }
 
     /// The result of the SLO on the first subject, for a design whose story says nothing.
     fn slo_result_text(&self) -> Option<String> {
-        let subject = self
-            .subject_ids
-            .first()
-            .filter(|_| self.inputs.design.outline.tries.is_empty())?;
+        let subject =
+            self.subject_ids.first().filter(|_| self.inputs.design.outline.tries.is_empty())?;
         let slos = subjects::slos_failing_first(self.summary()?);
-        Some(
-            slos.iter()
-                .find(|slo| slo.subject() == subject)?
-                .says
-                .to_owned(),
-        )
+        Some(slos.iter().find(|slo| slo.subject() == subject)?.says.to_owned())
     }
 }

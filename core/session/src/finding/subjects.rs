@@ -11,13 +11,10 @@ use crate::session::checks::{Check, checks};
 /// The ids that a step highlights.
 pub(super) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<String> {
     let step = step.and_then(|index| outline.tries.get(index as usize));
-    let ids = step
-        .into_iter()
-        .flat_map(|step| &step.shows)
-        .filter_map(|shown| match shown {
-            Shown::Metric(id) | Shown::Verdict(id) => Some(id.clone()),
-            Shown::Tab(_) | Shown::Select(_) => None,
-        });
+    let ids = step.into_iter().flat_map(|step| &step.shows).filter_map(|shown| match shown {
+        Shown::Metric(id) | Shown::Verdict(id) => Some(id.clone()),
+        Shown::Tab(_) | Shown::Select(_) => None,
+    });
     ids.collect()
 }
 
@@ -43,11 +40,11 @@ pub(super) fn slos_failing_first(summary: &Summary) -> Vec<Check<'_>> {
 pub fn opening_metrics(outline: &Outline, step: Option<u32>, summary: &Summary) -> Vec<String> {
     let mut preferred_ids = highlighted_ids(outline, step);
     preferred_ids.extend_from_slice(&outline.tiles);
-    preferred_ids.extend(slos_failing_first(summary).iter().map(|slo| {
-        Harm::metric_of_verdict(slo.subject())
-            .unwrap_or(slo.subject())
-            .to_owned()
-    }));
+    preferred_ids.extend(
+        slos_failing_first(summary)
+            .iter()
+            .map(|slo| Harm::metric_of_verdict(slo.subject()).unwrap_or(slo.subject()).to_owned()),
+    );
     preferred_ids
 }
 
@@ -58,18 +55,9 @@ pub fn worst_run<'a>(
 ) -> usize {
     let score = |(index, summary): (usize, &Summary)| {
         let metric = summary.metric(headline?)?;
-        Some((
-            index,
-            if metric.better == Better::Higher {
-                metric.value?
-            } else {
-                -metric.value?
-            },
-        ))
+        Some((index, if metric.better == Better::Higher { metric.value? } else { -metric.value? }))
     };
-    let worst = summaries
-        .enumerate()
-        .filter_map(score)
-        .min_by(|left, right| left.1.total_cmp(&right.1));
+    let worst =
+        summaries.enumerate().filter_map(score).min_by(|left, right| left.1.total_cmp(&right.1));
     worst.map_or(0, |(index, _)| index)
 }

@@ -24,15 +24,10 @@ pub(super) struct WitnessPicker<'a> {
 
 /// The request of a witness in this run. The witness may come from a run with other arrivals, and then only its time counts.
 pub(super) fn focus_of(recording: &Recording, witness: Witness, is_from_other_run: bool) -> Focus {
-    let same_request = witness
-        .request
-        .and_then(|request| Focus::request(recording, request));
+    let same_request = witness.request.and_then(|request| Focus::request(recording, request));
     let is_near =
         |focus: &Focus| focus.at <= witness.at && (witness.at - focus.at).0 < recording.end.0 / 4;
-    let by_time = Focus {
-        at: witness.at,
-        request: witness.request,
-    };
+    let by_time = Focus { at: witness.at, request: witness.request };
     same_request
         .filter(|focus| !is_from_other_run || is_near(focus))
         .unwrap_or_else(|| by_time.within(recording))
@@ -56,9 +51,7 @@ impl WitnessPicker<'_> {
     ) -> Option<Clip> {
         let requests = &self.replay.recording().operations;
         let time_range_of = |&(focus, observed): &(Focus, Instant)| {
-            let completed = focus
-                .request
-                .map_or(observed, |id| requests[id as usize].completed);
+            let completed = focus.request.map_or(observed, |id| requests[id as usize].completed);
             (focus.at.as_secs(), completed.max(observed).as_secs())
         };
         sort::by_key(&mut occurrences, |occurrence @ (focus, observed)| {
@@ -78,14 +71,11 @@ impl WitnessPicker<'_> {
             // A transaction may stay open long after its request has ended.
             let is_admitted = self.timing.can_show(time_range_of(occurrence));
             misses += usize::from(!is_admitted);
-            if let Some(episode) = self
-                .episode(focus)
-                .filter(|episode| is_admitted || episode.is_excerpt)
+            if let Some(episode) =
+                self.episode(focus).filter(|episode| is_admitted || episode.is_excerpt)
             {
-                let is_truncated = self
-                    .timing
-                    .start
-                    .is_some_and(|start| episode_time_range(&episode).0 < start);
+                let is_truncated =
+                    self.timing.start.is_some_and(|start| episode_time_range(&episode).0 < start);
                 // Drawing is slow, so it is skipped for an occurrence that cannot win.
                 let may_win = ranked_episodes
                     .iter()
@@ -127,24 +117,16 @@ impl WitnessPicker<'_> {
     }
 
     fn callout_style(&self, focus: Focus, at: Instant) -> Option<Style> {
-        let query = Query {
-            id: self.figure,
-            is_playing: false,
-            focus: Some(focus),
-        };
+        let query = Query { id: self.figure, is_playing: false, focus: Some(focus) };
         let figure = self.replay.figure(&query.to_string(), at)?;
         Some(drawing::of(&figure).callout.style)
     }
 
     /// The loop for a screen without a cause: whatever the figure shows at the stated time.
     pub(super) fn default_clip(&self) -> Clip {
-        let (at, recording) = (
-            Instant::from_secs(self.timing.moment),
-            self.replay.recording(),
-        );
-        let first_request = recording
-            .operations
-            .partition_point(|request| request.arrived < at) as u32;
+        let (at, recording) = (Instant::from_secs(self.timing.moment), self.replay.recording());
+        let first_request =
+            recording.operations.partition_point(|request| request.arrived < at) as u32;
         let requests = (first_request..)
             .take(MAX_OCCURRENCES_TRIED)
             .filter_map(|request| Focus::request(recording, request));

@@ -66,17 +66,9 @@ pub(super) struct RunResult {
 
 impl RunResult {
     pub(super) fn of(plan: &Arc<Plan>, recording: &Arc<Recording>, view: &View) -> Self {
-        let (facts, options) = (
-            Facts::new(plan, recording),
-            PlanOptions::of(&plan.settings[0]),
-        );
+        let (facts, options) = (Facts::new(plan, recording), PlanOptions::of(&plan.settings[0]));
         // Incident metrics need a second, fault-free run, which would halve the update rate while a slider is dragged.
-        if options.is_lab
-            && !options
-                .shown_metrics
-                .iter()
-                .any(|id| is_incident_metric(id))
-        {
+        if options.is_lab && !options.shown_metrics.iter().any(|id| is_incident_metric(id)) {
             skip_fault_free_run(&facts);
         }
         let (mut summary, caveats) = evaluate(&facts);
@@ -97,20 +89,11 @@ impl RunResult {
 
     /// The replies to send for this result: the figure, if the page shows it, and then the summary.
     pub(super) fn replies(self, run: u32, view: &View) -> impl Iterator<Item = Reply> + use<> {
-        let figure = self
-            .figure
-            .filter(|_| self.view.figure == view.figure)
-            .map(|figure| Response::Figure {
-                run,
-                names: self.figure_names,
-                figure: Some(Box::new(figure)),
-            });
+        let figure = self.figure.filter(|_| self.view.figure == view.figure).map(|figure| {
+            Response::Figure { run, names: self.figure_names, figure: Some(Box::new(figure)) }
+        });
         let summary_reply = Reply {
-            answer: Response::Ran {
-                run,
-                summary: Box::new(self.summary),
-                frame: self.frame,
-            },
+            answer: Response::Ran { run, summary: Box::new(self.summary), frame: self.frame },
             bulk: self.chart_values,
         };
         figure.map(Reply::from).into_iter().chain([summary_reply])
@@ -178,18 +161,8 @@ impl ResultCache {
             return;
         }
         self.0.retain(|entry| entry.key != key);
-        self.0.push_back(Entry {
-            key,
-            result,
-            estimated_bytes: bytes,
-        });
-        while self
-            .0
-            .iter()
-            .map(|entry| entry.estimated_bytes)
-            .sum::<usize>()
-            > CAPACITY_BYTES
-        {
+        self.0.push_back(Entry { key, result, estimated_bytes: bytes });
+        while self.0.iter().map(|entry| entry.estimated_bytes).sum::<usize>() > CAPACITY_BYTES {
             self.0.pop_front();
         }
     }
@@ -205,10 +178,7 @@ mod tests {
     }
 
     fn insert(cache: &mut ResultCache, seed: u32, bytes: usize) {
-        let result = RunResult {
-            chart_values: vec![0.0; bytes / 8],
-            ..RunResult::default()
-        };
+        let result = RunResult { chart_values: vec![0.0; bytes / 8], ..RunResult::default() };
         cache.insert(key_for_seed(seed), result);
     }
 
@@ -222,64 +192,25 @@ mod tests {
         for seed in 1..=3 {
             insert(&mut cache, seed, CAPACITY_BYTES / 4);
         }
-        assert!(
-            cache
-                .get(&key_for_seed(1), &View::default(), MatchMode::SameView)
-                .is_some()
-        );
+        assert!(cache.get(&key_for_seed(1), &View::default(), MatchMode::SameView).is_some());
         insert(&mut cache, 4, CAPACITY_BYTES / 4);
         assert_eq!(cached_seeds(&cache), [3, 1, 4]);
         insert(&mut cache, 5, CAPACITY_BYTES);
-        assert_eq!(
-            cached_seeds(&cache),
-            [3, 1, 4],
-            "an oversized result is skipped"
-        );
+        assert_eq!(cached_seeds(&cache), [3, 1, 4], "an oversized result is skipped");
     }
 
     #[test]
     fn a_hit_needs_the_same_scenario_seed_cursor_and_figure() {
         let mut cache = ResultCache::default();
         insert(&mut cache, 1, 0);
-        let view = |at, figure: &str| View {
-            at: Instant(at),
-            figure: figure.to_owned(),
-        };
+        let view = |at, figure: &str| View { at: Instant(at), figure: figure.to_owned() };
         let edited_key = RunKey::new(1, "{\"v\":1}".to_owned(), &Documents::default());
-        assert!(
-            cache
-                .get(&edited_key, &view(0, ""), MatchMode::SameView)
-                .is_none()
-        );
-        assert!(
-            cache
-                .get(&key_for_seed(2), &view(0, ""), MatchMode::SameView)
-                .is_none()
-        );
-        assert!(
-            cache
-                .get(&key_for_seed(1), &view(1, ""), MatchMode::SameView)
-                .is_none()
-        );
-        assert!(
-            cache
-                .get(&key_for_seed(1), &view(0, "queue"), MatchMode::SameView)
-                .is_none()
-        );
-        assert!(
-            cache
-                .get(&key_for_seed(1), &view(0, ""), MatchMode::SameView)
-                .is_some()
-        );
-        assert!(
-            cache
-                .get(&key_for_seed(1), &view(1, "queue"), MatchMode::AnyView)
-                .is_some()
-        );
-        assert!(
-            cache
-                .get(&key_for_seed(2), &view(0, ""), MatchMode::AnyView)
-                .is_none()
-        );
+        assert!(cache.get(&edited_key, &view(0, ""), MatchMode::SameView).is_none());
+        assert!(cache.get(&key_for_seed(2), &view(0, ""), MatchMode::SameView).is_none());
+        assert!(cache.get(&key_for_seed(1), &view(1, ""), MatchMode::SameView).is_none());
+        assert!(cache.get(&key_for_seed(1), &view(0, "queue"), MatchMode::SameView).is_none());
+        assert!(cache.get(&key_for_seed(1), &view(0, ""), MatchMode::SameView).is_some());
+        assert!(cache.get(&key_for_seed(1), &view(1, "queue"), MatchMode::AnyView).is_some());
+        assert!(cache.get(&key_for_seed(2), &view(0, ""), MatchMode::AnyView).is_none());
     }
 }

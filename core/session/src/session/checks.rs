@@ -30,10 +30,7 @@ pub struct Check<'a> {
 pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>> {
     let mut checks = Vec::new();
     for slo in &summary.objectives {
-        let verdict = summary
-            .verdicts
-            .iter()
-            .find(|verdict| names_verdict(&slo.want, &verdict.id));
+        let verdict = summary.verdicts.iter().find(|verdict| names_verdict(&slo.want, &verdict.id));
         let (name, failure) =
             verdict.map_or_else(|| bound_labels(&slo.want, summary), verdict_labels);
         checks.push(Check {
@@ -51,10 +48,7 @@ pub fn checks<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Check<'a>>
         });
     }
     for verdict in &summary.verdicts {
-        if !checks
-            .iter()
-            .any(|slo| slo.is_slo && names_verdict(slo.id, &verdict.id))
-        {
+        if !checks.iter().any(|slo| slo.is_slo && names_verdict(slo.id, &verdict.id)) {
             let (name, failure) = verdict_labels(verdict);
             checks.push(Check {
                 id: &verdict.id,
@@ -90,11 +84,7 @@ impl Check<'_> {
 
     /// The outcome in words.
     pub fn outcome(&self) -> &'static str {
-        if self.warnings.is_empty() {
-            outcome_word(self.holds)
-        } else {
-            "passed with a warning"
-        }
+        if self.warnings.is_empty() { outcome_word(self.holds) } else { "passed with a warning" }
     }
 }
 
@@ -113,9 +103,7 @@ fn verdict_labels(verdict: &Verdict) -> (String, String) {
 fn bound_labels(slo: &str, summary: &Summary) -> (String, String) {
     let (id, bound) = split_slo(slo);
     let metric_id = result_id(id, summary.metrics.iter().map(|metric| metric.id.as_str()));
-    let name = summary
-        .metric(metric_id.unwrap_or(id))
-        .map_or(id, |metric| &metric.name);
+    let name = summary.metric(metric_id.unwrap_or(id)).map_or(id, |metric| &metric.name);
     let bound = bound.replace(">=", "\u{2265}").replace("<=", "\u{2264}");
     let limit = bound.trim_start_matches(COMPARISON_SIGNS).trim();
     let is_zero = !limit.contains(|digit| ('1'..='9').contains(&digit));
@@ -127,10 +115,7 @@ fn bound_labels(slo: &str, summary: &Summary) -> (String, String) {
         Some('>') => "at most",
         _ => return (name.to_owned(), format!("{name} fails")),
     };
-    (
-        format!("{name} {bound}"),
-        format!("{name} {relation} {limit}"),
-    )
+    (format!("{name} {bound}"), format!("{name} {relation} {limit}"))
 }
 
 /// The word for an outcome.
@@ -181,10 +166,7 @@ mod tests {
             ("availability >= 99.99%", "passed with a warning", false),
         ] {
             let (summary, caveats) = run_with_slo(slo);
-            let (check, point) = (
-                &checks(&summary, &caveats)[0],
-                Point::of(&summary, &caveats),
-            );
+            let (check, point) = (&checks(&summary, &caveats)[0], Point::of(&summary, &caveats));
             assert_eq!((check.holds, check.outcome()), (Holds::Yes, outcome));
             assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));
             assert!(point.failed.is_empty());

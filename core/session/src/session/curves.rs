@@ -74,10 +74,7 @@ impl Point {
 
     /// The stored value of the metric `id`; `None` if the metric was discarded.
     pub fn metric(&self, id: &str) -> Option<&Option<f64>> {
-        self.metrics
-            .iter()
-            .find(|(metric_id, _)| metric_id == id)
-            .map(|(_, value)| value)
+        self.metrics.iter().find(|(metric_id, _)| metric_id == id).map(|(_, value)| value)
     }
 }
 
@@ -93,38 +90,19 @@ pub struct Curve {
 impl Curve {
     /// The point for the slider value `text`, if it has been computed.
     pub fn at(&self, text: &str) -> Option<&Point> {
-        self.points
-            .iter()
-            .find(|(value, _)| value == text)
-            .map(|(_, point)| point)
+        self.points.iter().find(|(value, _)| value == text).map(|(_, point)| point)
     }
 }
 
 /// The value kind and the positions of a slider in the simple view. The positions include the default and the values that lesson steps set.
 pub fn coarse_scale(design: &Design, control: &ControlState) -> Option<(Kind, Scale)> {
-    let Editor::Slider {
-        kind,
-        min,
-        max,
-        logarithmic,
-        step,
-        ..
-    } = control.editor
-    else {
+    let Editor::Slider { kind, min, max, logarithmic, step, .. } = control.editor else {
         return None;
     };
-    let step_values = design
-        .try_settings()
-        .iter()
-        .filter(|setting| setting.name == control.name);
-    let texts = step_values
-        .map(|setting| &setting.value)
-        .chain([&control.original]);
+    let step_values = design.try_settings().iter().filter(|setting| setting.name == control.name);
+    let texts = step_values.map(|setting| &setting.value).chain([&control.original]);
     let anchors: Vec<_> = texts.filter_map(|text| kind.parse(text).ok()).collect();
-    Some((
-        kind,
-        Scale::new(kind, (min, max), logarithmic, step).coarse(&anchors),
-    ))
+    Some((kind, Scale::new(kind, (min, max), logarithmic, step).coarse(&anchors)))
 }
 
 /// The curves that a lab opens with. They are computed when the site is built.
@@ -154,14 +132,10 @@ impl DefaultCurves {
         let summary = experiment::run(document, DEFAULT_SEED)?.summary;
         let shown_metrics = default_metrics(&summary, &design.outline.tiles);
         let simulate_point = |name: &String, text: String| {
-            let variant = Intention::Set(name.clone(), text.clone())
-                .apply_to(document)
-                .ok()?;
+            let variant = Intention::Set(name.clone(), text.clone()).apply_to(document).ok()?;
             let (summary, caveats) = evaluate_document(&variant, DEFAULT_SEED).ok()?;
             let mut point = Point::of(&summary, &caveats);
-            point
-                .metrics
-                .retain(|(id, _)| shown_metrics.iter().any(|metric| metric.id == *id));
+            point.metrics.retain(|(id, _)| shown_metrics.iter().any(|metric| metric.id == *id));
             Some((text, point))
         };
         let compute_curve = |control: &ControlState| {
@@ -169,9 +143,7 @@ impl DefaultCurves {
             let texts = (0..=scale.last()).map(|position| kind.print(scale.value(position)));
             Some(Curve {
                 control: control.name.clone(),
-                points: texts
-                    .filter_map(|text| simulate_point(&control.name, text))
-                    .collect(),
+                points: texts.filter_map(|text| simulate_point(&control.name, text)).collect(),
             })
         };
         let controls = default_controls(&design, opening_controls(&design, 1));

@@ -78,10 +78,8 @@ impl Design {
             (name.clone(), label.to_owned())
         };
         let faults = document.get("faults").and_then(Value::as_array);
-        let (controls, global) = (
-            controls(document, original),
-            global_controls(document, original),
-        );
+        let (controls, global) =
+            (controls(document, original), global_controls(document, original));
         let mut control_paths = Vec::new();
         for control in &scenario.controls {
             for path in control.path.iter().chain(&control.also) {
@@ -98,9 +96,7 @@ impl Design {
             control_paths,
             try_settings: steps::step_settings(&scenario.story.tries.0, document, original),
             faults: faults.map_or(0, Vec::len) as u32,
-            fault_list: document
-                .get("faults")
-                .map_or_else(String::new, Value::to_string),
+            fault_list: document.get("faults").map_or_else(String::new, Value::to_string),
             nodes: nodes().map(name_and_label).collect(),
             has_places: !positions.is_empty() || nodes().any(|(_, node)| !node["place"].is_null()),
             positions,
@@ -189,11 +185,7 @@ impl Source {
     /// Every validation error in the file or the lab.
     pub fn open(&self) -> Result<Opened, Issues> {
         let link = match self {
-            Self::Link {
-                query,
-                fragment,
-                lab,
-            } => match lab {
+            Self::Link { query, fragment, lab } => match lab {
                 None => Link::open(query, fragment),
                 Some(lookup) => {
                     let lab_document = match lookup {
@@ -203,12 +195,7 @@ impl Source {
                     Link::open_with(query, fragment, |_| lab_document)
                 }
             },
-            Self::LinkWithRevisions {
-                query,
-                fragment,
-                lab,
-                revisions,
-            } => {
+            Self::LinkWithRevisions { query, fragment, lab, revisions } => {
                 let lab = Document::parse(lab)?;
                 let mut parsed_revisions = Vec::new();
                 for (engine, text) in revisions {
@@ -268,11 +255,7 @@ impl Opened {
     pub fn of(link: &Link) -> Result<Self, Issues> {
         let design_of = |document: &Document| Design::of(document, document.text(), &link.original);
         let current_run = (
-            design_of(
-                matching_step_document(link)
-                    .as_ref()
-                    .unwrap_or(&link.document),
-            )?,
+            design_of(matching_step_document(link).as_ref().unwrap_or(&link.document))?,
             link.seed,
         );
         let baseline = netsplit_model::internal::reference_run(link);

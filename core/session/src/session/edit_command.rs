@@ -196,10 +196,8 @@ fn apply_step(document: &mut Document, original: &Document, index: u32) -> Resul
 /// this exact form.
 pub(super) fn matching_step_document(link: &Link) -> Option<Document> {
     let (index, _) = linked_step(link)?;
-    let step_document = edited_copy(&link.document, |document| {
-        apply_step(document, &link.original, index)
-    })
-    .ok()?;
+    let step_document =
+        edited_copy(&link.document, |document| apply_step(document, &link.original, index)).ok()?;
     (step_document.scenario() == link.document.scenario()).then_some(step_document)
 }
 
@@ -215,16 +213,11 @@ fn inject_fault(document: &mut Document, fault: &str, at: f64) -> Result<(), Iss
 fn remove_fault(document: &mut Document, index: u32) -> Result<(), Issues> {
     let faults = document.get("faults").and_then(Value::as_array);
     let faults = faults.filter(|faults| (index as usize) < faults.len());
-    let mut faults = faults
-        .ok_or_else(|| missing_item_error("faults", index))?
-        .clone();
+    let mut faults = faults.ok_or_else(|| missing_item_error("faults", index))?.clone();
     faults.remove(index as usize);
     Ok(document.set("faults", faults.into())?)
 }
 
 fn missing_item_error(list: &str, index: u32) -> Issue {
-    Issue {
-        path: format!("{list}.{index}"),
-        problem: "this item no longer exists".to_owned(),
-    }
+    Issue { path: format!("{list}.{index}"), problem: "this item no longer exists".to_owned() }
 }

@@ -62,16 +62,12 @@ impl Explainer {
         documents: &Documents,
     ) -> Option<Update> {
         let request = self.pending_request.take()?;
-        let runs = [
-            request.before.as_ref().unwrap_or(&request.run),
-            &request.run,
-        ];
+        let runs = [request.before.as_ref().unwrap_or(&request.run), &request.run];
         if self.prepared_inputs.is_none() {
             let [baseline_document, shown_document] =
                 runs.map(|(text, _)| documents.read(text).ok());
-            let baseline = baseline_document
-                .as_deref()
-                .zip(request.before.as_ref().map(|before| before.1));
+            let baseline =
+                baseline_document.as_deref().zip(request.before.as_ref().map(|before| before.1));
             self.prepared_inputs = self
                 .finder
                 .start_finding(
@@ -83,17 +79,12 @@ impl Explainer {
         }
         let recording_of = |side: usize| {
             let (text, seed) = runs[side].clone();
-            recordings
-                .finished_job(&RunKey::new(seed, text, documents))?
-                .advance(0)
+            recordings.finished_job(&RunKey::new(seed, text, documents))?.advance(0)
         };
         let replay = recordings.replay(request.key.run)?;
-        if let Some(finding) = self.finder.advance(
-            self.prepared_inputs.as_ref()?,
-            events,
-            replay,
-            &recording_of,
-        ) {
+        if let Some(finding) =
+            self.finder.advance(self.prepared_inputs.as_ref()?, events, replay, &recording_of)
+        {
             return Some(Update::Found(Box::new((request.key, finding))));
         }
         self.pending_request = Some(request);

@@ -30,23 +30,13 @@ pub(super) struct RunKey {
 
 impl RunKey {
     pub(super) fn new(seed: u32, scenario: String, documents: &Documents) -> Self {
-        let document = scenario
-            .contains(POSITIONS)
-            .then(|| documents.read(&scenario));
+        let document = scenario.contains(POSITIONS).then(|| documents.read(&scenario));
         let without_positions = document.and_then(|document| without_positions(&*document.ok()?));
-        Self {
-            seed,
-            scenario,
-            without_positions,
-        }
+        Self { seed, scenario, without_positions }
     }
 
     pub(super) fn of(seed: u32, document: &Document) -> Self {
-        Self {
-            seed,
-            scenario: document.text(),
-            without_positions: without_positions(document),
-        }
+        Self { seed, scenario: document.text(), without_positions: without_positions(document) }
     }
 
     pub(super) fn size_bytes(&self) -> usize {
@@ -117,10 +107,7 @@ impl SimulationJob {
         };
         self.simulated_events += u64::from(events);
         if simulation.advance(events) == Progress::Ended {
-            self.recording = self
-                .simulation
-                .take()
-                .map(|simulation| Arc::new(simulation.finish()));
+            self.recording = self.simulation.take().map(|simulation| Arc::new(simulation.finish()));
         }
         None
     }

@@ -75,10 +75,7 @@ pub struct Reply {
 impl From<Response> for Reply {
     fn from(answer: Response) -> Self {
         let chart_values = Vec::new();
-        Self {
-            answer,
-            bulk: chart_values,
-        }
+        Self { answer, bulk: chart_values }
     }
 }
 
@@ -99,10 +96,7 @@ type ResponseBuilder = fn(u32, Explanation) -> Response;
 
 fn latency_response(run: u32, explanation: Explanation) -> Response {
     let latency_explanation = explanation.latency;
-    Response::Why {
-        run,
-        why: latency_explanation,
-    }
+    Response::Why { run, why: latency_explanation }
 }
 
 fn full_response(run: u32, explanation: Explanation) -> Response {
@@ -198,12 +192,7 @@ impl Session {
 
     fn handle(&mut self, request: Request) {
         match request {
-            Request::Run {
-                run,
-                scenario,
-                seed,
-                at,
-            } => {
+            Request::Run { run, scenario, seed, at } => {
                 let key = RunKey::new(seed, scenario, &self.documents);
                 self.start_run(run, key, at, MatchMode::SameView);
             }
@@ -214,12 +203,7 @@ impl Session {
                 Response::Frames { run, frames }
             }),
             Request::Step { run, at, forward } => self.step_to_event(run, at, forward),
-            Request::Log {
-                run,
-                at,
-                lines,
-                sought,
-            } => self.query_run(run, |entry| {
+            Request::Log { run, at, lines, sought } => self.query_run(run, |entry| {
                 let replay = entry.replay();
                 let lines = replay.log_of(Instant::from_secs(at), lines as usize, &sought);
                 Response::Log { run, lines }
@@ -286,15 +270,8 @@ impl Session {
         {
             let seed = other_seed.unwrap_or(*seed);
             let key = RunKey::new(seed, design.text().to_owned(), &self.documents);
-            let is_cached = self
-                .cache
-                .get(&key, &self.view, MatchMode::SameView)
-                .is_some();
-            self.speculative_run = if is_cached {
-                None
-            } else {
-                self.reuse_or_start_job(key).ok()
-            };
+            let is_cached = self.cache.get(&key, &self.view, MatchMode::SameView).is_some();
+            self.speculative_run = if is_cached { None } else { self.reuse_or_start_job(key).ok() };
         }
         self.ready_replies.push_back(answer.into());
     }
@@ -312,18 +289,12 @@ impl Session {
 
     /// Answers a run request from the cache, starts the run, or refuses it.
     fn start_run(&mut self, run: u32, key: RunKey, at: f64, match_mode: MatchMode) {
-        let held_response = self
-            .active_run
-            .as_mut()
-            .and_then(|running| running.deferred_response.take());
+        let held_response =
+            self.active_run.as_mut().and_then(|running| running.deferred_response.take());
         self.ready_replies.extend(held_response.map(Reply::from));
         self.explainer.cancel();
         // Moving a node in the diagram does not change the key, so the run in progress continues.
-        if let Some(running) = self
-            .active_run
-            .take()
-            .filter(|running| running.job.key == key)
-        {
+        if let Some(running) = self.active_run.take().filter(|running| running.job.key == key) {
             self.speculative_run = Some(running.job);
         }
         self.view.at = Instant::from_secs(at);
@@ -351,9 +322,9 @@ impl Session {
                         deferred_response: None,
                     });
                 }
-                Err(issues) => self
-                    .ready_replies
-                    .push_back(Response::Refused { run, issues }.into()),
+                Err(issues) => {
+                    self.ready_replies.push_back(Response::Refused { run, issues }.into())
+                }
             }
         }
         self.speculative_run = None;
@@ -393,10 +364,8 @@ impl Session {
         if let Some(reply) = self.next_reply() {
             return Some(reply);
         }
-        if let Some(speculative_run) = self
-            .speculative_run
-            .as_mut()
-            .filter(|job| !job.is_finished())
+        if let Some(speculative_run) =
+            self.speculative_run.as_mut().filter(|job| !job.is_finished())
         {
             speculative_run.advance(events);
         } else if let Some(running) = self.active_run.take() {
@@ -408,15 +377,11 @@ impl Session {
         } else if !self.explainer.is_idle() && self.pending_restore.is_some() {
             self.advance_restore(events);
         } else if !self.explainer.is_idle() {
-            self.updates.extend(
-                self.explainer
-                    .advance(events, &self.recordings, &self.documents),
-            );
+            self.updates.extend(self.explainer.advance(events, &self.recordings, &self.documents));
         } else if !self.prefetcher.is_idle() {
             let (view, documents, cache) = (&self.view, &self.documents, &mut self.cache);
             let is_cached =
-                self.prefetcher
-                    .advance(events, view, documents, cache, &mut self.updates);
+                self.prefetcher.advance(events, view, documents, cache, &mut self.updates);
             self.counters.prefetched += u32::from(is_cached);
         } else if !self.expects_move {
             self.advance_restore(events);
@@ -453,13 +418,7 @@ impl Session {
     }
 
     fn finish_run(&mut self, running: ActiveRun, recording: Arc<Recording>) {
-        let ActiveRun {
-            run_number: run,
-            cursor: at,
-            job,
-            deferred_response: held,
-            ..
-        } = running;
+        let ActiveRun { run_number: run, cursor: at, job, deferred_response: held, .. } = running;
         let figure = self.view.figure.clone();
         let view = View { at, figure };
         let result = RunResult::of(&job.plan, &recording, &view);
@@ -503,9 +462,7 @@ impl Session {
         if inquiry.advance(events) == Progress::Running {
             self.tracing_rerun = Some((run, inquiry, build_response));
         } else {
-            self.query_run(run, |entry| {
-                build_response(run, inquiry.explain(&entry.viewer))
-            });
+            self.query_run(run, |entry| build_response(run, inquiry.explain(&entry.viewer)));
         }
     }
 
@@ -535,10 +492,7 @@ impl Session {
     /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
     pub fn is_awaited(&self) -> bool {
         !self.ready_replies.is_empty()
-            || self
-                .speculative_run
-                .as_ref()
-                .is_some_and(|job| !job.is_finished())
+            || self.speculative_run.as_ref().is_some_and(|job| !job.is_finished())
             || self.active_run.is_some()
             || self.awaits_recording()
             || self.tracing_rerun.is_some()

@@ -104,12 +104,8 @@ pub trait PageSession {
 impl PageSession for Session {
     fn make_move(&mut self, request: &Move) {
         let response = request.edit.answer(&self.documents);
-        let (
-            Reading::Amend {
-                intention, seed, ..
-            },
-            Response::Amended(amended),
-        ) = (&request.edit, &response)
+        let (Reading::Amend { intention, seed, .. }, Response::Amended(amended)) =
+            (&request.edit, &response)
         else {
             return self.ready_replies.push_back(response.into());
         };
@@ -129,11 +125,7 @@ impl PageSession for Session {
             request.run,
             key,
             request.at,
-            if request.takes_any_picture {
-                MatchMode::AnyView
-            } else {
-                MatchMode::SameView
-            },
+            if request.takes_any_picture { MatchMode::AnyView } else { MatchMode::SameView },
         );
         match self.active_run.as_mut().filter(|running| {
             running.run_number == request.run && matches!(intention, Intention::Set(..))
@@ -146,14 +138,9 @@ impl PageSession for Session {
     fn pace(&mut self, elapsed: f64) {
         if let Some(running) = &mut self.active_run
             && elapsed
-                > if running.owes_early_frame {
-                    MOVE_TIMEOUTS_MS.1
-                } else {
-                    MOVE_TIMEOUTS_MS.0
-                }
+                > if running.owes_early_frame { MOVE_TIMEOUTS_MS.1 } else { MOVE_TIMEOUTS_MS.0 }
         {
-            self.ready_replies
-                .extend(running.deferred_response.take().map(Into::into));
+            self.ready_replies.extend(running.deferred_response.take().map(Into::into));
         }
     }
 

@@ -89,9 +89,7 @@ impl Outline {
             figure: story.figure.clone(),
             tiles: story.tiles.clone(),
             embed_controls: story.embed_controls.clone(),
-            cues: cues
-                .map(|cue| (cue.at.as_secs(), cue.says.clone()))
-                .collect(),
+            cues: cues.map(|cue| (cue.at.as_secs(), cue.says.clone())).collect(),
         }
     }
 }

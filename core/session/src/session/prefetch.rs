@@ -134,20 +134,14 @@ impl Prefetcher {
     fn next_key(&mut self, documents: &Documents) -> Option<RunKey> {
         let change = self.current_change.insert(self.hint.changes.pop_front()?);
         let document = documents.read(&self.hint.scenario).ok()?;
-        Some(RunKey::of(
-            self.hint.seed,
-            &change.apply_to(&document).ok()?,
-        ))
+        Some(RunKey::of(self.hint.seed, &change.apply_to(&document).ok()?))
     }
 
     fn resume_or_start_job(&mut self, key: RunKey) -> Option<SimulationJob> {
         self.take_job(&key).or_else(|| {
             // Bypass the document cache, so that prefetching does not evict the documents that requests use.
             let document = Document::parse(&key.scenario).ok()?;
-            Some(SimulationJob::start(
-                key,
-                experiment::plan(&document).ok()?.into(),
-            ))
+            Some(SimulationJob::start(key, experiment::plan(&document).ok()?.into()))
         })
     }
 }

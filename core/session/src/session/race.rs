@@ -18,27 +18,14 @@ const MIN_RELATIVE_GAP: f64 = 0.1;
 pub fn differing_metric<'a>(summaries: &[&'a Summary], preferred: &[String]) -> Option<&'a Metric> {
     let (first_run, other_runs) = summaries.split_first()?;
     let slos = checks(first_run, &[]);
-    let other_slos: Vec<_> = other_runs
-        .iter()
-        .flat_map(|summary| checks(summary, &[]))
-        .collect();
+    let other_slos: Vec<_> = other_runs.iter().flat_map(|summary| checks(summary, &[])).collect();
     let outcome_differs = |slo: &&Check<'_>| {
-        other_slos
-            .iter()
-            .any(|other| other.id == slo.id && other.holds != slo.holds)
+        other_slos.iter().any(|other| other.id == slo.id && other.holds != slo.holds)
     };
-    let decisive_ids: Vec<_> = slos
-        .iter()
-        .filter(outcome_differs)
-        .map(Check::subject)
-        .collect();
-    let directional_metrics = first_run
-        .metrics
-        .iter()
-        .filter(|metric| metric.better != Better::Neither);
-    let ratio_metrics = directional_metrics
-        .clone()
-        .filter(|metric| metric.unit == Unit::Share);
+    let decisive_ids: Vec<_> = slos.iter().filter(outcome_differs).map(Check::subject).collect();
+    let directional_metrics =
+        first_run.metrics.iter().filter(|metric| metric.better != Better::Neither);
+    let ratio_metrics = directional_metrics.clone().filter(|metric| metric.unit == Unit::Share);
     let mut ids: Vec<_> = preferred.iter().map(String::as_str).collect();
     ids.extend(&decisive_ids);
     ids.extend(slos.iter().map(Check::subject));
@@ -61,11 +48,8 @@ fn differs_noticeably(metric: &Metric, summaries: &[&Summary]) -> bool {
         };
         (min, max) = (min.min(value), max.max(value));
     }
-    let min_gap = if metric.unit == Unit::Share {
-        MIN_RATIO_GAP
-    } else {
-        MIN_RELATIVE_GAP * max.abs()
-    };
+    let min_gap =
+        if metric.unit == Unit::Share { MIN_RATIO_GAP } else { MIN_RELATIVE_GAP * max.abs() };
     max - min > min_gap
 }
 

@@ -35,30 +35,21 @@ pub(super) struct FinishedRun {
 impl FinishedRun {
     pub(super) fn replay(&self) -> &Replay {
         let (plan, recording) = (&self.plan, &self.recording);
-        self.replay
-            .get_or_init(|| Replay::new(Arc::clone(plan), Arc::clone(recording)))
+        self.replay.get_or_init(|| Replay::new(Arc::clone(plan), Arc::clone(recording)))
     }
 
     pub(super) fn figure_response(&self, id: &str, at: f64) -> Response {
         let names = figures::names(&self.plan);
         let exists = names.iter().any(|name| name.matches(id));
         let figure = exists.then(|| self.replay().figure(id, Instant::from_secs(at)));
-        Response::Figure {
-            run: self.run_number,
-            names,
-            figure: figure.flatten().map(Box::new),
-        }
+        Response::Figure { run: self.run_number, names, figure: figure.flatten().map(Box::new) }
     }
 
     /// The complete run, with its summary recomputed.
     pub(super) fn to_run(&self) -> Run {
         let (plan, recording) = (Arc::clone(&self.plan), Arc::clone(&self.recording));
         let summary = experiment::judge(&plan, &recording);
-        Run {
-            plan,
-            recording,
-            summary,
-        }
+        Run { plan, recording, summary }
     }
 }
 
@@ -73,16 +64,11 @@ pub(super) struct Recordings(pub(super) VecDeque<FinishedRun>);
 
 impl Recordings {
     pub(super) fn get(&mut self, run: u32) -> Option<&mut FinishedRun> {
-        self.0
-            .iter_mut()
-            .rfind(|finished_run| finished_run.run_number == run)
+        self.0.iter_mut().rfind(|finished_run| finished_run.run_number == run)
     }
 
     pub(super) fn replay(&self, run: u32) -> Option<&Replay> {
-        self.0
-            .iter()
-            .rfind(|finished_run| finished_run.run_number == run)
-            .map(FinishedRun::replay)
+        self.0.iter().rfind(|finished_run| finished_run.run_number == run).map(FinishedRun::replay)
     }
 
     /// A finished job for a key whose recording is still kept.
@@ -91,10 +77,8 @@ impl Recordings {
             finished_run.key == *key && is_reproducible(&finished_run.recording)
         };
         let finished_run = self.0.iter().rfind(matches)?;
-        let (plan, recording) = (
-            Arc::clone(&finished_run.plan),
-            Arc::clone(&finished_run.recording),
-        );
+        let (plan, recording) =
+            (Arc::clone(&finished_run.plan), Arc::clone(&finished_run.recording));
         Some(SimulationJob::finished(key.clone(), plan, recording))
     }
 

@@ -161,12 +161,7 @@ impl Reading {
     /// Computes the response to this request.
     pub fn answer(&self, documents: &Documents) -> Response {
         match self {
-            Self::Amend {
-                intention,
-                scenario,
-                original,
-                ..
-            } => {
+            Self::Amend { intention, scenario, original, .. } => {
                 let amended = intention.execute(scenario, original, documents);
                 Response::Amended(amended.unwrap_or_else(Amended::Refused))
             }

@@ -39,10 +39,7 @@ impl Scale {
         let mut values = vec![min];
         values.extend(candidates.into_iter().filter(is_interior));
         values.push(max);
-        Self {
-            values,
-            logarithmic,
-        }
+        Self { values, logarithmic }
     }
 
     /// Reduces the scale to about two dozen positions: both ends, the `anchors`, and the roundest value near each evenly spaced position that is not
@@ -50,14 +47,10 @@ impl Scale {
     #[must_use]
     pub fn coarse(&self, anchors: &[f64]) -> Self {
         let (last_position, ends) = (self.last(), [self.value(0), self.value(self.last())]);
-        let anchors = anchors
-            .iter()
-            .filter(|value| (ends[0]..=ends[1]).contains(value));
+        let anchors = anchors.iter().filter(|value| (ends[0]..=ends[1]).contains(value));
         let mut values: Vec<f64> = anchors.chain(&ends).copied().collect();
-        let fixed_positions: Vec<_> = values
-            .iter()
-            .map(|value| f64::from(self.position(*value)))
-            .collect();
+        let fixed_positions: Vec<_> =
+            values.iter().map(|value| f64::from(self.position(*value))).collect();
         // A whole-number stride keeps a linear scale evenly spaced, and such a scale's values are already round.
         let strides = [1, 2, 4, 5, 10, 20, 40, 50].into_iter();
         let stride = strides
@@ -82,18 +75,13 @@ impl Scale {
                     .all(|other| (other - f64::from(*position)).abs() >= stride / 2.0)
             };
             values.extend(
-                roundest_position
-                    .filter(is_clear_of_anchors)
-                    .map(|position| self.value(position)),
+                roundest_position.filter(is_clear_of_anchors).map(|position| self.value(position)),
             );
             from = to;
         }
         sort::by(&mut values, f64::total_cmp);
         values.dedup();
-        Self {
-            values,
-            logarithmic: self.logarithmic,
-        }
+        Self { values, logarithmic: self.logarithmic }
     }
 
     /// The distance between the values of a linear scale that are `stride` positions apart.
@@ -123,11 +111,7 @@ impl Scale {
     /// The position nearest to a value.
     pub fn position(&self, value: f64) -> u32 {
         let distance = |other: f64| {
-            if self.logarithmic {
-                libm::log(other / value).abs()
-            } else {
-                (other - value).abs()
-            }
+            if self.logarithmic { libm::log(other / value).abs() } else { (other - value).abs() }
         };
         let nearest = (0u32..)
             .zip(&self.values)
@@ -145,17 +129,8 @@ impl Scale {
 fn roundness_rank(value: f64, unit: Option<f64>) -> usize {
     let is_multiple = |unit: f64| (value / unit - (value / unit).round()).abs() < 1e-6;
     let decade = libm::exp10(libm::log10(value.max(1e-12)).floor());
-    let units = [
-        unit.unwrap_or(10.0 * decade),
-        5.0 * decade,
-        decade,
-        decade / 2.0,
-        decade / 5.0,
-    ];
-    units
-        .into_iter()
-        .take_while(|unit| !is_multiple(*unit))
-        .count()
+    let units = [unit.unwrap_or(10.0 * decade), 5.0 * decade, decade, decade / 2.0, decade / 5.0];
+    units.into_iter().take_while(|unit| !is_multiple(*unit)).count()
 }
 
 /// The values of a linear scale: multiples of a round step that cover `min` to `max`.
@@ -164,18 +139,14 @@ fn linear_values(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
     let step = if is_integer { step.max(1.0) } else { step };
     let first_multiple = (min / step).floor() as i64;
     let last_multiple = (max / step).ceil() as i64;
-    (first_multiple..=last_multiple)
-        .map(|count| round_decimal(count as f64 * step))
-        .collect()
+    (first_multiple..=last_multiple).map(|count| round_decimal(count as f64 * step)).collect()
 }
 
 /// The values of a logarithmic scale. Within each decade, the mantissa steps by 0.1 from 1 to 2, by 0.2 up to 5, and by 0.5 up to 10.
 fn logarithmic_values(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
     let first_decade = libm::log10(min).floor() as i32;
     let end_decade = libm::log10(max).ceil() as i32;
-    let mantissas = (10..20)
-        .chain((20..50).step_by(2))
-        .chain((50..100).step_by(5));
+    let mantissas = (10..20).chain((20..50).step_by(2)).chain((50..100).step_by(5));
     (first_decade..end_decade)
         .flat_map(|decade| mantissas.clone().map(move |mantissa| (decade, mantissa)))
         .map(|(decade, mantissa)| {
@@ -188,9 +159,7 @@ fn logarithmic_values(min: f64, max: f64, is_integer: bool) -> Vec<f64> {
 /// Rounds `size` down to 1, 2 or 5 times a power of ten.
 fn round_step(size: f64) -> f64 {
     let power = libm::exp10(libm::log10(size.max(1e-12)).floor());
-    let factor = [5.0, 2.0]
-        .into_iter()
-        .find(|factor| factor * power <= size * (1.0 + 1e-9));
+    let factor = [5.0, 2.0].into_iter().find(|factor| factor * power <= size * (1.0 + 1e-9));
     factor.unwrap_or(1.0) * power
 }
 
@@ -210,10 +179,7 @@ mod tests {
     #[test]
     fn rounding_removes_floating_point_error() {
         let inexact = [0.1 * 3.0, 0.0, 1.1 * 1e-7 * 3.0, -0.7 * 0.1, 1.1 * 1e14];
-        assert_eq!(
-            inexact.map(round_decimal),
-            [0.3, 0.0, 3.3e-7, -0.07, 1.1e14]
-        );
+        assert_eq!(inexact.map(round_decimal), [0.3, 0.0, 3.3e-7, -0.07, 1.1e14]);
     }
 
     #[test]
@@ -254,9 +220,7 @@ mod tests {
     }
 
     fn values(scale: &Scale) -> Vec<f64> {
-        (0..=scale.last())
-            .map(|position| scale.value(position))
-            .collect()
+        (0..=scale.last()).map(|position| scale.value(position)).collect()
     }
 
     #[test]
@@ -276,10 +240,7 @@ mod tests {
                 (18..=32).contains(&coarse_values.len()) && coarse_values.contains(&anchor),
                 "{coarse_values:?}"
             );
-            assert_eq!(
-                (coarse_values[0], coarse_values[coarse_values.len() - 1]),
-                range
-            );
+            assert_eq!((coarse_values[0], coarse_values[coarse_values.len() - 1]), range);
         }
     }
 

@@ -10,11 +10,7 @@ use super::design::parse_runnable;
 pub(super) fn apply_setting(document: &mut Document, name: &str, text: &str) -> Result<(), Issues> {
     let is_free_text = match name.split('.').collect::<Vec<_>>()[..] {
         ["objectives", index, "want"] => return set_slo(document, index, text),
-        ["title"] => document
-            .scenario()?
-            .controls
-            .iter()
-            .all(|control| control.name != name),
+        ["title"] => document.scenario()?.controls.iter().all(|control| control.name != name),
         ["story", "claim"] => true,
         ["nodes", node, "label"] => document.value()["nodes"].get(node).is_some(),
         _ => false,
@@ -29,13 +25,8 @@ pub(super) fn apply_setting(document: &mut Document, name: &str, text: &str) -> 
 ///
 /// Only the planner can validate an SLO, so this function plans the scenario to reject an invalid SLO before the next run.
 fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issues> {
-    let (mut slos, text) = (
-        document.value()["objectives"]
-            .as_array()
-            .cloned()
-            .unwrap_or_default(),
-        text.trim(),
-    );
+    let (mut slos, text) =
+        (document.value()["objectives"].as_array().cloned().unwrap_or_default(), text.trim());
     match index.parse::<usize>() {
         Ok(index) if text.is_empty() && index < slos.len() => drop(slos.remove(index)),
         Err(_) if index == "new" => slos.push(text.into()),
@@ -55,10 +46,7 @@ pub fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
     let Ok(scenario) = before.scenario() else {
         return;
     };
-    let paths: Vec<_> = names
-        .iter()
-        .flat_map(|name| paths_written_by(&scenario, name))
-        .collect();
+    let paths: Vec<_> = names.iter().flat_map(|name| paths_written_by(&scenario, name)).collect();
     let siblings = added_siblings(before, after, &paths);
     if !siblings.is_empty() && !remove_if_redundant(after, &siblings) {
         for sibling in siblings.chunks(1) {
@@ -69,11 +57,7 @@ pub fn drop_defaults(before: &Document, after: &mut Document, names: &[&str]) {
 
 /// The paths that a setting may write.
 fn paths_written_by<'a>(scenario: &'a Scenario, name: &'a str) -> Vec<&'a str> {
-    let Some(control) = scenario
-        .controls
-        .iter()
-        .find(|control| control.name == name)
-    else {
+    let Some(control) = scenario.controls.iter().find(|control| control.name == name) else {
         return vec![name];
     };
     let options = control.options.iter().flat_map(|option| option.set.keys());
@@ -83,20 +67,12 @@ fn paths_written_by<'a>(scenario: &'a Scenario, name: &'a str) -> Vec<&'a str> {
 
 /// The paths of the extra keys in the parent objects that were created to hold `paths`.
 fn added_siblings(before: &Document, after: &Document, paths: &[&str]) -> Vec<String> {
-    let parents = paths
-        .iter()
-        .flat_map(|path| path.match_indices('.').map(|(end, _)| &path[..end]));
-    let added_parents: Vec<_> = parents
-        .filter(|parent| before.get(parent).is_none())
-        .collect();
+    let parents =
+        paths.iter().flat_map(|path| path.match_indices('.').map(|(end, _)| &path[..end]));
+    let added_parents: Vec<_> = parents.filter(|parent| before.get(parent).is_none()).collect();
     let mut siblings = Vec::new();
     for parent in &added_parents {
-        for (key, _) in after
-            .get(parent)
-            .and_then(Value::as_object)
-            .into_iter()
-            .flatten()
-        {
+        for (key, _) in after.get(parent).and_then(Value::as_object).into_iter().flatten() {
             let path = format!("{parent}.{key}");
             if !paths.contains(&&*path)
                 && !added_parents.contains(&&*path)
@@ -111,9 +87,7 @@ fn added_siblings(before: &Document, after: &Document, paths: &[&str]) -> Vec<St
 
 fn remove_if_redundant(document: &mut Document, paths: &[String]) -> bool {
     let mut candidate = document.clone();
-    let is_redundant = paths
-        .iter()
-        .all(|path| candidate.set(path, Value::Null).is_ok())
+    let is_redundant = paths.iter().all(|path| candidate.set(path, Value::Null).is_ok())
         && candidate.scenario().is_ok()
         && candidate.scenario() == document.scenario();
     if is_redundant {

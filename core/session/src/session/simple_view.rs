@@ -35,10 +35,7 @@ pub fn is_slider(control: &ControlState) -> bool {
 pub fn all_controls(design: &Design) -> Vec<&ControlState> {
     let mut controls: Vec<_> = design.controls.iter().collect();
     for control in &design.standard {
-        if controls
-            .iter()
-            .all(|existing| existing.name != control.name)
-        {
+        if controls.iter().all(|existing| existing.name != control.name) {
             controls.push(control);
         }
     }
@@ -53,9 +50,7 @@ pub fn named_controls<'a>(design: &'a Design, names: &[String]) -> Vec<&'a Contr
         let standard_name = name.strip_prefix("global.");
         let has_name = |control: &&ControlState| {
             control.name == *name
-                || control
-                    .standard
-                    .is_some_and(|slider| Some(slider.word()) == standard_name)
+                || control.standard.is_some_and(|slider| Some(slider.word()) == standard_name)
         };
         let control = all_controls(design).into_iter().find(has_name);
         controls.extend(control.filter(|control| !controls.contains(control)));
@@ -87,9 +82,7 @@ pub fn slider_paths<'a>(design: &'a Design, name: &'a str) -> Vec<&'a str> {
 /// True if the scenario lists the control under `immune_to`.
 pub fn is_immune(design: &Design, control: &ControlState) -> bool {
     let immune_sliders = named_controls(design, &design.immune_to);
-    immune_sliders
-        .iter()
-        .any(|slider| slider.name == control.name)
+    immune_sliders.iter().any(|slider| slider.name == control.name)
 }
 
 /// Appends the scenario's `default_sliders` if there are fewer than three controls. Without that list, appends the latency and packet loss sliders,
@@ -107,17 +100,11 @@ pub fn default_controls<'a>(
         controls.append(&mut default_sliders);
         return controls;
     }
-    for slider_kind in [
-        StandardSlider::Latency,
-        StandardSlider::Loss,
-        StandardSlider::Errors,
-    ] {
+    for slider_kind in [StandardSlider::Latency, StandardSlider::Loss, StandardSlider::Errors] {
         let has_room =
             slider_kind != StandardSlider::Errors || controls.len() < DEFAULT_CONTROL_COUNT;
-        let slider = design
-            .standard
-            .iter()
-            .find(|candidate| candidate.standard == Some(slider_kind));
+        let slider =
+            design.standard.iter().find(|candidate| candidate.standard == Some(slider_kind));
         let slider = slider.filter(|slider| {
             has_room && controls.iter().all(|control| control.name != slider.name)
         });
@@ -128,23 +115,12 @@ pub fn default_controls<'a>(
 
 /// Chooses two metrics of the run, in this order of priority: `preferred`, availability, p99, and any metric with a value.
 pub fn default_metrics<'a>(summary: &'a Summary, preferred: &[String]) -> Vec<&'a Metric> {
-    let preferred = preferred
-        .iter()
-        .map(String::as_str)
-        .chain(["availability", "p99"]);
-    let measured_metrics = summary
-        .metrics
-        .iter()
-        .filter(|metric| metric.value.is_some());
+    let preferred = preferred.iter().map(String::as_str).chain(["availability", "p99"]);
+    let measured_metrics = summary.metrics.iter().filter(|metric| metric.value.is_some());
     let mut chosen_metrics: Vec<&Metric> = Vec::new();
-    for metric in preferred
-        .filter_map(|id| summary.metric(id))
-        .chain(measured_metrics)
-    {
+    for metric in preferred.filter_map(|id| summary.metric(id)).chain(measured_metrics) {
         if chosen_metrics.len() < DEFAULT_METRIC_COUNT
-            && chosen_metrics
-                .iter()
-                .all(|existing| existing.id != metric.id)
+            && chosen_metrics.iter().all(|existing| existing.id != metric.id)
         {
             chosen_metrics.push(metric);
         }

@@ -82,10 +82,7 @@ impl SpeedProfile {
             });
         }
         ranges.retain(|range| range.speed_factor < 1.0);
-        Self {
-            cue_ranges: ranges,
-            witness_ranges: Vec::new(),
-        }
+        Self { cue_ranges: ranges, witness_ranges: Vec::new() }
     }
 
     /// Sets the speeds so that playback follows `instants`, an ascending list of `(simulated time, playback time)` pairs in seconds.
@@ -100,10 +97,7 @@ impl SpeedProfile {
                 is_event: true,
             }
         });
-        Self {
-            witness_ranges: ranges.collect(),
-            ..self
-        }
+        Self { witness_ranges: ranges.collect(), ..self }
     }
 
     /// The speed factor at an instant, and the next instant at which it may change.

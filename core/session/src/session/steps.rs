@@ -81,9 +81,7 @@ pub(super) fn step_settings(
 }
 
 fn value_text(value: &serde_json::Value) -> String {
-    value
-        .as_str()
-        .map_or_else(|| value.to_string(), str::to_owned)
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
 
 /// The control for the parameter at `path`, if its value differs from the original. Building controls for unchanged parameters would slow down every
@@ -101,10 +99,8 @@ fn changed_parameter(path: &str, document: &Document, original: &Document) -> Op
 fn with_lesson_range(mut control: ControlState, tries: &[Try]) -> ControlState {
     if let Editor::Slider { kind, min, max, .. } = &mut control.editor {
         // In a group that a step adds, the original value follows the current value.
-        let original = kind
-            .parse(&control.original)
-            .ok()
-            .filter(|_| control.original != control.text);
+        let original =
+            kind.parse(&control.original).ok().filter(|_| control.original != control.text);
         let largest = tries
             .iter()
             .filter_map(|step| kind.parse(&value_text(step.set.get(&control.name)?)).ok())

@@ -23,17 +23,10 @@ fn a_run_returns_the_frame_at_the_requested_time() {
             seed: 1,
             at,
         });
-        let Response::Ran {
-            frame: initial_frame,
-            ..
-        } = next_response(&mut session)
-        else {
+        let Response::Ran { frame: initial_frame, .. } = next_response(&mut session) else {
             panic!("the first lab runs");
         };
-        session.ask(Request::Frames {
-            run: 1,
-            at: vec![at],
-        });
+        session.ask(Request::Frames { run: 1, at: vec![at] });
         let Response::Frames { frames, .. } = next_response(&mut session) else {
             panic!("frames of the last run are given");
         };
@@ -50,12 +43,7 @@ fn request_run(session: &mut Session, run: u32, rate: &str) {
         },
         "workload": { "users": { "loop": "open", "to": "app", "rate": rate } }
     });
-    session.ask(Request::Run {
-        run,
-        scenario: value.to_string(),
-        seed: 1,
-        at: 1.0,
-    });
+    session.ask(Request::Run { run, scenario: value.to_string(), seed: 1, at: 1.0 });
     assert!(matches!(next_response(session), Response::Ran { .. }));
     run_until_idle(session);
 }
@@ -80,9 +68,8 @@ fn recent_runs_can_be_queried_by_id() {
     for run in 1..=last_run {
         request_run(&mut session, run, "5/s");
     }
-    let kept_runs: Vec<_> = (1..=last_run)
-        .filter(|run| has_recording(&mut session, *run))
-        .collect();
+    let kept_runs: Vec<_> =
+        (1..=last_run).filter(|run| has_recording(&mut session, *run)).collect();
     assert_eq!(kept_runs, (3..=last_run).collect::<Vec<_>>());
     request_run(&mut session, 5, "5/s");
     assert_eq!(
@@ -132,12 +119,7 @@ fn the_runs_that_are_kept_take_bounded_memory() {
 
 fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {
     let scenario = scenario.to_owned();
-    session.ask(Request::Run {
-        run: 7,
-        scenario,
-        seed,
-        at: 3.0,
-    });
+    session.ask(Request::Run { run: 7, scenario, seed, at: 3.0 });
     next_response(session)
 }
 
@@ -161,12 +143,7 @@ fn edited_session() -> (Session, String) {
 #[test]
 fn a_changed_scenario_is_run_before_the_page_asks() {
     let (mut session, scenario) = edited_session();
-    session.ask(Request::Run {
-        run: 7,
-        scenario,
-        seed: 1,
-        at: 3.0,
-    });
+    session.ask(Request::Run { run: 7, scenario, seed: 1, at: 3.0 });
     assert!(session.work(1).is_some(), "no event was left");
 }
 
@@ -183,29 +160,13 @@ fn a_speculative_run_changes_no_response() {
 
 #[test]
 fn inspecting_a_node_returns_its_state_tables() {
-    let scenario = netsplit_model::presets::named("raft-partition")
-        .unwrap()
-        .document()
-        .text();
+    let scenario = netsplit_model::presets::named("raft-partition").unwrap().document().text();
     let mut session = Session::new();
-    session.ask(Request::Run {
-        run: 7,
-        scenario,
-        seed: 1,
-        at: 0.0,
-    });
+    session.ask(Request::Run { run: 7, scenario, seed: 1, at: 0.0 });
     while session.work(100_000).is_none() {}
-    session.ask(Request::Inspect {
-        run: 7,
-        at: 7.5,
-        node: 0,
-    });
-    let Some(Response::Inspected {
-        run,
-        node,
-        state_tables,
-        ..
-    }) = session.work(1).map(|reply| reply.answer)
+    session.ask(Request::Inspect { run: 7, at: 7.5, node: 0 });
+    let Some(Response::Inspected { run, node, state_tables, .. }) =
+        session.work(1).map(|reply| reply.answer)
     else {
         panic!("it was asked about the last run");
     };
@@ -224,11 +185,7 @@ fn the_last_requested_figure_comes_ahead_of_the_next_run() {
     };
     session.ask(run_request(1));
     assert!(matches!(next_response(&mut session), Response::Ran { .. }));
-    session.ask(Request::Figure {
-        run: 1,
-        at: 15.0,
-        id: "queue:app".to_owned(),
-    });
+    session.ask(Request::Figure { run: 1, at: 15.0, id: "queue:app".to_owned() });
     let Response::Figure { figure, .. } = next_response(&mut session) else {
         panic!("a figure was requested");
     };
@@ -239,9 +196,6 @@ fn the_last_requested_figure_comes_ahead_of_the_next_run() {
         matches!(first_response, Response::Figure { run: 2, figure: same, .. } if same == figure)
     );
     assert!(!session.is_idle());
-    assert!(matches!(
-        next_response(&mut session),
-        Response::Ran { run: 2, .. }
-    ));
+    assert!(matches!(next_response(&mut session), Response::Ran { run: 2, .. }));
     assert!(session.is_idle());
 }

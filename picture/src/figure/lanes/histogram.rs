@@ -12,23 +12,16 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
     let Some(peak) = bins.iter().map(|bin| bin.0 + bin.1).max() else {
         return;
     };
-    let label = |style, text: &str| Label {
-        style,
-        text: text.to_owned(),
-    };
-    let [name, peak_label] = drawing
-        .histogram_labels
-        .each_ref()
-        .map(|text| label(Style::Plain, text));
+    let label = |style, text: &str| Label { style, text: text.to_owned() };
+    let [name, peak_label] =
+        drawing.histogram_labels.each_ref().map(|text| label(Style::Plain, text));
     let gutter = Rect::new(left, rect.y, rect.x - left - 3.0, rect.height);
     canvas.draw_name(&name, (gutter, Anchor::Start));
     let bin_width = rect.width / bins.len() as f64;
     let height_per_count = rect.height / f64::from(peak.max(1)) * if peak < 3 { 0.6 } else { 1.0 };
     let column = |index: usize, below: u32, count: u32| {
-        let (x, height) = (
-            rect.x + index as f64 * bin_width,
-            (f64::from(count) * height_per_count).max(1.5),
-        );
+        let (x, height) =
+            (rect.x + index as f64 * bin_width, (f64::from(count) * height_per_count).max(1.5));
         let y = rect.bottom() - f64::from(below) * height_per_count - height;
         Rect::new(x, y, (bin_width * 0.8).clamp(1.5, em * 2.0), height)
     };
@@ -42,21 +35,15 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
     }
     canvas.draw_path(Paint::Class("f-solid f-good f-calm"), good);
     canvas.draw_path(Paint::Solid(Style::Bad), bad);
-    let columns: Vec<_> = bins
-        .iter()
-        .enumerate()
-        .map(|(index, bin)| column(index, 0, bin.0 + bin.1))
-        .collect();
+    let columns: Vec<_> =
+        bins.iter().enumerate().map(|(index, bin)| column(index, 0, bin.0 + bin.1)).collect();
     // Labels the first column that has room, among those that `admits` accepts.
     let annotate = |canvas: &mut Canvas, label: &Label, admits: &dyn Fn(&(u32, u32)) -> bool| {
         let mut matching_bins = bins.iter().zip(&columns).filter(|(bin, _)| admits(bin));
         matching_bins.any(|(_, column)| {
             canvas.try_label_beside(
                 label,
-                Rect {
-                    height: em,
-                    ..*column
-                },
+                Rect { height: em, ..*column },
                 &[(0.0, -1.0), (1.0, 0.0), (-1.0, 0.0)],
             )
         });

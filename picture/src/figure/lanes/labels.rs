@@ -44,11 +44,7 @@ pub(super) fn draw<'a>(
         written_texts: Vec::new(),
     };
     writer.label_marks_and_bars(true);
-    for band in drawing
-        .bands
-        .iter()
-        .filter(|band| !band.label.text.is_empty())
-    {
+    for band in drawing.bands.iter().filter(|band| !band.label.text.is_empty()) {
         symbols::label_partition(
             writer.canvas,
             &[plot.bar_bounds(band, whole.center().y).center()],
@@ -56,9 +52,7 @@ pub(super) fn draw<'a>(
     }
     writer.label_marks_and_bars(false);
     if is_roomy && !tracks.is_empty() || !drawing.quorums.is_empty() {
-        let bars = plot
-            .bars_or_marks(false)
-            .map(|(bar, y)| plot.bar_bounds(bar, y).grown(-2.0));
+        let bars = plot.bars_or_marks(false).map(|(bar, y)| plot.bar_bounds(bar, y).grown(-2.0));
         writer.canvas.taken.extend(bars);
     }
     for (bar, ends) in tracks {
@@ -70,20 +64,13 @@ pub(super) fn draw<'a>(
 
 impl<'a> LabelWriter<'a> {
     fn times_written(&self, label: &Label) -> usize {
-        self.written_texts
-            .iter()
-            .filter(|text| **text == label.text)
-            .count()
+        self.written_texts.iter().filter(|text| **text == label.text).count()
     }
 
     /// Writes a label with `place`, unless it has been written often enough.
     fn write(&mut self, label: &'a Label, place: impl FnOnce(&mut Self) -> bool) {
         let has_number = label.text.contains(|letter: char| letter.is_ascii_digit());
-        let max_repeats = if has_number {
-            8
-        } else {
-            2 + usize::from(label.style == Style::Bad)
-        };
+        let max_repeats = if has_number { 8 } else { 2 + usize::from(label.style == Style::Bad) };
         if !label.text.is_empty() && self.times_written(label) < max_repeats && place(self) {
             self.written_texts.push(&label.text);
         }
@@ -101,10 +88,7 @@ impl<'a> LabelWriter<'a> {
         }
         for (bar, y) in plot.bars_or_marks(false).filter(is_in_pass) {
             let (rect, label) = (plot.bar_bounds(bar, y), &bar.label);
-            let short = Label {
-                style: label.style,
-                text: bar.short.clone(),
-            };
+            let short = Label { style: label.style, text: bar.short.clone() };
             self.write(label, |writer| {
                 let prefers_short = writer.canvas.is_narrow()
                     && !short.text.is_empty()
@@ -126,26 +110,19 @@ impl<'a> LabelWriter<'a> {
 
     /// Writes a label in a bar, as near to its middle as arrows and marks allow.
     fn write_inside(&mut self, label: &Label, bar: Rect) -> bool {
-        let inner = Rect::around(
-            bar.center(),
-            bar.width - 4.0,
-            bar.height.max(self.canvas.em * 1.2),
-        );
+        let inner =
+            Rect::around(bar.center(), bar.width - 4.0, bar.height.max(self.canvas.em * 1.2));
         let slack = (inner.width - self.canvas.label_font(label.style).width(&label.text)).max(0.0);
         let places = [0.0, -0.12, 0.12, -0.24, 0.24, -0.36, 0.36, -0.47, 0.47]
             .map(|shift| (inner.shifted(shift * slack, 0.0), Anchor::Middle));
-        let clear = Rect::around(
-            inner.center(),
-            inner.width - self.plot.mark_radius * 2.0,
-            inner.height,
-        );
-        self.canvas
-            .place_label_over_lines(Some(label.style), &mut |canvas| {
-                places
-                    .iter()
-                    .chain(&[(clear, Anchor::Start), (clear, Anchor::End)])
-                    .any(|at| canvas.try_draw_label(label, *at))
-            })
+        let clear =
+            Rect::around(inner.center(), inner.width - self.plot.mark_radius * 2.0, inner.height);
+        self.canvas.place_label_over_lines(Some(label.style), &mut |canvas| {
+            places
+                .iter()
+                .chain(&[(clear, Anchor::Start), (clear, Anchor::End)])
+                .any(|at| canvas.try_draw_label(label, *at))
+        })
     }
 
     fn label_arrow(&mut self, label: &'a Label, [from, to]: [Point; 2]) {
@@ -162,14 +139,11 @@ impl<'a> LabelWriter<'a> {
         let fractions = [0.5, 0.25, 0.75, 0.12, 0.88]
             .into_iter()
             .chain(gaps.filter(|share: &f64| (0.0..1.0).contains(share)));
-        let places: Vec<Rect> = fractions
-            .map(|share| Rect::around(from.towards(to, share), slant, 0.0))
-            .collect();
+        let places: Vec<Rect> =
+            fractions.map(|share| Rect::around(from.towards(to, share), slant, 0.0)).collect();
         let sides = [(1.0, 0.0), (-1.0, 0.0), (0.0, 0.0)];
         let mut place = |canvas: &mut Canvas| {
-            places
-                .iter()
-                .any(|at| canvas.try_label_beside(label, *at, &sides))
+            places.iter().any(|at| canvas.try_label_beside(label, *at, &sides))
         };
         self.write(label, |writer| {
             // Only the first mention of a name may hide lines.
@@ -200,9 +174,7 @@ impl<'a> LabelWriter<'a> {
                 );
                 self.write(&bar.label, |writer| {
                     writer.times_written(&bar.label) == 0
-                        && writer
-                            .canvas
-                            .try_label_beside(&bar.label, around, &[(0.0, below)])
+                        && writer.canvas.try_label_beside(&bar.label, around, &[(0.0, below)])
                 });
             }
         }

@@ -47,30 +47,19 @@ impl Plot<'_> {
         } else {
             2.0
         });
-        Rect::new(
-            self.x(bar.from),
-            y - self.bar_height / 2.0,
-            width,
-            self.bar_height,
-        )
+        Rect::new(self.x(bar.from), y - self.bar_height / 2.0, width, self.bar_height)
     }
 
     /// The bars, or the marks, of all lanes.
     fn bars_or_marks(&self, marks: bool) -> impl DoubleEndedIterator<Item = (&Bar, f64)> {
-        let bars = self
-            .lanes
-            .iter()
-            .flat_map(|(_, lane, y)| lane.bars.iter().map(|bar| (bar, *y)));
+        let bars = self.lanes.iter().flat_map(|(_, lane, y)| lane.bars.iter().map(|bar| (bar, *y)));
         bars.filter(move |(bar, _)| (bar.to <= bar.from) == marks)
     }
 
     /// The bar in which the request is at `now`: that of the last lane that is not down.
     fn occupied_bar(&self, now: f64) -> Option<(&Bar, f64)> {
         self.lanes.iter().rev().find_map(|(_, lane, y)| {
-            let top_bar = lane
-                .bars
-                .iter()
-                .rfind(|bar| (bar.from..bar.to).contains(&now))?;
+            let top_bar = lane.bars.iter().rfind(|bar| (bar.from..bar.to).contains(&now))?;
             (top_bar.label.style != Style::Bad).then_some((top_bar, *y))
         })
     }
@@ -88,11 +77,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         area.width - gutter - em * 0.9 - quorums::columns_width(canvas, &drawing.quorums),
         area.height - em * 1.5,
     );
-    let histogram_height = if drawing.histogram.is_empty() {
-        0.0
-    } else {
-        chart_area.height * 0.3
-    };
+    let histogram_height = if drawing.histogram.is_empty() { 0.0 } else { chart_area.height * 0.3 };
     let plot = lay_out_lanes(
         canvas,
         drawing,
@@ -103,12 +88,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
         },
     );
     draw_names(canvas, &plot, area.x);
-    canvas.taken.push(Rect::new(
-        0.0,
-        chart_area.bottom() + 3.0,
-        area.right(),
-        em * 2.0,
-    ));
+    canvas.taken.push(Rect::new(0.0, chart_area.bottom() + 3.0, area.right(), em * 2.0));
     draw_axis(canvas, drawing, &plot, chart_area);
     quorums::draw(canvas, &drawing.quorums, &plot);
     draw_bars(canvas, &plot);
@@ -116,11 +96,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     histogram::draw(
         canvas,
         drawing,
-        Rect {
-            y: chart_area.y + em * 0.9,
-            height: histogram_height - em * 1.4,
-            ..chart_area
-        },
+        Rect { y: chart_area.y + em * 0.9, height: histogram_height - em * 1.4, ..chart_area },
         area.x,
     );
     draw_marks(canvas, &plot);
@@ -150,19 +126,10 @@ fn draw_names(canvas: &mut Canvas, plot: &Plot<'_>, left: f64) {
 
 /// The width of the lane names. The column may exceed a fifth of the area slightly if that avoids wrapping.
 fn gutter_width(canvas: &Canvas, drawing: &Drawing, area: Rect) -> f64 {
-    let names = drawing
-        .lanes
-        .iter()
-        .map(|lane| &lane.name.text)
-        .chain([&drawing.histogram_labels[0]]);
-    let widest = names
-        .map(|name| canvas.name_font().width(name))
-        .fold(0.0, f64::max);
-    let width = if widest < area.width * 0.27 {
-        widest
-    } else {
-        area.width * 0.2
-    };
+    let names =
+        drawing.lanes.iter().map(|lane| &lane.name.text).chain([&drawing.histogram_labels[0]]);
+    let widest = names.map(|name| canvas.name_font().width(name)).fold(0.0, f64::max);
+    let width = if widest < area.width * 0.27 { widest } else { area.width * 0.2 };
     width.max(canvas.em * 3.0) + canvas.em * 1.1
 }
 
@@ -178,10 +145,7 @@ fn lay_out_lanes<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<
             lane.rank == 0
                 || !lane.bars.is_empty()
                 || !lane.strands.is_empty()
-                || drawing
-                    .arrows
-                    .iter()
-                    .any(|arrow| arrow.lanes.contains(index))
+                || drawing.arrows.iter().any(|arrow| arrow.lanes.contains(index))
         });
     }
     while visible_lanes.len() > 1 && visible_lanes.len() as f64 * em * 1.15 > rect.height {
@@ -195,14 +159,8 @@ fn lay_out_lanes<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<
         .iter()
         .flat_map(|lane| &lane.bars)
         .any(|bar| bar.to > bar.from && bar.label.text.len() > 11);
-    let max_pitch = if is_wordy && visible_lanes.len() <= 3 {
-        4.4
-    } else {
-        2.6
-    };
-    let thickness = (pitch * 0.46)
-        .clamp(em * 1.3, em * max_pitch)
-        .min(pitch * 0.84);
+    let max_pitch = if is_wordy && visible_lanes.len() <= 3 { 4.4 } else { 2.6 };
+    let thickness = (pitch * 0.46).clamp(em * 1.3, em * max_pitch).min(pitch * 0.84);
     let lanes = visible_lanes
         .iter()
         .zip(0..)
@@ -219,26 +177,15 @@ fn lay_out_lanes<'a>(canvas: &Canvas, drawing: &'a Drawing, rect: Rect) -> Plot<
 fn draw_axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rect) {
     canvas.layer = Layer::Wires;
     for band in &drawing.bands {
-        let class = if band.label.style == Style::Bad {
-            "f-band is-bad"
-        } else {
-            "f-band"
-        };
+        let class = if band.label.style == Style::Bad { "f-band is-bad" } else { "f-band" };
         let (rect, middle) = (plot.bar_bounds(band, 0.0), whole.center().y);
         canvas.draw_rect(
             Paint::Class(class),
-            Rect {
-                y: whole.y,
-                height: whole.height,
-                ..rect
-            },
+            Rect { y: whole.y, height: whole.height, ..rect },
             4.0,
         );
         if band.label.style != Style::Bad && plot.lanes.len() == 2 {
-            symbols::wall(
-                canvas,
-                &[rect.x, rect.right()].map(|x| Point::new(x, middle)),
-            );
+            symbols::wall(canvas, &[rect.x, rect.right()].map(|x| Point::new(x, middle)));
         }
     }
     let mut lines = Path::default();
@@ -248,10 +195,7 @@ fn draw_axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rec
     let (font, mut next_free_x) = (canvas.label_font(Style::Plain), 0.0);
     canvas.layer = Layer::Labels;
     for (position, text) in &drawing.ticks {
-        let (foot, width) = (
-            Point::new(plot.x(*position), whole.bottom()),
-            font.width(text),
-        );
+        let (foot, width) = (Point::new(plot.x(*position), whole.bottom()), font.width(text));
         let x = foot.x.min(canvas.sheet.width - width / 2.0 - 2.0);
         if x - width / 2.0 > next_free_x {
             lines.add_polyline(&[foot.shifted(0.0, -2.0), foot.shifted(0.0, 3.0)]);
@@ -277,11 +221,7 @@ fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
             let pitch = plot.lane_spacing * 0.86 / lane.strands.len() as f64;
             for (strand, index) in lane.strands.iter().zip(0..) {
                 let middle = y + (f64::from(index) + 0.5) * pitch - plot.lane_spacing * 0.43;
-                let height = if lane.strands.len() == 1 {
-                    2.0
-                } else {
-                    (pitch * 0.7).max(1.0)
-                };
+                let height = if lane.strands.len() == 1 { 2.0 } else { (pitch * 0.7).max(1.0) };
                 for bar in strand
                     .iter()
                     .filter(|bar| bar.label.style == style && bar.to - bar.from > 0.001)
@@ -295,11 +235,7 @@ fn draw_bars(canvas: &mut Canvas, plot: &Plot<'_>) {
             }
         }
         canvas.draw_path(
-            if style == Style::Plain {
-                Paint::Class("p-track")
-            } else {
-                Paint::Solid(style)
-            },
+            if style == Style::Plain { Paint::Class("p-track") } else { Paint::Solid(style) },
             path,
         );
     }
@@ -332,11 +268,7 @@ pub(super) fn add_arrow(path: &mut Path, [from, to]: [Point; 2], head: f64) {
 
 /// A message that has no bearing on the outcome is a hairline.
 fn arrow_width(canvas: &Canvas, style: Style) -> f64 {
-    if style == Style::Idle {
-        1.0
-    } else {
-        (canvas.em * 0.12).max(1.5)
-    }
+    if style == Style::Idle { 1.0 } else { (canvas.em * 0.12).max(1.5) }
 }
 
 /// Draws the arrows between lanes that are shown, and returns each with its ends. A lost message ends at a cross.
@@ -347,9 +279,8 @@ fn draw_arrows<'a>(
 ) -> Vec<(&'a Bar, [Point; 2])> {
     let mut tracks = Vec::new();
     for message in drawing.arrows.iter().take(60) {
-        let [Some(from), Some(to)] = message
-            .lanes
-            .map(|index| plot.lanes.iter().find(|lane| lane.0 == index))
+        let [Some(from), Some(to)] =
+            message.lanes.map(|index| plot.lanes.iter().find(|lane| lane.0 == index))
         else {
             continue;
         };
@@ -358,20 +289,13 @@ fn draw_arrows<'a>(
             Point::new(plot.x(message.bar.from), from.2 + edge),
             Point::new(plot.x(message.bar.to), to.2 - edge),
         ];
-        let (mut path, width) = (
-            Path::default(),
-            arrow_width(canvas, message.bar.label.style),
-        );
+        let (mut path, width) = (Path::default(), arrow_width(canvas, message.bar.label.style));
         if message.is_lost {
             ends[1] = ends[1].towards(
                 ends[0],
                 (plot.lane_spacing * 0.2 / ends[0].distance(ends[1]).max(1.0)).min(0.4),
             );
-            canvas.stroke(
-                Paint::Dashed(message.bar.label.style),
-                Path::polyline(&ends),
-                width,
-            );
+            canvas.stroke(Paint::Dashed(message.bar.label.style), Path::polyline(&ends), width);
             symbols::draw_status_disc(canvas, Style::Bad, ends[1], plot.mark_radius * 0.65);
             let size = plot.mark_radius * 1.4;
             canvas.taken.push(Rect::around(ends[1], size, size));
@@ -382,11 +306,7 @@ fn draw_arrows<'a>(
         if let Some(message) = &message.message {
             canvas.targets.add_message(message, Path::polyline(&ends).0);
         } else if !from.1.id.is_empty() && !to.1.id.is_empty() {
-            let (upper, lower) = if from.0 < to.0 {
-                (from.1, to.1)
-            } else {
-                (to.1, from.1)
-            };
+            let (upper, lower) = if from.0 < to.0 { (from.1, to.1) } else { (to.1, from.1) };
             canvas.targets.add_connection(
                 (&upper.id, &upper.name.text),
                 (&lower.id, &lower.name.text),
@@ -405,15 +325,9 @@ fn draw_marks(canvas: &mut Canvas, plot: &Plot<'_>) {
     for (mark, y) in plot.bars_or_marks(true) {
         let center = Point::new(plot.x(mark.from), y);
         if is_crowded && mark.label.style == Style::Bad {
-            canvas
-                .taken
-                .push(Rect::around(center, 2.0, plot.mark_radius));
-            crosses.add_cross(
-                center,
-                (plot.mark_radius * 0.5)
-                    .min(plot.rect.width / 160.0)
-                    .max(2.0),
-            );
+            canvas.taken.push(Rect::around(center, 2.0, plot.mark_radius));
+            crosses
+                .add_cross(center, (plot.mark_radius * 0.5).min(plot.rect.width / 160.0).max(2.0));
         } else if mark.label.style != Style::Plain {
             canvas.draw_circle(Paint::Class("p-ground"), center, plot.mark_radius + 1.5);
             symbols::draw_status_disc(canvas, mark.label.style, center, plot.mark_radius);
@@ -424,11 +338,7 @@ fn draw_marks(canvas: &mut Canvas, plot: &Plot<'_>) {
             ));
         }
     }
-    canvas.stroke(
-        Paint::Line(Style::Bad),
-        crosses,
-        (canvas.em * 0.14).max(1.5),
-    );
+    canvas.stroke(Paint::Line(Style::Bad), crosses, (canvas.em * 0.14).max(1.5));
 }
 
 /// Dims the time after the cursor and moves the messages. Once the picture is complete, a ring or an underline highlights its last failure.
@@ -461,15 +371,10 @@ fn draw_playhead(
         let (center, radius) = symbols::disc_avoiding_text(canvas, place, plot.mark_radius * 0.7);
         canvas.draw_circle(Paint::Solid(bar.label.style), center, radius);
     }
-    if let Some((bar, y)) = plot
-        .occupied_bar(now)
-        .filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
+    if let Some((bar, y)) =
+        plot.occupied_bar(now).filter(|_| tracks.is_empty() && drawing.histogram.is_empty())
     {
-        let style = if bar.label.style == Style::Repeat {
-            Style::Repeat
-        } else {
-            Style::Active
-        };
+        let style = if bar.label.style == Style::Repeat { Style::Repeat } else { Style::Active };
         let (center, radius) =
             symbols::disc_avoiding_text(canvas, Point::new(x, y), plot.mark_radius);
         canvas.draw_circle(Paint::Solid(style), center, radius);
@@ -478,33 +383,18 @@ fn draw_playhead(
 
 /// Pulses the most important bar or mark after playback has reached the end.
 fn draw_final_highlight(canvas: &mut Canvas, plot: &Plot<'_>, now: f64) {
-    let highlight = plot
-        .bars_or_marks(true)
-        .chain(plot.bars_or_marks(false))
-        .max_by_key(|(bar, _)| {
-            (
-                bar.label.style == Style::Bad,
-                bar.to <= bar.from,
-                (bar.from * 1e3) as u32,
-            )
+    let highlight =
+        plot.bars_or_marks(true).chain(plot.bars_or_marks(false)).max_by_key(|(bar, _)| {
+            (bar.label.style == Style::Bad, bar.to <= bar.from, (bar.from * 1e3) as u32)
         });
     let Some((bar, y)) = highlight else {
         return;
     };
-    let (phase, rect, mut ring) = (
-        (now * 3.0).fract(),
-        plot.bar_bounds(bar, y),
-        Path::default(),
-    );
+    let (phase, rect, mut ring) = ((now * 3.0).fract(), plot.bar_bounds(bar, y), Path::default());
     if bar.from < bar.to {
         ring.add_polyline(&[rect.x, rect.right()].map(|x| Point::new(x, rect.bottom() + 3.0)));
     } else {
-        ring.add_arc(
-            Point::new(rect.x, y),
-            plot.mark_radius * (1.05 + 0.3 * phase),
-            0.0,
-            1.0,
-        );
+        ring.add_arc(Point::new(rect.x, y), plot.mark_radius * (1.05 + 0.3 * phase), 0.0, 1.0);
     }
     canvas.stroke(Paint::Line(bar.label.style), ring, 3.5 * (1.0 - phase));
 }
@@ -513,10 +403,8 @@ fn draw_final_highlight(canvas: &mut Canvas, plot: &Plot<'_>, now: f64) {
 fn draw_cursor_line(canvas: &mut Canvas, x: f64, whole: Rect) {
     let (mut path, mut y) = (Path::default(), whole.y);
     while y < whole.bottom() {
-        let below = canvas
-            .texts
-            .iter()
-            .filter(|rect| rect.x < x && x < rect.right() && y < rect.bottom());
+        let below =
+            canvas.texts.iter().filter(|rect| rect.x < x && x < rect.right() && y < rect.bottom());
         let next = below.min_by(|left, right| left.y.total_cmp(&right.y));
         let end = next.map_or(whole.bottom(), |rect| rect.y.min(whole.bottom()));
         if y < end {

@@ -22,10 +22,7 @@ pub(super) fn draw(canvas: &mut Canvas, sets: &[LaneSet], plot: &Plot<'_>) {
         width: columns_width(canvas, sets),
         ..plot.rect
     };
-    let (middle, radius) = (
-        area.center().x,
-        (plot.lane_spacing * 0.36).min(canvas.em * 0.9),
-    );
+    let (middle, radius) = (area.center().x, (plot.lane_spacing * 0.36).min(canvas.em * 0.9));
     let is_shared = |lane: &u32| sets.len() > 1 && sets.iter().all(|set| set.lanes.contains(lane));
     for (_, _, y) in replicas.iter().filter(|(lane, _, _)| is_shared(lane)) {
         let capsule =
@@ -34,16 +31,9 @@ pub(super) fn draw(canvas: &mut Canvas, sets: &[LaneSet], plot: &Plot<'_>) {
     }
     for ((set, side), letter) in sets.iter().zip([-0.25, 0.25]).zip(["W", "R"]) {
         let x = middle + side * area.width;
-        let head = Rect::around(
-            Point::new(x, *top),
-            area.width / 2.0,
-            plot.lane_spacing * 1.3,
-        );
+        let head = Rect::around(Point::new(x, *top), area.width / 2.0, plot.lane_spacing * 1.3);
         canvas.try_draw_label(&set.name, (head, Anchor::Middle));
-        for (lane, _, y) in replicas
-            .iter()
-            .filter(|(_, lane, _)| lane.strands.is_empty())
-        {
+        for (lane, _, y) in replicas.iter().filter(|(_, lane, _)| lane.strands.is_empty()) {
             let center = Point::new(x, *y);
             if set.lanes.contains(lane) {
                 canvas.draw_circle(Paint::Solid(set.name.style), center, radius);
@@ -65,12 +55,6 @@ pub(super) fn draw(canvas: &mut Canvas, sets: &[LaneSet], plot: &Plot<'_>) {
         _ => (Style::Plain, ""),
     };
     let foot = Rect::around(Point::new(middle, *bottom), area.width, plot.lane_spacing);
-    canvas.try_draw_label(
-        &Label {
-            style,
-            text: text.to_owned(),
-        },
-        (foot, Anchor::Middle),
-    );
+    canvas.try_draw_label(&Label { style, text: text.to_owned() }, (foot, Anchor::Middle));
     canvas.taken.push(area);
 }

@@ -48,11 +48,7 @@ fn check_well_formed(text: &str) -> Result<(), String> {
             rest = after;
         }
     }
-    if open_tags.is_empty() {
-        Ok(())
-    } else {
-        Err(format!("{open_tags:?} are not closed"))
-    }
+    if open_tags.is_empty() { Ok(()) } else { Err(format!("{open_tags:?} are not closed")) }
 }
 
 /// Splits `text` at the first `>` outside quotes, into the tag's contents and the remaining text.
@@ -72,12 +68,8 @@ fn split_tag(text: &str) -> Result<(&str, &str), String> {
 fn check_attributes(text: &str) -> Result<(), String> {
     let mut rest = text;
     while !rest.is_empty() {
-        let (name, after) = rest
-            .split_once("=\"")
-            .ok_or_else(|| format!("attribute in {text}"))?;
-        let (value, after) = after
-            .split_once('"')
-            .ok_or_else(|| format!("quotes in {text}"))?;
+        let (name, after) = rest.split_once("=\"").ok_or_else(|| format!("attribute in {text}"))?;
+        let (value, after) = after.split_once('"').ok_or_else(|| format!("quotes in {text}"))?;
         check_entities(value)?;
         check_value(name.trim(), value)?;
         rest = after.trim_start();
@@ -87,9 +79,7 @@ fn check_attributes(text: &str) -> Result<(), String> {
 
 fn check_value(name: &str, value: &str) -> Result<(), String> {
     let numbers: Vec<&str> = match name {
-        "d" => value
-            .split(|c: char| c.is_ascii_alphabetic() || c == ' ')
-            .collect(),
+        "d" => value.split(|c: char| c.is_ascii_alphabetic() || c == ' ').collect(),
         "viewBox" => value.split(' ').collect(),
         name if NUMERIC_ATTRIBUTES.contains(&name) => vec![value],
         _ => return Ok(()),
@@ -99,9 +89,7 @@ fn check_value(name: &str, value: &str) -> Result<(), String> {
     }
     for number in numbers.into_iter().filter(|number| !number.is_empty()) {
         let is_finite = number.parse::<f64>().is_ok_and(f64::is_finite);
-        let decimals = number
-            .split_once('.')
-            .map_or(0, |(_, fraction)| fraction.len());
+        let decimals = number.split_once('.').map_or(0, |(_, fraction)| fraction.len());
         if !is_finite || decimals > 2 {
             return Err(format!("{name}={number}"));
         }
@@ -112,10 +100,7 @@ fn check_value(name: &str, value: &str) -> Result<(), String> {
 fn check_entities(text: &str) -> Result<(), String> {
     for part in text.split('&').skip(1) {
         let allowed_entities = ["amp;", "lt;", "gt;", "quot;", "#39;"];
-        if !allowed_entities
-            .iter()
-            .any(|entity| part.starts_with(entity))
-        {
+        if !allowed_entities.iter().any(|entity| part.starts_with(entity)) {
             return Err(format!("raw & before {part}"));
         }
     }
@@ -160,13 +145,7 @@ pub(crate) const EDGE_CASE_NAMES: [&str; 8] = [
 pub(crate) fn text_bounds(scene: &Scene) -> Vec<(f64, f64, f64, String)> {
     let mut texts = Vec::new();
     visit_elements(&scene.elements, &mut |element| {
-        if let Shape::Text {
-            at,
-            anchor,
-            face,
-            content,
-        } = &element.shape
-        {
+        if let Shape::Text { at, anchor, face, content } = &element.shape {
             let width = face.width(content);
             let start = match anchor {
                 Anchor::Start => at.x,
@@ -183,14 +162,8 @@ pub(crate) fn text_bounds(scene: &Scene) -> Vec<(f64, f64, f64, String)> {
 pub(crate) fn assert_labels_fit(case: &str, scene: &Scene) {
     let texts = text_bounds(scene);
     for (index, (start, end, base, content)) in texts.iter().enumerate() {
-        assert!(
-            *start >= -0.5 && *end <= scene.width + 0.5,
-            "{case}: {content} leaves the sheet"
-        );
-        assert!(
-            *base <= scene.height + 0.5,
-            "{case}: {content} leaves the sheet"
-        );
+        assert!(*start >= -0.5 && *end <= scene.width + 0.5, "{case}: {content} leaves the sheet");
+        assert!(*base <= scene.height + 0.5, "{case}: {content} leaves the sheet");
         for (other_start, other_end, other_base, other) in &texts[index + 1..] {
             let are_disjoint =
                 end <= other_start || other_end <= start || (base - other_base).abs() > 9.0;

@@ -36,42 +36,21 @@ pub(crate) fn diagrams() -> Vec<(&'static str, Scene)> {
     vec![
         ("chain", chain().draw_diagram(across, &no_marks)),
         ("chain-down", chain().draw_diagram(down, &no_marks)),
-        (
-            "trouble",
-            chain_with_faults().draw_diagram(across, &highlights),
-        ),
-        (
-            "trouble-down",
-            chain_with_faults().draw_diagram(down, &highlights),
-        ),
+        ("trouble", chain_with_faults().draw_diagram(across, &highlights)),
+        ("trouble-down", chain_with_faults().draw_diagram(down, &highlights)),
         ("fan-out", fan_out().draw_diagram(across, &no_marks)),
         ("fan-out-down", fan_out().draw_diagram(down, &no_marks)),
         ("zones", three_zones().draw_diagram(across, &no_marks)),
         ("zones-down", three_zones().draw_diagram(down, &no_marks)),
         ("ring", ring().draw_diagram(across, &no_marks)),
-        (
-            "ring-zones",
-            ring().with_three_zones().draw_diagram(down, &no_marks),
-        ),
+        ("ring-zones", ring().with_three_zones().draw_diagram(down, &no_marks)),
         ("cycle", cycle().draw_diagram(across, &no_marks)),
         ("cycle-down", cycle().draw_diagram(down, &no_marks)),
-        (
-            "placed",
-            explicit_positions().draw_diagram(across, &no_marks),
-        ),
+        ("placed", explicit_positions().draw_diagram(across, &no_marks)),
         ("hostile", markup_in_names().draw_diagram(across, &no_marks)),
-        (
-            "crowd-60",
-            many_replicas(60).draw_diagram(across, &no_marks),
-        ),
-        (
-            "crowd-60-down",
-            many_replicas(60).draw_diagram(down, &no_marks),
-        ),
-        (
-            "crowd-200",
-            many_replicas(200).draw_diagram(across, &no_marks),
-        ),
+        ("crowd-60", many_replicas(60).draw_diagram(across, &no_marks)),
+        ("crowd-60-down", many_replicas(60).draw_diagram(down, &no_marks)),
+        ("crowd-200", many_replicas(200).draw_diagram(across, &no_marks)),
         ("fifty", fifty_nodes().draw_diagram(across, &no_marks)),
         ("fifty-down", fifty_nodes().draw_diagram(down, &no_marks)),
     ]
@@ -86,40 +65,16 @@ fn line_charts() -> Vec<(&'static str, Scene)> {
     let faults = faults();
     let (latency, answers) = (latency_chart(), responses_chart());
     let mut slower_run = latency.clone();
-    for value in slower_run
-        .lines
-        .iter_mut()
-        .flat_map(|line| &mut line.values)
-    {
+    for value in slower_run.lines.iter_mut().flat_map(|line| &mut line.values) {
         *value *= 1.6;
     }
     let defaults = chart_options(&faults);
-    let log = ChartOptions {
-        log: true,
-        ..defaults
-    };
-    let with_baseline = ChartOptions {
-        hidden: &[2],
-        baseline: Some(&slower_run),
-        ..defaults
-    };
-    let area_options = ChartOptions {
-        style: Style::Area,
-        ..defaults
-    };
-    let stacked_options = ChartOptions {
-        style: Style::Stacked,
-        ..defaults
-    };
-    let wide_options = ChartOptions {
-        width: 1000.0,
-        ..defaults
-    };
-    let tiny_options = ChartOptions {
-        width: 120.0,
-        height: 70.0,
-        ..defaults
-    };
+    let log = ChartOptions { log: true, ..defaults };
+    let with_baseline = ChartOptions { hidden: &[2], baseline: Some(&slower_run), ..defaults };
+    let area_options = ChartOptions { style: Style::Area, ..defaults };
+    let stacked_options = ChartOptions { style: Style::Stacked, ..defaults };
+    let wide_options = ChartOptions { width: 1000.0, ..defaults };
+    let tiny_options = ChartOptions { width: 120.0, height: 70.0, ..defaults };
     vec![
         ("lines", chart::draw(&latency, &defaults)),
         ("lines-log", chart::draw(&latency, &log)),
@@ -135,10 +90,7 @@ fn line_charts() -> Vec<(&'static str, Scene)> {
 fn distributions() -> Vec<(&'static str, Scene)> {
     let (data, marks) = (histogram(), percentile_marks());
     vec![
-        (
-            "histogram",
-            chart::histogram(&data, None, 380.0, 180.0, &marks),
-        ),
+        ("histogram", chart::histogram(&data, None, 380.0, 180.0, &marks)),
         ("cdf", chart::cdf(&data, None, 380.0, 180.0, &marks)),
         ("curve", chart::curve(&freshness_curve(), 380.0, 180.0)),
         ("sweep", sweep_chart()),
@@ -148,10 +100,8 @@ fn distributions() -> Vec<(&'static str, Scene)> {
 
 /// A sweep whose latency spans several orders of magnitude, with one unmeasured value.
 fn sweep_chart() -> Scene {
-    let answers = Answers {
-        metrics: Vec::new(),
-        holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)],
-    };
+    let answers =
+        Answers { metrics: Vec::new(), holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)] };
     let values = ["100/s", "200/s", "300/s", "400/s", "500/s"].map(str::to_owned);
     let mean = |value: f64| Estimate::of(&[value, 1.4 * value]);
     let means = [mean(0.02), None, mean(0.05), mean(0.4), mean(3.0)];
@@ -168,20 +118,11 @@ fn sweep_chart() -> Scene {
 
 /// A heat map over two settings, with one unmeasured cell.
 fn heat_map() -> Scene {
-    let answers = Answers {
-        metrics: Vec::new(),
-        holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)],
-    };
+    let answers =
+        Answers { metrics: Vec::new(), holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)] };
     let (across, up) = (["100/s", "200/s", "300/s"], ["1", "2"]);
     let mean = |value: f64| Estimate::of(&[value]);
-    let means = [
-        mean(0.02),
-        mean(0.3),
-        None,
-        mean(0.01),
-        mean(0.02),
-        mean(0.2),
-    ];
+    let means = [mean(0.02), mean(0.3), None, mean(0.01), mean(0.02), mean(0.2)];
     let map = chart::Map {
         metric: "p99 latency",
         unit: Unit::Seconds,
@@ -214,10 +155,7 @@ fn sample_timeline(width: f64, height: f64, faults: &[FaultSpan]) -> Scene {
         duration: 30.0,
         cursor: 12.43,
         faults,
-        cues: &[
-            (5.0, "watch the queue".to_owned()),
-            (20.3, "it heals".to_owned()),
-        ],
+        cues: &[(5.0, "watch the queue".to_owned()), (20.3, "it heals".to_owned())],
         evidence: &[12.43],
         window: (3.0, 28.0),
     })

@@ -35,10 +35,7 @@ pub(crate) fn latency_chart() -> Chart {
             .collect();
         values[70..76].fill(f64::NAN);
         values[73] = base;
-        Line {
-            name: name.to_owned(),
-            values,
-        }
+        Line { name: name.to_owned(), values }
     };
     Chart {
         id: "latency".to_owned(),
@@ -46,11 +43,7 @@ pub(crate) fn latency_chart() -> Chart {
         unit: Unit::Seconds,
         bin: 0.25,
         window: 1.0,
-        lines: vec![
-            line("p50", 0.08, 0.05),
-            line("p90", 0.14, 0.2),
-            line("p99", 0.2, 1.1),
-        ],
+        lines: vec![line("p50", 0.08, 0.05), line("p90", 0.14, 0.2), line("p99", 0.2, 1.1)],
     }
 }
 
@@ -83,9 +76,7 @@ pub(crate) fn responses_chart() -> Chart {
 
 /// Latencies of ten thousand requests.
 pub(crate) fn histogram() -> Histogram {
-    let bounds: Vec<f64> = (0..=60)
-        .map(|i| 0.005 * libm::pow(1.1, f64::from(i)))
-        .collect();
+    let bounds: Vec<f64> = (0..=60).map(|i| 0.005 * libm::pow(1.1, f64::from(i))).collect();
     let bell_curve = |bin: i32, middle: f64, spread: f64| {
         libm::exp(-(f64::from(bin) - middle) * (f64::from(bin) - middle) / spread)
     };
@@ -105,13 +96,7 @@ pub(crate) fn freshness_curve() -> Curve {
         definition: "Share of reads that saw the last write.".to_owned(),
         x: Unit::Seconds,
         unit: Unit::Share,
-        points: vec![
-            (0.0, 0.44),
-            (0.001, 0.52),
-            (0.004, 0.78),
-            (0.01, 0.926),
-            (0.05, 0.999),
-        ],
+        points: vec![(0.0, 0.44), (0.001, 0.52), (0.004, 0.78), (0.01, 0.926), (0.05, 0.999)],
         expected: Some(Expected {
             name: "expected".to_owned(),
             says: "What a model expects.".to_owned(),
@@ -122,14 +107,9 @@ pub(crate) fn freshness_curve() -> Curve {
 
 /// Marks for a histogram.
 pub(crate) fn percentile_marks() -> Vec<(String, f64)> {
-    [
-        ("p50", 0.072),
-        ("p90", 0.13),
-        ("p99", 0.61),
-        ("p99.9", 0.72),
-    ]
-    .map(|(name, value)| (name.to_owned(), value))
-    .to_vec()
+    [("p50", 0.072), ("p90", 0.13), ("p99", 0.61), ("p99.9", 0.72)]
+        .map(|(name, value)| (name.to_owned(), value))
+        .to_vec()
 }
 
 /// Options of a chart over thirty seconds.

@@ -16,12 +16,7 @@ use super::systems::chain;
 
 /// Verdict evidence that cites one process.
 pub(crate) fn process_evidence() -> Evidence {
-    Evidence {
-        at: 12.5,
-        requests: Vec::new(),
-        processes: vec![3],
-        says: String::new(),
-    }
+    Evidence { at: 12.5, requests: Vec::new(), processes: vec![3], says: String::new() }
 }
 
 /// Every picture of a time range, by name.
@@ -35,23 +30,14 @@ pub(crate) fn time_range_scenes() -> Vec<(&'static str, Scene)> {
         faults: &faults,
         interactive: false,
     };
-    let phone_options = StretchOptions {
-        width: 390.0,
-        interactive: true,
-        ..wide_options
-    };
+    let phone_options = StretchOptions { width: 390.0, interactive: true, ..wide_options };
     let (history, evidence_ids) = (operations(), [7, 9]);
     let no_highlight = Highlight::default();
-    let highlight = Highlight {
-        evidence: &evidence_ids,
-        chosen: Some(3),
-    };
+    let highlight = Highlight { evidence: &evidence_ids, chosen: Some(3) };
     let topology = chain().topology;
     let (unselected, with_selection) = (space_time(false), space_time(true));
     let with_histogram = SpaceTime {
-        traffic: (0..120)
-            .map(|part| (part * 37 % 23) * u32::from(part / 40 != 1))
-            .collect(),
+        traffic: (0..120).map(|part| (part * 37 % 23) * u32::from(part / 40 != 1)).collect(),
         ..space_time(false)
     };
     let evidence = process_evidence();
@@ -60,31 +46,13 @@ pub(crate) fn time_range_scenes() -> Vec<(&'static str, Scene)> {
     let states = state_timeline();
     let draw_states = |width| state_timelines::draw(&states, width, 30.0, &faults, Some(12.43));
     vec![
-        (
-            "operations",
-            operations::draw(&history, no_highlight, &wide_options),
-        ),
-        (
-            "operations-proof",
-            operations::draw(&history, highlight, &wide_options),
-        ),
-        (
-            "operations-phone",
-            operations::draw(&history, highlight, &phone_options),
-        ),
+        ("operations", operations::draw(&history, no_highlight, &wide_options)),
+        ("operations-proof", operations::draw(&history, highlight, &wide_options)),
+        ("operations-phone", operations::draw(&history, highlight, &phone_options)),
         ("space-time", draw_space_time(&unselected, &wide_options)),
-        (
-            "space-time-chosen",
-            draw_space_time(&with_selection, &wide_options),
-        ),
-        (
-            "space-time-counted",
-            draw_space_time(&with_histogram, &wide_options),
-        ),
-        (
-            "space-time-phone",
-            draw_space_time(&unselected, &phone_options),
-        ),
+        ("space-time-chosen", draw_space_time(&with_selection, &wide_options)),
+        ("space-time-counted", draw_space_time(&with_histogram, &wide_options)),
+        ("space-time-phone", draw_space_time(&unselected, &phone_options)),
         ("state_timelines", draw_states(860.0)),
         ("state_timelines-phone", draw_states(390.0)),
     ]
@@ -115,13 +83,7 @@ pub(crate) fn operations() -> Operations {
         lane("a name of a client that is long", None),
         lane("a name of a client that is long", None),
     ];
-    Operations {
-        from: 12.4,
-        to: 12.6,
-        lanes,
-        total: 40,
-        ..Operations::default()
-    }
+    Operations { from: 12.4, to: 12.6, lanes, total: 40, ..Operations::default() }
 }
 
 fn bar(request: u32, from: f64, duration: f64) -> Bar {
@@ -149,15 +111,7 @@ fn bar(request: u32, from: f64, duration: f64) -> Bar {
 /// Messages along a chain of processes, with every delivery outcome.
 pub(crate) fn space_time(has_selection: bool) -> SpaceTime {
     let mut rng = Rng(23);
-    let kinds = [
-        "read",
-        "success",
-        "write",
-        "failure",
-        "vote",
-        "heartbeat",
-        "entries",
-    ];
+    let kinds = ["read", "success", "write", "failure", "vote", "heartbeat", "entries"];
     let tie = |number: u32| match number {
         _ if !has_selection => Tie::Apart,
         12 => Tie::Chosen,

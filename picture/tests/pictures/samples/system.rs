@@ -68,11 +68,7 @@ impl SystemBuilder {
                 status: "up".to_owned(),
                 busy: if has_thread_limit { busy } else { 0 },
                 queued: if has_thread_limit && busy == 8 { 3 } else { 0 },
-                utilisation: if has_thread_limit {
-                    f64::from(busy) / 8.0
-                } else {
-                    0.0
-                },
+                utilisation: if has_thread_limit { f64::from(busy) / 8.0 } else { 0.0 },
                 rows: Vec::new(),
                 mark: None,
                 impairments: Vec::new(),
@@ -118,10 +114,7 @@ impl SystemBuilder {
 
     /// Adds an impairment to a process.
     pub(crate) fn with_impairment(mut self, process: usize, kind: Kind, says: &str) -> Self {
-        self.frame.processes[process].impairments.push(Impairment {
-            kind,
-            says: says.to_owned(),
-        });
+        self.frame.processes[process].impairments.push(Impairment { kind, says: says.to_owned() });
         self
     }
 

@@ -46,22 +46,13 @@ pub(crate) fn chain_with_faults() -> SystemBuilder {
     system.frame.processes[2].queued = 1234;
     system = system
         .with_impairment(2, Kind::Slow, "work takes 10 times as long")
-        .with_impairment(
-            6,
-            Kind::Clock,
-            "its clock is +2 s off and runs 1 times as fast",
-        )
+        .with_impairment(6, Kind::Clock, "its clock is +2 s off and runs 1 times as fast")
         .with_impairment(7, Kind::Faulty, "25 % of requests get an error");
-    system.frame.routes[0].impairments.push(Impairment {
-        kind: Kind::Lossy,
-        says: "5 % of transmissions are lost".to_owned(),
-    });
+    system.frame.routes[0]
+        .impairments
+        .push(Impairment { kind: Kind::Lossy, says: "5 % of transmissions are lost".to_owned() });
     let mark = |letter: &str, says: &str, tone| {
-        Some(Mark {
-            letter: letter.to_owned(),
-            says: says.to_owned(),
-            tone,
-        })
+        Some(Mark { letter: letter.to_owned(), says: says.to_owned(), tone })
     };
     system.frame.processes[2].mark = mark("L", "leader of term 3", Tone::Good);
     system.frame.processes[6].mark = mark("S", "stands by", Tone::Plain);
@@ -94,9 +85,11 @@ pub(crate) fn fan_out() -> SystemBuilder {
     .enumerate()
     {
         let node = index as u32 + 2;
-        system = system
-            .with_node(name, "service", "8 slots", 1 + node % 3)
-            .with_call(1, node, f64::from(node * node * 17));
+        system = system.with_node(name, "service", "8 slots", 1 + node % 3).with_call(
+            1,
+            node,
+            f64::from(node * node * 17),
+        );
     }
     system.with_messages(60)
 }
@@ -105,9 +98,7 @@ pub(crate) fn fan_out() -> SystemBuilder {
 pub(crate) fn fifty_nodes() -> SystemBuilder {
     let mut rng = Rng(11);
     let mut system = SystemBuilder::default().with_node("clients", "client", "9,000 /s", 1);
-    system = system
-        .with_node("gateway", "balancer", "round robin", 1)
-        .with_call(0, 1, 9000.0);
+    system = system.with_node("gateway", "balancer", "round robin", 1).with_call(0, 1, 9000.0);
     for index in 2..50 {
         let kind = if index >= 40 { "store" } else { "service" };
         let name = format!("{kind}-{index}");
@@ -122,10 +113,7 @@ pub(crate) fn fifty_nodes() -> SystemBuilder {
         };
         system = system.with_call(caller, index, 10.0 + 900.0 * rng.next_fraction());
     }
-    system
-        .with_call(3, 45, 77.0)
-        .with_call(14, 47, 12.0)
-        .with_messages(400)
+    system.with_call(3, 45, 77.0).with_call(14, 47, 12.0).with_messages(400)
 }
 
 /// A service with `replicas` replicas, four of which are crashed, paused or on a failed host.
@@ -137,12 +125,7 @@ pub(crate) fn many_replicas(replicas: u32) -> SystemBuilder {
         .with_call(0, 1, 20_000.0)
         .with_call(1, 2, 41_234.0)
         .with_messages(300);
-    for (process, status) in [
-        (4, "crashed"),
-        (9, "paused"),
-        (17, "host down"),
-        (30, "crashed"),
-    ] {
+    for (process, status) in [(4, "crashed"), (9, "paused"), (17, "host down"), (30, "crashed")] {
         system = system.with_status(process, status);
     }
     system
@@ -223,18 +206,8 @@ pub(crate) fn explicit_positions() -> SystemBuilder {
 pub(crate) fn markup_in_names() -> SystemBuilder {
     let long_name = "W".repeat(4000);
     SystemBuilder::default()
-        .with_node(
-            "<script>alert('x')</script>",
-            "client",
-            "a\u{0}b\u{1b}[31m",
-            1,
-        )
-        .with_node(
-            "\"><img src=x onerror=alert(1)>",
-            "service",
-            "&amp; ]]> <!-- -->",
-            2,
-        )
+        .with_node("<script>alert('x')</script>", "client", "a\u{0}b\u{1b}[31m", 1)
+        .with_node("\"><img src=x onerror=alert(1)>", "service", "&amp; ]]> <!-- -->", 2)
         .with_node(&long_name, "store", &long_name, 1)
         .with_node(
             "\u{202e}gnp.exe \u{5e9}\u{5dc}\u{5d5}\u{5dd}",

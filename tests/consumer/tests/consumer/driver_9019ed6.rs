@@ -25,15 +25,7 @@ struct Script {
 impl Script {
     fn call(&self, number: u32, run: &mut dyn Runtime) {
         if let Some(&(route, verb, value)) = self.calls.get(number as usize) {
-            run.call(&Errand {
-                number,
-                route,
-                task: None,
-                writer: None,
-                verb,
-                key: 0,
-                value,
-            });
+            run.call(&Errand { number, route, task: None, writer: None, verb, key: 0, value });
         }
     }
 
@@ -59,24 +51,14 @@ impl Driver for Script {
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         self.requests.lock().expect("no panic").push(*request);
         if let Some((verb, value)) = self.starts {
-            run.start(
-                0,
-                &Request {
-                    value,
-                    verb,
-                    ..*request
-                },
-            );
+            run.start(0, &Request { value, verb, ..*request });
         }
         run.note_seen(task, 7);
         run.reply(task, Outcome::Success, 0);
     }
 
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
-        self.responses
-            .lock()
-            .expect("no panic")
-            .push((outcome, value));
+        self.responses.lock().expect("no panic").push((outcome, value));
         self.call(number + 1, run);
     }
 
@@ -155,10 +137,7 @@ fn a_driver_reads_session_tokens() {
     let requests = received(plan(&json!([{ "call": "backend" }])), "backend");
     let tokens = [0, 1].map(|index| Token::of(requests[index].value));
     assert_eq!(tokens, [Token::Nothing, Token::Position(7)]);
-    assert_eq!(
-        requests[1].passed_on(),
-        (Verb::Read, Token::Position(7).value())
-    );
+    assert_eq!(requests[1].passed_on(), (Verb::Read, Token::Position(7).value()));
 }
 
 #[test]
@@ -166,13 +145,7 @@ fn a_driver_reads_transactions_and_lock_tokens() {
     let steps = json!([{ "locked": "locks", "do": [{ "transaction": "b", "at": "db" }] }]);
     let requests = received(plan(&steps), "db");
     let orders = [0, 1].map(|index| Order::of(requests[index].value));
-    assert_eq!(
-        orders,
-        [1, 2].map(|token| Order {
-            transaction: 1,
-            token
-        })
-    );
+    assert_eq!(orders, [1, 2].map(|token| Order { transaction: 1, token }));
 }
 
 #[test]
@@ -182,13 +155,7 @@ fn a_driver_calls_transactions_locks_and_caches() {
         { "cached": "cache", "load": [{ "work": "1ms" }] }
     ]));
     let [db, locks, cache] = ["db", "locks", "cache"].map(|callee| route(&plan, callee));
-    let order = |transaction| {
-        Order {
-            transaction,
-            token: 0,
-        }
-        .value()
-    };
+    let order = |transaction| Order { transaction, token: 0 }.value();
     let steps = [
         ((db, Verb::Write, order(0)), (Outcome::Success, 0)),
         ((db, Verb::Write, order(1)), (Outcome::Declined, 0)),
@@ -201,10 +168,7 @@ fn a_driver_calls_transactions_locks_and_caches() {
         ((cache, Verb::Read, 0), (Outcome::Miss, 0)),
     ];
     let (calls, expected): (Vec<_>, Vec<_>) = steps.into_iter().unzip();
-    let script = Script {
-        calls,
-        ..Script::default()
-    };
+    let script = Script { calls, ..Script::default() };
     script.install(&mut plan, "app", Vec::new());
     experiment::simulation(&Arc::new(plan), 1, None).run();
     assert_eq!(*script.responses.lock().expect("no panic"), expected);
@@ -229,17 +193,12 @@ fn a_driver_hands_an_order_on_to_a_database() {
 #[test]
 fn a_driver_starts_programs_with_other_content() {
     let event = EventId::new(RequestKind::default(), 3);
-    for (verb, value) in [
-        (Verb::Write, 5),
-        (Verb::Read, Token::Write(5).value()),
-        (Verb::Event, event.0),
-    ] {
+    for (verb, value) in
+        [(Verb::Write, 5), (Verb::Read, Token::Write(5).value()), (Verb::Event, event.0)]
+    {
         let mut plan = plan(&json!([{ "call": "backend" }]));
         let hand_on = Program::of(vec![Op::HandOn(route(&plan, "backend"))]);
-        let script = Script {
-            starts: Some((verb, value)),
-            ..Script::default()
-        };
+        let script = Script { starts: Some((verb, value)), ..Script::default() };
         script.install(&mut plan, "app", vec![hand_on]);
         // The user's second request carries a session token, which the driver replaces.
         let request = received(plan, "backend")[1];

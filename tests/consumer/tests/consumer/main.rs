@@ -7,26 +7,11 @@
 #[macro_use]
 mod api_macros;
 
-#[allow(
-    unused,
-    clippy::all,
-    clippy::pedantic,
-    reason = "generated, and only type-checked"
-)]
+#[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
 mod api_2787c05;
-#[allow(
-    unused,
-    clippy::all,
-    clippy::pedantic,
-    reason = "generated, and only type-checked"
-)]
+#[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
 mod api_4c48dd4;
-#[allow(
-    unused,
-    clippy::all,
-    clippy::pedantic,
-    reason = "generated, and only type-checked"
-)]
+#[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
 mod api_cab91dc;
 #[path = "../../../doc_pages.rs"]
 mod doc_pages;

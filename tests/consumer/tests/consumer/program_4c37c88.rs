@@ -51,12 +51,8 @@ fn simulate() -> (Arc<Plan>, Recording) {
 fn metrics_and_verdicts_are_those_of_the_summary() {
     let (plan, recording) = simulate();
     let outcome: Outcome = experiment::judge(&plan, &recording);
-    let metrics::Measured {
-        metrics,
-        latencies,
-        charts,
-        curves,
-    } = metrics::measure(&plan, &recording);
+    let metrics::Measured { metrics, latencies, charts, curves } =
+        metrics::measure(&plan, &recording);
     assert_eq!(metrics, outcome.metrics);
     assert_eq!(latencies, outcome.latencies);
     assert_eq!(charts.len(), outcome.charts.len());
@@ -106,10 +102,7 @@ fn a_scenario_describes_its_nodes() {
         panic!("`cart` is a store")
     };
     assert_eq!((replication.replicas(), replication.coordinators()), (3, 2));
-    assert!(matches!(
-        replication,
-        Replication::Quorum(scenario::Quorum { replicas: 3, .. })
-    ));
+    assert!(matches!(replication, Replication::Quorum(scenario::Quorum { replicas: 3, .. })));
     assert!(scenario::SagaStep::Debit("a".into()).is_debit());
     assert!(!scenario::SagaStep::Credit("a".into()).is_debit());
 }
@@ -125,9 +118,7 @@ fn a_plan_describes_its_nodes() {
     assert!(db.is_raft() && db.fsync().is_some());
     assert_eq!((db.slots(), db.queue()), (Some(4), Some(9)));
     let route = plan.shape.client_routes[2].expect("`shoppers` is a client");
-    let chooser = plan
-        .shape
-        .chooser(plan.shape.topology.nodes[2].first, route);
+    let chooser = plan.shape.chooser(plan.shape.topology.nodes[2].first, route);
     assert_eq!(plan.shape.choosers().nth(chooser), Some(3..5));
 }
 
@@ -157,13 +148,7 @@ fn recorded_words_keep_their_methods_and_their_json() {
         recording::ReportName::CommitIndex,
         recording::Status::Up
     ]);
-    let released = json!([
-        "compare_and_set",
-        "not_leader",
-        "half_open",
-        "commit_index",
-        "up"
-    ]);
+    let released = json!(["compare_and_set", "not_leader", "half_open", "commit_index", "up"]);
     assert_eq!(words, released);
     assert!(MessageKind::Success.is_answer() && !MessageKind::Read.is_answer());
     assert_eq!(recording::ReportName::Vote.label(), "voted for");
@@ -192,10 +177,7 @@ fn a_store_answers_a_write_and_a_read() {
 
 #[test]
 fn a_pool_starts_waiting_requests_in_order() {
-    let settings = PoolSettings {
-        slots: Some(1),
-        ..PoolSettings::default()
-    };
+    let settings = PoolSettings { slots: Some(1), ..PoolSettings::default() };
     let mut pool = Pool::default();
     for request in 1..=3 {
         let _ = pool.arrive(request, Instant::ZERO, 0, &settings);

@@ -97,11 +97,7 @@ fn claims_are_checked_in_groups() {
     document.set("claims", claims).expect("the path exists");
     let groups = ClaimGroup::all(&document, |_| 1).expect("the claim is valid");
     let runs = groups[0].run(1);
-    let expected = ClaimRun {
-        claim: 0,
-        seed: 1,
-        holds: Holds::Yes,
-    };
+    let expected = ClaimRun { claim: 0, seed: 1, holds: Holds::Yes };
     assert_eq!(runs, [expected]);
     let scenario = document.scenario().expect("the lab is valid");
     let expected = ClaimResult {
@@ -125,11 +121,7 @@ fn a_breaker_opens_after_two_failures() {
         open_for: Span::from_millis(1_000),
         growth: 1000,
         longest: Span::from_millis(1_000),
-        trial: Trial {
-            probes: 1,
-            successes: 1,
-            failures: 1,
-        },
+        trial: Trial { probes: 1, successes: 1, failures: 1 },
     };
     let mut breaker = CircuitBreaker::new(settings, Instant::ZERO);
     for _ in 0..2 {
@@ -164,14 +156,9 @@ fn a_raft_follower_redirects_a_write() {
     let (members, mut outputs) = (Members::first(3), Vec::new());
     let mut replica: Raft<Command, KeyValue, u32> =
         Raft::recover(0, members, parameters, Durable::restored(&[]), &mut outputs);
-    let command = ClientCommand::Execute {
-        stamp: None,
-        command: Command::Write { key: 1, value: 7 },
-    };
-    let request = raft::Input::Request {
-        request: 9,
-        command,
-    };
+    let command =
+        ClientCommand::Execute { stamp: None, command: Command::Write { key: 1, value: 7 } };
+    let request = raft::Input::Request { request: 9, command };
     replica.step(Instant::ZERO, request, &mut outputs);
     match replica.role() {
         Role::Follower => {}

@@ -12,17 +12,8 @@ const DOCTESTS: &str = include_str!("../../src/lib.rs");
 
 /// `rust` runs as a doctest, `sh`, `netsplit` and `markdown` run in the tests of the
 /// command line, `python` in those of the Python package, the others end to end.
-const TESTED: [&str; 9] = [
-    "rust",
-    "sh",
-    "netsplit",
-    "markdown",
-    "javascript",
-    "js",
-    "mjs",
-    "html",
-    "python",
-];
+const TESTED: [&str; 9] =
+    ["rust", "sh", "netsplit", "markdown", "javascript", "js", "mjs", "html", "python"];
 
 /// Output, fragments and the configuration of other tools, which only the manual may show.
 const QUOTED: [&str; 2] = ["text", "yaml"];
@@ -31,17 +22,14 @@ const QUOTED: [&str; 2] = ["text", "yaml"];
 fn is_fragment(span: &str) -> bool {
     span.split_once(": ").is_some_and(|(key, _)| {
         let key = key.trim_start_matches(['[', '{', ' ']);
-        key.chars()
-            .all(|letter| letter.is_ascii_lowercase() || letter == '_')
+        key.chars().all(|letter| letter.is_ascii_lowercase() || letter == '_')
     })
 }
 
 /// The value of a YAML fragment, in which `[...]` stands for a list.
 fn fragment(text: &str) -> Value {
     let documents = yaml::read(&text.replace("[...]", "[]"));
-    documents
-        .unwrap_or_else(|error| panic!("{text}: {error}"))
-        .remove(0)
+    documents.unwrap_or_else(|error| panic!("{text}: {error}")).remove(0)
 }
 
 /// A validator for each subschema that a fragment can show. Its top-level required fields become optional.
@@ -73,16 +61,9 @@ fn validators(root: &Value, schema: &Value) -> Vec<Validator> {
 fn the_fragments_fit_the_schema() {
     let schema = scenario::schema();
     let validators = validators(&schema, &schema);
-    let fits = |fragment: &Value| {
-        validators
-            .iter()
-            .any(|validator| validator.is_valid(fragment))
-    };
+    let fits = |fragment: &Value| validators.iter().any(|validator| validator.is_valid(fragment));
     let mut checked = 0;
-    for page in pages()
-        .iter()
-        .filter(|page| page.is_listed_under(&FORMAT_REFERENCE))
-    {
+    for page in pages().iter().filter(|page| page.is_listed_under(&FORMAT_REFERENCE)) {
         let blocks = page
             .blocks
             .iter()

@@ -6,27 +6,16 @@ use crate::store::{Environment, Preferences};
 
 fn open_simple_view(query: &str) -> Rc<State> {
     let environment = Environment {
-        preferences: Preferences {
-            simple: true,
-            ..Preferences::default()
-        },
+        preferences: Preferences { simple: true, ..Preferences::default() },
         ..Environment::default()
     };
-    Rc::new(State::start(
-        &Opened::of(&Link::open(query, "")).unwrap(),
-        environment,
-    ))
-    .process_requests()
+    Rc::new(State::start(&Opened::of(&Link::open(query, "")).unwrap(), environment))
+        .process_requests()
 }
 
 #[test]
 fn only_a_plain_link_opens_the_introduction() {
-    assert_eq!(
-        open_simple_view("lab=leader-follower")
-            .playback
-            .introduction_page(),
-        Some(0)
-    );
+    assert_eq!(open_simple_view("lab=leader-follower").playback.introduction_page(), Some(0));
     for extra_param in [
         "acknowledge=semi-sync",
         "seed=2",
@@ -50,26 +39,16 @@ fn only_a_plain_link_opens_the_introduction() {
 fn the_page_follows_the_cursor_and_survives_a_link() {
     let state = open_simple_view("lab=leader-follower");
     let still_time = state.introduction_pages()[2].1.still;
-    let state = state
-        .after(Action::Play(false))
-        .after(Action::Seek(still_time));
+    let state = state.after(Action::Play(false)).after(Action::Seek(still_time));
     assert_eq!(state.playback.introduction_page(), Some(2));
-    assert_eq!(
-        open_simple_view(&address_bar_link(&state))
-            .playback
-            .introduction_page(),
-        Some(2)
-    );
+    assert_eq!(open_simple_view(&address_bar_link(&state)).playback.introduction_page(), Some(2));
 }
 
 #[test]
 fn another_run_or_time_ends_the_introduction() {
     let crash = json!({ "fault": "crash", "target": "db/1" }).to_string();
-    let skip_introduction = Action::Introduce(
-        open_simple_view("lab=leader-follower")
-            .introduction_pages()
-            .len(),
-    );
+    let skip_introduction =
+        Action::Introduce(open_simple_view("lab=leader-follower").introduction_pages().len());
     for action in [
         skip_introduction,
         set_control("timeout", "500ms", true),
@@ -79,13 +58,7 @@ fn another_run_or_time_ends_the_introduction() {
         Action::Explore(true),
     ] {
         let state = open_simple_view("lab=leader-follower").after(action);
-        assert_eq!(
-            (
-                state.playback.introduction_page(),
-                state.settings.step_index()
-            ),
-            (None, None)
-        );
+        assert_eq!((state.playback.introduction_page(), state.settings.step_index()), (None, None));
     }
 }
 
@@ -102,31 +75,22 @@ fn has_introduction_and_final_click(id: &str) -> bool {
 #[test]
 fn a_click_step_waits_on_the_page_and_in_an_embed() {
     let ids = netsplit_model::presets::all().iter().map(|lab| lab.id);
-    let labs: Vec<_> = ids
-        .filter(|id| has_introduction_and_final_click(id))
-        .collect();
+    let labs: Vec<_> = ids.filter(|id| has_introduction_and_final_click(id)).collect();
     assert!(labs.len() >= 4, "{labs:?}");
     for lab in labs {
         for view in ["", "&embed=1"] {
             let state = open_simple_view(&format!("lab={lab}{view}"));
-            let (last_step, fault_count) = (
-                Step::Try(state.outline().tries.len() as u32 - 1),
-                state.design().faults,
-            );
+            let (last_step, fault_count) =
+                (Step::Try(state.outline().tries.len() as u32 - 1), state.design().faults);
             let state = state.after(Action::Approach(last_step));
-            assert!(
-                matches!(state.pending_target(), Some(Target::Part(_))),
-                "{lab}{view}"
-            );
+            assert!(matches!(state.pending_target(), Some(Target::Part(_))), "{lab}{view}");
             let after_step = state.after(Action::Step(last_step));
             assert_eq!(
                 (after_step.pending_target(), after_step.design().faults),
                 (None, fault_count + 1)
             );
             assert!(
-                open_simple_view(&address_bar_link(&after_step))
-                    .settings
-                    .has_step_settings(),
+                open_simple_view(&address_bar_link(&after_step)).settings.has_step_settings(),
                 "{lab}"
             );
         }
@@ -147,9 +111,6 @@ fn a_design_without_a_title_is_headed_by_its_nodes() {
         let document =
             netsplit_model::scenario::Document::from_value(serde_json::from_str(&text).unwrap());
         let opened = Opened::of(&Link::to(document.unwrap())).unwrap();
-        assert_eq!(
-            State::start(&opened, Environment::default()).heading(),
-            heading
-        );
+        assert_eq!(State::start(&opened, Environment::default()).heading(), heading);
     }
 }

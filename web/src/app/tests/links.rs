@@ -6,24 +6,14 @@ use crate::store::{Environment, Preferences};
 /// Completes all runs that the page requests.
 fn finish_runs(state: Rc<State>) -> Rc<State> {
     let run = state.runs.newest_id();
-    if state.runs.is_current() {
-        state
-    } else {
-        finish_runs(state.after(run_result(run, 0.0)))
-    }
+    if state.runs.is_current() { state } else { finish_runs(state.after(run_result(run, 0.0))) }
 }
 
 /// Opens an address as a first-time visitor, who gets the simple view.
 fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
-    let preferences = Preferences {
-        simple: true,
-        ..Preferences::default()
-    };
-    let environment = Environment {
-        preferences,
-        ..Environment::default()
-    };
+    let preferences = Preferences { simple: true, ..Preferences::default() };
+    let environment = Environment { preferences, ..Environment::default() };
     finish_runs(Rc::new(State::start(&Opened::of(&link).unwrap(), environment)).process_requests())
 }
 
@@ -36,11 +26,7 @@ fn open_as_recipient(sender: &Rc<State>) -> Rc<State> {
             .comparison
             .reference_run()
             .map(|run| (document_of(&run.design).scenario(), run.seed));
-        (
-            document_of(state.design()).scenario(),
-            state.seed(),
-            reference,
-        )
+        (document_of(state.design()).scenario(), state.seed(), reference)
     };
     let step_status = |state: &State| {
         (
@@ -59,11 +45,9 @@ fn a_shared_link_includes_the_run_before_the_change() {
     let packed_address = Link::to(document_of(start_lab().design())).address();
     for start_address in ["?lab=start", "?lab=start&step=1", &packed_address] {
         let fault = json!({ "fault": "crash", "target": "db" }).to_string();
-        for action in [
-            set_control("rate", "300/s", false),
-            Action::Seed(4),
-            Action::InjectFault(fault),
-        ] {
+        for action in
+            [set_control("rate", "300/s", false), Action::Seed(4), Action::InjectFault(fault)]
+        {
             let sender = finish_runs(visit(start_address).after(action));
             let recipient = open_as_recipient(&sender);
             assert!(recipient.view.is_simple() && recipient.view.has_acted());
@@ -81,33 +65,17 @@ fn only_the_choice_of_explore_opens_it_for_the_recipient() {
     );
     let in_explore = with_selection.after(Action::Explore(true));
     assert!(!open_as_recipient(&in_explore).view.is_simple());
-    let with_baseline = finish_runs(
-        in_explore
-            .after(Action::Pin)
-            .after(set_control("rate", "300/s", false)),
-    );
-    assert!(
-        open_as_recipient(&with_baseline)
-            .comparison
-            .baseline()
-            .is_some()
-    );
-    assert!(
-        open_as_recipient(&with_baseline.after(Action::Explore(false)))
-            .view
-            .is_simple()
-    );
+    let with_baseline =
+        finish_runs(in_explore.after(Action::Pin).after(set_control("rate", "300/s", false)));
+    assert!(open_as_recipient(&with_baseline).comparison.baseline().is_some());
+    assert!(open_as_recipient(&with_baseline.after(Action::Explore(false))).view.is_simple());
 }
 
 #[test]
 fn a_step_is_always_compared_with_the_run_before_its_change() {
     let before_step = visit("?lab=start").after(Action::Approach(Step::Try(2)));
     let after_jump = finish_runs(visit("?lab=start&rate=20/s").after(Action::Step(Step::Try(2))));
-    for state in [
-        after_jump,
-        visit("?lab=start&step=3"),
-        visit("?lab=start&step=3&embed=1"),
-    ] {
+    for state in [after_jump, visit("?lab=start&step=3"), visit("?lab=start&step=3&embed=1")] {
         assert_eq!(
             state.comparison.reference_run().unwrap().design.text(),
             before_step.design().text()
@@ -118,13 +86,7 @@ fn a_step_is_always_compared_with_the_run_before_its_change() {
 #[test]
 fn a_link_keeps_settings_that_its_step_does_not_set() {
     let state = visit("?lab=start&step=1&rate=600/s");
-    assert_eq!(
-        [
-            control_text(&state, "attempts"),
-            control_text(&state, "rate")
-        ],
-        ["2", "600/s"]
-    );
+    assert_eq!([control_text(&state, "attempts"), control_text(&state, "rate")], ["2", "600/s"]);
     assert!(state.settings.step_index() == Some(0) && !state.settings.has_step_settings());
 }
 
@@ -137,11 +99,7 @@ fn a_link_restores_every_step_whether_waiting_or_done() {
             let before_step = finish_runs(Rc::clone(&lab).after(Action::Approach(step)));
             open_as_recipient(&before_step);
             let after_step = open_as_recipient(&finish_runs(before_step.after(Action::Step(step))));
-            assert!(
-                after_step.settings.has_step_settings(),
-                "{} {step:?}",
-                preset.id
-            );
+            assert!(after_step.settings.has_step_settings(), "{} {step:?}", preset.id);
         }
     }
 }
@@ -150,22 +108,14 @@ fn a_link_restores_every_step_whether_waiting_or_done() {
 fn the_readers_fault_survives_a_link_undo_and_redo() {
     let crash = |state: Rc<State>, at: f64| {
         let fault = json!({ "fault": "crash", "target": "db", "lasts": "1s" }).to_string();
-        finish_runs(
-            state
-                .after(Action::Seek(at))
-                .after(Action::InjectFault(fault)),
-        )
+        finish_runs(state.after(Action::Seek(at)).after(Action::InjectFault(fault)))
     };
     for start_address in ["?lab=start", "?lab=start&step=1", "?lab=start&t=1s"] {
         let initial_state = visit(start_address);
         let is_playing = initial_state.playback.is_playing();
         let sender = crash(crash(initial_state, 3.0), 6.0);
         for state in [&sender, &open_as_recipient(&sender)] {
-            assert_eq!(
-                state.playback.injected_fault(),
-                Some((6.0, None)),
-                "{start_address}"
-            );
+            assert_eq!(state.playback.injected_fault(), Some((6.0, None)), "{start_address}");
             assert_eq!(
                 (state.playback.cursor(), state.playback.is_playing()),
                 (6.0, is_playing),
@@ -176,12 +126,6 @@ fn the_readers_fault_survives_a_link_undo_and_redo() {
         assert_eq!(after_undo.playback.injected_fault(), Some((3.0, None)));
         let after_redo = finish_runs(after_undo.after(Action::Redo));
         assert_eq!(after_redo.playback.injected_fault(), Some((6.0, None)));
-        assert_eq!(
-            after_redo
-                .after(Action::ResetStep)
-                .playback
-                .injected_fault(),
-            None
-        );
+        assert_eq!(after_redo.after(Action::ResetStep).playback.injected_fault(), None);
     }
 }

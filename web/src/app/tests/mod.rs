@@ -39,9 +39,9 @@ impl SyncWorker for Rc<State> {
 
     fn process_requests(self) -> Self {
         match self.edits.next_request(&self.settings) {
-            Some(request) => self.after(Action::Received(Box::new(
-                request.answer(&Documents::default()),
-            ))),
+            Some(request) => {
+                self.after(Action::Received(Box::new(request.answer(&Documents::default()))))
+            }
             None => self,
         }
     }
@@ -69,36 +69,18 @@ fn start_lab() -> Rc<State> {
 }
 
 fn set_control(name: &str, text: &str, dragging: bool) -> Action {
-    Action::Set {
-        name: name.to_owned(),
-        text: text.to_owned(),
-        dragging,
-    }
+    Action::Set { name: name.to_owned(), text: text.to_owned(), dragging }
 }
 
 fn control_text(state: &State, name: &str) -> String {
-    let control = state
-        .design()
-        .controls
-        .iter()
-        .find(|control| control.name == name);
+    let control = state.design().controls.iter().find(|control| control.name == name);
     control.map_or_else(String::new, |control| control.text.clone())
 }
 
 fn run_result(run: u32, at: f64) -> Action {
-    let summary = Summary {
-        duration: 30.0,
-        ..Summary::default()
-    };
-    let frame = Frame {
-        at,
-        ..Frame::default()
-    };
-    Action::Received(Box::new(Response::Ran {
-        run,
-        summary: Box::new(summary),
-        frame,
-    }))
+    let summary = Summary { duration: 30.0, ..Summary::default() };
+    let frame = Frame { at, ..Frame::default() };
+    Action::Received(Box::new(Response::Ran { run, summary: Box::new(summary), frame }))
 }
 
 #[test]
@@ -106,9 +88,7 @@ fn a_drag_is_one_step_of_undo() {
     let state = start_lab();
     let state = state.after(set_control("rate", "200/s", true));
     let state = state.after(set_control("rate", "300/s", true));
-    let state = state
-        .after(Action::EndGesture)
-        .after(set_control("rate", "400/s", true));
+    let state = state.after(Action::EndGesture).after(set_control("rate", "400/s", true));
     assert_eq!(control_text(&state, "rate"), "400/s");
     let state = state.after(Action::Undo);
     assert_eq!(control_text(&state, "rate"), "300/s");
@@ -146,14 +126,11 @@ fn a_refused_value_changes_nothing_and_is_explained() {
 fn a_fault_is_injected_at_the_cursor_and_can_be_undone() {
     let state = start_lab().after(Action::Seek(3.25));
     let original_text = document_of(state.design()).text();
-    let state = state.after(Action::InjectFault(
-        json!({ "fault": "crash", "target": "db" }).to_string(),
-    ));
+    let state =
+        state.after(Action::InjectFault(json!({ "fault": "crash", "target": "db" }).to_string()));
     let document = document_of(state.design());
     let faults = document.get("faults").and_then(|faults| faults.as_array());
-    let new_fault = faults
-        .and_then(|faults| faults.last())
-        .expect("it was added");
+    let new_fault = faults.and_then(|faults| faults.last()).expect("it was added");
     assert_eq!(new_fault["at"], "3.25s");
     let without_fault = state.after(Action::RemoveFault(1));
     assert_eq!(document_of(without_fault.design()).text(), original_text);
@@ -178,10 +155,8 @@ fn frames_of_other_runs_are_ignored() {
     assert!(state.runs.is_current());
     let state = state.after(set_control("rate", "200/s", true));
     assert!(!state.runs.is_current());
-    let stale_frames = Action::Received(Box::new(Response::Frames {
-        run: 7,
-        frames: vec![Frame::default()],
-    }));
+    let stale_frames =
+        Action::Received(Box::new(Response::Frames { run: 7, frames: vec![Frame::default()] }));
     let state = state.after(stale_frames);
     assert_eq!(state.runs.frame().map(|frame| frame.at), Some(2.0));
     let state = state.after(run_result(2, 3.0));
@@ -191,52 +166,32 @@ fn frames_of_other_runs_are_ignored() {
 #[test]
 fn invalid_settings_keep_the_previous_results() {
     let state = start_lab().after(run_result(1, 2.0));
-    let refusal = Response::Refused {
-        run: 2,
-        issues: Issue::whole("leads nowhere").into(),
-    };
+    let refusal = Response::Refused { run: 2, issues: Issue::whole("leads nowhere").into() };
     let state = state.after(Action::Received(Box::new(refusal)));
     assert!(state.runs.summary().is_some() && !state.runs.is_current());
-    assert_eq!(
-        state.runs.shown_id(),
-        1,
-        "of the other one there are no frames"
-    );
+    assert_eq!(state.runs.shown_id(), 1, "of the other one there are no frames");
     let state = state.after(run_result(1, 2.0));
     assert!(state.runs.is_current());
 }
 
 #[test]
 fn playback_stops_at_the_end_and_restarts_from_zero() {
-    let state = start_lab()
-        .after(run_result(1, 2.0))
-        .after(Action::Play(true));
-    let last_frame = Frame {
-        at: 30.0,
-        ..Frame::default()
-    };
+    let state = start_lab().after(run_result(1, 2.0)).after(Action::Play(true));
+    let last_frame = Frame { at: 30.0, ..Frame::default() };
     let last_frame = crate::ui::shared::Shared::new(last_frame);
     let seeks = state.playback.seek_count();
     let state = state.after(Action::Tick(last_frame.clone(), seeks.wrapping_sub(1)));
-    assert!(
-        state.playback.is_playing(),
-        "a tick from before a seek is ignored"
-    );
+    assert!(state.playback.is_playing(), "a tick from before a seek is ignored");
     let state = state.after(Action::Tick(last_frame, seeks));
     assert!(!state.playback.is_playing());
     let state = state.after(Action::Play(true));
-    assert_eq!(
-        (state.playback.is_playing(), state.playback.cursor()),
-        (true, 0.0)
-    );
+    assert_eq!((state.playback.is_playing(), state.playback.cursor()), (true, 0.0));
 }
 
 #[test]
 fn swap_exchanges_the_baseline_and_the_current_run() {
     let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
-    let state = state
-        .after(set_control("rate", "200/s", false))
-        .after(run_result(2, 2.0));
+    let state = state.after(set_control("rate", "200/s", false)).after(run_result(2, 2.0));
     let state = state.after(Action::Swap);
     assert_eq!(control_text(&state, "rate"), "150/s");
     assert!(state.comparison.baseline().is_some());
@@ -244,9 +199,7 @@ fn swap_exchanges_the_baseline_and_the_current_run() {
 
 #[test]
 fn a_link_restores_the_scenario_and_cursor() {
-    let state = start_lab()
-        .after(set_control("rate", "200/s", false))
-        .after(Action::Seek(4.5));
+    let state = start_lab().after(set_control("rate", "200/s", false)).after(Action::Seek(4.5));
     let address = address_bar_link(&state);
     let restored_state = open(&Link::open(&address, ""));
     assert_eq!(
@@ -265,22 +218,9 @@ fn a_link_restores_the_view() {
         .after(Action::Evidence(EvidenceAction::Between(3.0, 3.5)));
     let link = address_bar_link(&state);
     let restored_state = Rc::new(open(&Link::open(&link, ""))).after(run_result(1, 2.0));
-    assert_eq!(
-        restored_state.errors.problems().len(),
-        0,
-        "{:?}",
-        restored_state.errors.problems()
-    );
-    assert_eq!(
-        restored_state.links().view_params(),
-        state.links().view_params()
-    );
-    let names: Vec<_> = state
-        .links()
-        .view_params()
-        .into_iter()
-        .map(|(name, _)| name)
-        .collect();
+    assert_eq!(restored_state.errors.problems().len(), 0, "{:?}", restored_state.errors.problems());
+    assert_eq!(restored_state.links().view_params(), state.links().view_params());
+    let names: Vec<_> = state.links().view_params().into_iter().map(|(name, _)| name).collect();
     // A selection alone would open the architecture diagram instead of the lab's figure.
     assert_eq!(names, ["tab", "select", "stretch", "figure"]);
 }
@@ -298,59 +238,35 @@ fn a_link_restores_the_baseline() {
     );
     let loaded_state = loading_state.after(run_result(1, 2.0));
     assert_eq!(
-        (
-            loaded_state.runs.newest_id(),
-            control_text(&loaded_state, "rate").as_str()
-        ),
+        (loaded_state.runs.newest_id(), control_text(&loaded_state, "rate").as_str()),
         (2, "200/s")
     );
-    let baseline = loaded_state
-        .comparison
-        .baseline()
-        .cloned()
-        .expect("the first run is pinned");
+    let baseline = loaded_state.comparison.baseline().cloned().expect("the first run is pinned");
     assert_eq!(document_of(&baseline.design), original);
 }
 
 #[test]
 fn run_names_are_kept_in_links_and_swap_with_their_runs() {
     let state = start_lab().after(run_result(1, 2.0)).after(Action::Pin);
-    let state = state
-        .after(set_control("rate", "200/s", false))
-        .after(run_result(2, 2.0));
+    let state = state.after(set_control("rate", "200/s", false)).after(run_result(2, 2.0));
     let state = state.after(Action::Name(0, " Quiet ".to_owned()));
     let address = address_bar_link(&state);
     let restored_state = open(&Link::open(&address, ""));
-    assert_eq!(
-        **restored_state.comparison.run_names(),
-        ["Quiet".to_owned(), String::new()]
-    );
+    assert_eq!(**restored_state.comparison.run_names(), ["Quiet".to_owned(), String::new()]);
     let state = state.after(Action::Swap);
-    assert_eq!(
-        **state.comparison.run_names(),
-        [String::new(), "Quiet".to_owned()]
-    );
+    assert_eq!(**state.comparison.run_names(), [String::new(), "Quiet".to_owned()]);
     let state = state.after(Action::Unpin);
-    assert_eq!(
-        **state.comparison.run_names(),
-        [String::new(), String::new()]
-    );
+    assert_eq!(**state.comparison.run_names(), [String::new(), String::new()]);
 }
 
 #[test]
 fn opening_a_lab_keeps_user_preferences() {
     let state = start_lab().after(Action::Speed(2.0));
-    let other_lab = Source::Link {
-        query: "lab=load-balancing".to_owned(),
-        fragment: String::new(),
-        lab: None,
-    };
+    let other_lab =
+        Source::Link { query: "lab=load-balancing".to_owned(), fragment: String::new(), lab: None };
     let state = state.after(Action::Open(other_lab, HistoryMode::Push));
     assert_eq!(state.settings.lab(), Some("load-balancing"));
-    assert_eq!(
-        (state.playback.speed(state.design()), state.runs.newest_id()),
-        (2.0, 2)
-    );
+    assert_eq!((state.playback.speed(state.design()), state.runs.newest_id()), (2.0, 2));
 }
 
 #[test]
@@ -358,18 +274,13 @@ fn marks_are_the_cues_and_faults_around_the_cursor() {
     let state = start_lab().after(Action::Seek(15.0));
     assert_eq!(
         (
-            state
-                .playback
-                .next_mark(false, state.outline(), &state.runs),
+            state.playback.next_mark(false, state.outline(), &state.runs),
             state.playback.next_mark(true, state.outline(), &state.runs)
         ),
         (12.0, 18.0)
     );
     let state = state.after(Action::Seek(20.0));
-    assert_eq!(
-        state.playback.next_mark(true, state.outline(), &state.runs),
-        30.0
-    );
+    assert_eq!(state.playback.next_mark(true, state.outline(), &state.runs), 30.0);
 }
 
 #[test]
@@ -377,33 +288,20 @@ fn a_lesson_step_is_applied_and_undone_as_one_edit() {
     let state = start_lab().after(set_control("rate", "300/s", false));
     let after_step = state.after(Action::Step(Step::Try(0)));
     assert_eq!(
-        (
-            control_text(&after_step, "attempts"),
-            after_step.playback.cursor()
-        ),
+        (control_text(&after_step, "attempts"), after_step.playback.cursor()),
         ("2".to_owned(), 15.0)
     );
-    assert_eq!(
-        control_text(&after_step, "rate"),
-        "150/s",
-        "it begins from the lab"
-    );
+    assert_eq!(control_text(&after_step, "rate"), "150/s", "it begins from the lab");
     assert_eq!(after_step.settings.step_index(), Some(0));
     assert_eq!(**after_step.lesson.highlighted(), ["availability"]);
     let after_undo = after_step.after(Action::Undo);
     assert_eq!(
-        (
-            control_text(&after_undo, "attempts"),
-            control_text(&after_undo, "rate")
-        ),
+        (control_text(&after_undo, "attempts"), control_text(&after_undo, "rate")),
         ("1".to_owned(), "300/s".to_owned())
     );
     assert_eq!(after_undo.settings.step_index(), None);
     assert!(after_undo.lesson.highlighted().is_empty());
-    assert_eq!(
-        after_undo.after(Action::Redo).settings.step_index(),
-        Some(0)
-    );
+    assert_eq!(after_undo.after(Action::Redo).settings.step_index(), Some(0));
 }
 
 /// Opens the first lab with two custom lesson steps: one changes only the view, and the other opens a verdict.
@@ -413,9 +311,7 @@ fn with_custom_steps(query: &str) -> Rc<State> {
         { "says": "Look.", "at": "6s", "shows": [{ "select": "app" }] },
         { "says": "Judge.", "set": { "attempts": "2" }, "shows": [{ "verdict": "conservation" }] }
     ]);
-    document
-        .set("story.tries", tries)
-        .expect("there is a story");
+    document.set("story.tries", tries).expect("there is a story");
     let packed = pack(document.value());
     Rc::new(open(&Link::open(query, &format!("s1={packed}"))))
 }
@@ -425,10 +321,7 @@ fn a_view_only_step_starts_no_run() {
     let state = with_custom_steps("");
     let run = state.runs.newest_id();
     let state = state.after(Action::Step(Step::Try(0)));
-    assert_eq!(
-        (state.runs.newest_id(), state.playback.cursor()),
-        (run, 6.0)
-    );
+    assert_eq!((state.runs.newest_id(), state.playback.cursor()), (run, 6.0));
     assert!(state.settings.step_index() == Some(0) && state.settings.can_undo());
     let state = state.after(Action::Undo);
     assert!(state.settings.step_index().is_none() && state.runs.newest_id() == run);
@@ -452,26 +345,14 @@ fn an_embed_opens_the_verdict_of_a_step_when_its_run_arrives() {
             says: String::new(),
         }),
     };
-    let summary = Summary {
-        duration: 12.0,
-        verdicts: vec![verdict],
-        ..Summary::default()
-    };
+    let summary = Summary { duration: 12.0, verdicts: vec![verdict], ..Summary::default() };
     let state = state.after(Action::Received(Box::new(Response::Ran {
         run: 2,
         summary: Box::new(summary),
         frame: Frame::default(),
     })));
-    assert_eq!(
-        (state.panel.tab(), state.playback.cursor()),
-        (Tab::Operations, 5.5)
-    );
-    let badge = state
-        .panel
-        .evidence()
-        .proof
-        .as_ref()
-        .map(|proof| proof.badge.as_str());
+    assert_eq!((state.panel.tab(), state.playback.cursor()), (Tab::Operations, 5.5));
+    let badge = state.panel.evidence().proof.as_ref().map(|proof| proof.badge.as_str());
     assert_eq!(badge, Some("conservation"));
 }
 
@@ -479,10 +360,7 @@ fn an_embed_opens_the_verdict_of_a_step_when_its_run_arrives() {
 fn a_link_may_open_a_tab_and_select() {
     let state = open(&Link::open("lab=start&tab=log&select=lb->app", ""));
     assert_eq!(state.panel.tab(), Tab::Log);
-    assert_eq!(
-        state.inspector.selection(),
-        Some(&Selection::Call("lb->app".to_owned()))
-    );
+    assert_eq!(state.inspector.selection(), Some(&Selection::Call("lb->app".to_owned())));
 }
 
 #[test]
@@ -490,19 +368,14 @@ fn comparing_two_scenarios_pins_the_first_as_baseline() {
     let state = start_lab();
     let before = document_of(state.design());
     let (mut other_baseline, mut after) = (before.clone(), before.clone());
-    other_baseline
-        .set("workload.users.rate", json!("200/s"))
-        .unwrap();
+    other_baseline.set("workload.users.rate", json!("200/s")).unwrap();
     after.set("workload.users.rate", json!("300/s")).unwrap();
     let compare = |baseline: &Document| Action::Compare(baseline.text(), after.text());
     let run = state.runs.newest_id();
     let state = state.after(run_result(run, 0.0));
     let without_rerun = Rc::clone(&state).after(compare(&before));
     assert_eq!(
-        (
-            without_rerun.runs.newest_id(),
-            &document_of(without_rerun.design())
-        ),
+        (without_rerun.runs.newest_id(), &document_of(without_rerun.design())),
         (run + 1, &after)
     );
     assert!(without_rerun.comparison.baseline().is_some());
@@ -510,30 +383,17 @@ fn comparing_two_scenarios_pins_the_first_as_baseline() {
     assert_eq!(
         (
             awaiting_baseline.runs.newest_id(),
-            &document_of(
-                &awaiting_baseline
-                    .comparison
-                    .pending_reference()
-                    .unwrap()
-                    .design
-            )
+            &document_of(&awaiting_baseline.comparison.pending_reference().unwrap().design)
         ),
         (run + 2, &other_baseline)
     );
     assert!(awaiting_baseline.comparison.baseline().is_none());
     let with_baseline = awaiting_baseline.after(run_result(run + 2, 0.0));
     assert_eq!(
-        (
-            with_baseline.runs.newest_id(),
-            &document_of(with_baseline.design())
-        ),
+        (with_baseline.runs.newest_id(), &document_of(with_baseline.design())),
         (run + 3, &after)
     );
-    let baseline = with_baseline
-        .comparison
-        .baseline()
-        .cloned()
-        .expect("the first run is pinned");
+    let baseline = with_baseline.comparison.baseline().cloned().expect("the first run is pinned");
     assert_eq!(document_of(&baseline.design), other_baseline);
 }
 
@@ -545,10 +405,7 @@ fn diagram_edits_can_be_undone() {
     };
     let before = start_lab().after(Action::Editor(true));
     let after = Rc::clone(&before).after(add("store", "app"));
-    assert_eq!(
-        after.inspector.selection(),
-        Some(&Selection::Node("store".to_owned()))
-    );
+    assert_eq!(after.inspector.selection(), Some(&Selection::Node("store".to_owned())));
     assert!(
         document_of(after.design()).get("nodes.store").is_some()
             && after.runs.newest_id() > before.runs.newest_id()
@@ -557,13 +414,7 @@ fn diagram_edits_can_be_undone() {
     assert!(after_refusal.workspace.notes().unwrap()[0].contains("expected a node kind (client"));
     let after_undo = after_refusal.after(Action::Undo);
     assert_eq!(after_undo.design().text(), before.design().text());
-    assert!(
-        after_undo
-            .after(Action::Editor(false))
-            .workspace
-            .notes()
-            .is_none()
-    );
+    assert!(after_undo.after(Action::Editor(false)).workspace.notes().is_none());
 }
 
 #[test]

@@ -34,26 +34,14 @@ fn a_figure_holds_its_place_until_it_arrives_even_after_a_later_run() {
     let state = state.after(Action::Rerun).after(run_result(2, 0.0));
     let state = state.after(figures_received(1));
     assert_eq!(state.stage().drawn_run(), 1);
-    assert_eq!(
-        state
-            .after(figures_received(2))
-            .after(figures_received(1))
-            .stage()
-            .drawn_run(),
-        2
-    );
+    assert_eq!(state.after(figures_received(2)).after(figures_received(1)).stage().drawn_run(), 2);
 }
 
 #[test]
 fn a_link_names_the_figure_only_if_nothing_else_implies_it() {
-    let state = with_figure("")
-        .after(run_result(1, 0.0))
-        .after(figures_received(1));
+    let state = with_figure("").after(run_result(1, 0.0)).after(figures_received(1));
     let state = state.after(Action::Figure("queue:db".to_owned()));
-    assert_eq!(
-        state.links().view_params(),
-        [("figure".to_owned(), "queue:db".to_owned())]
-    );
+    assert_eq!(state.links().view_params(), [("figure".to_owned(), "queue:db".to_owned())]);
     let state = state.after(Action::Figure("queue:app".to_owned()));
     assert!(state.links().view_params().is_empty());
     let selection_only = with_figure("select=app");
@@ -85,10 +73,7 @@ fn a_step_shows_its_own_figure_or_that_of_the_story() {
     for (index, figure) in (0..).zip(["queue", "queue:db", "queue"]) {
         state = state.after(Action::Step(Step::Try(index)));
         assert_eq!(
-            (
-                state.stage().wanted_figure(),
-                state.lesson.scroll_request().1
-            ),
+            (state.stage().wanted_figure(), state.lesson.scroll_request().1),
             (figure, Reveal::Results)
         );
     }
@@ -97,14 +82,9 @@ fn a_step_shows_its_own_figure_or_that_of_the_story() {
 #[test]
 fn steps_start_from_the_design_that_was_edited_in_the_workspace() {
     let state = with_figure("").after(Action::Editor(true));
-    let state = state
-        .after(set_control("rate", "200/s", false))
-        .after(Action::Editor(false));
+    let state = state.after(set_control("rate", "200/s", false)).after(Action::Editor(false));
     let state = state.after(set_control("rate", "300/s", false));
-    assert_eq!(
-        control_text(&state.after(Action::Step(Step::Try(0))), "rate"),
-        "200/s"
-    );
+    assert_eq!(control_text(&state.after(Action::Step(Step::Try(0))), "rate"), "200/s");
 }
 
 #[test]
@@ -121,17 +101,9 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
         for (value, added_faults) in values.into_iter().zip([1, 1, 0]) {
             state = state.after(set_control(&name, value, true));
             let control = slider.control(part, &FaultList::of(state.design()));
-            assert_eq!(
-                state.design().faults,
-                initial_faults + added_faults,
-                "{name}={value}"
-            );
+            assert_eq!(state.design().faults, initial_faults + added_faults, "{name}={value}");
             assert_eq!(control.is_changed(), added_faults == 1);
-            assert!(
-                added_faults == 0 || control.text == value,
-                "{}",
-                control.text
-            );
+            assert!(added_faults == 0 || control.text == value, "{}", control.text);
             netsplit_analysis::experiment::plan(&document_of(state.design())).unwrap();
         }
         assert!(!state.settings.is_changed());
@@ -142,34 +114,19 @@ fn the_slider_of_a_part_adds_edits_and_removes_one_fault() {
 }
 
 fn run_with_slo(run: u32, want: &str) -> Action {
-    let objective = ObjectiveResult {
-        want: want.to_owned(),
-        holds: Holds::Yes,
-        says: String::new(),
-    };
-    let summary = Box::new(Summary {
-        objectives: vec![objective],
-        ..Summary::default()
-    });
+    let objective =
+        ObjectiveResult { want: want.to_owned(), holds: Holds::Yes, says: String::new() };
+    let summary = Box::new(Summary { objectives: vec![objective], ..Summary::default() });
     let frame = Frame::default();
-    Action::Received(Box::new(Response::Ran {
-        run,
-        summary,
-        frame,
-    }))
+    Action::Received(Box::new(Response::Ran { run, summary, frame }))
 }
 
 #[test]
 fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
     const PATH: &str = "objectives.0.want";
-    let open_verdict = OpenVerdict {
-        badge: "want p99 <= 1s".to_owned(),
-        evidence: None,
-    };
+    let open_verdict = OpenVerdict { badge: "want p99 <= 1s".to_owned(), evidence: None };
     let state = start_lab().after(run_with_slo(1, "p99 <= 1s"));
-    let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(
-        open_verdict,
-    ))));
+    let state = state.after(Action::Evidence(EvidenceAction::Verdict(Some(open_verdict))));
     let state = state.after(set_control(PATH, "happiness >= 3", false));
     let entry = FieldInput::find(state.edits.field_inputs(), PATH).unwrap();
     assert!(entry.problem.unwrap().contains("happiness"));
@@ -177,10 +134,7 @@ fn an_slo_stays_open_when_edited_and_an_invalid_one_changes_nothing() {
     let state = state.after(set_control(PATH, "p99 <= 2s", false));
     assert_eq!(document_of(state.design()).get(PATH).unwrap(), "p99 <= 2s");
     let state = state.after(run_with_slo(2, "p99 <= 2s"));
-    assert_eq!(
-        state.panel.evidence().proof.as_ref().unwrap().id(),
-        "p99 <= 2s"
-    );
+    assert_eq!(state.panel.evidence().proof.as_ref().unwrap().id(), "p99 <= 2s");
 }
 
 fn early_frame(run: u32, at: f64) -> Action {
@@ -196,19 +150,13 @@ fn an_early_frame_is_drawn_at_its_cursor_while_the_results_are_pending() {
     assert!(!state.is_pending());
     let at = state.playback.cursor();
     let state = state.after(Action::Rerun).after(early_frame(2, at));
-    assert_eq!(
-        (state.stage().pictured_run(), state.runs.shown_id()),
-        (2, 1)
-    );
+    assert_eq!((state.stage().pictured_run(), state.runs.shown_id()), (2, 1));
     assert!(state.is_pending() && !state.runs.is_current());
     for action in [Action::Seek(at + 1.0), Action::Play(true)] {
         assert_eq!(state.clone().after(action).stage().pictured_run(), 1);
     }
     let state = state.after(run_result(2, at));
-    assert_eq!(
-        (state.stage().pictured_run(), state.is_pending()),
-        (2, false)
-    );
+    assert_eq!((state.stage().pictured_run(), state.is_pending()), (2, false));
 }
 
 #[test]
@@ -219,10 +167,7 @@ fn only_a_visible_paused_page_prefetches() {
     let playing = state.clone().after(Action::Play(true));
     assert!(prefetch_hint(&playing, true, 3).changes.is_empty());
     let reseeded = state.after(Action::Seed(2));
-    assert!(
-        prefetch_hint(&reseeded, true, 3).changes.is_empty(),
-        "no slider is in use"
-    );
+    assert!(prefetch_hint(&reseeded, true, 3).changes.is_empty(), "no slider is in use");
 }
 
 #[test]
@@ -236,48 +181,30 @@ fn a_smaller_prefetch_limit_gives_a_prefix_of_the_hint() {
 
 #[test]
 fn a_change_is_compared_with_the_run_before_its_gesture() {
-    let reference_run = |state: &State| {
-        state
-            .comparison
-            .reference_run()
-            .map(|reference| reference.run)
-    };
+    let reference_run =
+        |state: &State| state.comparison.reference_run().map(|reference| reference.run);
     let state = start_lab().after(run_result(1, 0.0));
     assert_eq!(reference_run(&state), None);
-    let state = state
-        .after(set_control("rate", "200/s", true))
-        .after(run_result(2, 0.0));
-    let state = state
-        .after(set_control("rate", "300/s", true))
-        .after(run_result(3, 0.0));
+    let state = state.after(set_control("rate", "200/s", true)).after(run_result(2, 0.0));
+    let state = state.after(set_control("rate", "300/s", true)).after(run_result(3, 0.0));
     assert_eq!(reference_run(&state), Some(1));
-    let state = state
-        .after(Action::EndGesture)
-        .after(set_control("rate", "400/s", true));
+    let state = state.after(Action::EndGesture).after(set_control("rate", "400/s", true));
     assert_eq!(reference_run(&state), Some(3));
 }
 
 #[test]
 fn the_timeline_follows_every_third_frame_and_is_exact_when_paused() {
-    let mut state = start_lab()
-        .after(run_result(1, 2.0))
-        .after(Action::Play(true));
+    let mut state = start_lab().after(run_result(1, 2.0)).after(Action::Play(true));
     let profile = state.playback.clip().speed(state.outline());
     let step = state.playback.speed(state.design()) / 24.0;
     let mut times = Vec::new();
     for index in 0..8 {
         let at = profile.advance(state.playback.cursor(), step);
         times.push(at);
-        let frame = crate::ui::shared::Shared::new(Frame {
-            at,
-            ..Frame::default()
-        });
+        let frame = crate::ui::shared::Shared::new(Frame { at, ..Frame::default() });
         let seeks = state.playback.seek_count();
         state = state.after(Action::Tick(frame, seeks));
-        assert_eq!(
-            state.playback.timeline_time(state.design()),
-            times[index - index % 3]
-        );
+        assert_eq!(state.playback.timeline_time(state.design()), times[index - index % 3]);
     }
     let state = state.after(Action::Play(false));
     assert_eq!(state.playback.timeline_time(state.design()), times[7]);

@@ -16,26 +16,15 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
     };
     let busy_state = actions().into_iter().fold(start_lab(), Reducible::reduce);
     assert!(busy_state.edits.is_busy() && !busy_state.settings.is_changed());
-    let (slow_state, fast_state) = (
-        busy_state.process_requests(),
-        actions().into_iter().fold(start_lab(), SyncWorker::after),
-    );
+    let (slow_state, fast_state) =
+        (busy_state.process_requests(), actions().into_iter().fold(start_lab(), SyncWorker::after));
+    assert_eq!((slow_state.design().text(), slow_state.seed()), (fast_state.design().text(), 4));
     assert_eq!(
-        (slow_state.design().text(), slow_state.seed()),
-        (fast_state.design().text(), 4)
-    );
-    assert_eq!(
-        (
-            &**slow_state.edits.field_inputs(),
-            slow_state.edits.field_inputs().len()
-        ),
+        (&**slow_state.edits.field_inputs(), slow_state.edits.field_inputs().len()),
         (&**fast_state.edits.field_inputs(), 1)
     );
     assert_eq!(
-        [
-            control_text(&slow_state, "rate"),
-            control_text(&slow_state, "attempts")
-        ],
+        [control_text(&slow_state, "rate"), control_text(&slow_state, "attempts")],
         ["200/s", "1"]
     );
 }
@@ -44,37 +33,20 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
 fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others() {
     let moves = ["200/s", "300/s", "400/s", "500/s"].map(|rate| set_control("rate", rate, true));
     let state = moves.into_iter().fold(start_lab(), Reducible::reduce);
-    let first_response = state
-        .edits
-        .next_request(&state.settings)
-        .unwrap()
-        .answer(&Documents::default());
+    let first_response =
+        state.edits.next_request(&state.settings).unwrap().answer(&Documents::default());
     let state = state.reduce(Action::Received(Box::new(first_response)));
     assert_eq!(control_text(&state, "rate"), "200/s");
-    assert_eq!(
-        FieldInput::find(state.edits.field_inputs(), "rate")
-            .unwrap()
-            .text,
-        "500/s"
-    );
+    assert_eq!(FieldInput::find(state.edits.field_inputs(), "rate").unwrap().text, "500/s");
     let state = state.process_requests();
-    assert_eq!(
-        (
-            control_text(&state, "rate").as_str(),
-            state.edits.sent_count()
-        ),
-        ("500/s", 2)
-    );
+    assert_eq!((control_text(&state, "rate").as_str(), state.edits.sent_count()), ("500/s", 2));
     assert!(state.edits.field_inputs().is_empty());
 }
 
 #[test]
 fn an_imported_model_opens_as_one_step_of_undo() {
     let before = start_lab().after(set_control("rate", "200/s", false));
-    let (name, text) = (
-        String::new(),
-        before.design().text().replace("200/s", "20/s"),
-    );
+    let (name, text) = (String::new(), before.design().text().replace("200/s", "20/s"));
     let open = Action::Open(Source::File { name, text }, HistoryMode::Undoable);
     let model = Rc::clone(&before).after(open);
     assert!(model.settings.lab().is_none() && !model.settings.is_changed());
@@ -89,34 +61,16 @@ fn an_imported_model_opens_as_one_step_of_undo() {
 
 #[test]
 fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
-    let summary = Box::new(Summary {
-        events: 1_000_000,
-        ..Summary::default()
-    });
-    let response = Response::Ran {
-        run: 1,
-        summary,
-        frame: Frame::default(),
-    };
+    let summary = Box::new(Summary { events: 1_000_000, ..Summary::default() });
+    let response = Response::Ran { run: 1, summary, frame: Frame::default() };
     let heavy_state = with_custom_steps("").after(Action::Received(Box::new(response)));
     let during_drag = heavy_state.after(set_control("rate", "200/s", true));
     assert!(during_drag.runs.is_preview());
-    assert_eq!(
-        during_drag.runs.preview_ratio(&during_drag.settings),
-        Some(0.1)
-    );
+    assert_eq!(during_drag.runs.preview_ratio(&during_drag.settings), Some(0.1));
     let after_drag = Rc::clone(&during_drag).after(Action::EndGesture);
-    assert_eq!(
-        after_drag.runs.newest_id(),
-        during_drag.runs.newest_id() + 1
-    );
+    assert_eq!(after_drag.runs.newest_id(), during_drag.runs.newest_id() + 1);
     assert!(!after_drag.runs.is_preview());
-    assert!(
-        !start_lab()
-            .after(set_control("rate", "200/s", true))
-            .runs
-            .is_preview()
-    );
+    assert!(!start_lab().after(set_control("rate", "200/s", true)).runs.is_preview());
 }
 
 #[test]
@@ -181,8 +135,5 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
             );
         }
     }
-    assert!(
-        waiting_count * 4 > step_count * 3,
-        "{waiting_count} of {step_count} steps wait"
-    );
+    assert!(waiting_count * 4 > step_count * 3, "{waiting_count} of {step_count} steps wait");
 }

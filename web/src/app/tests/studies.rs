@@ -27,20 +27,14 @@ fn a_check_is_current_until_either_design_changes() {
     assert!(!is_current(&state));
     let state = state.after(Action::Study(Some(Topic::Check)));
     let second_study = state.studies.current().unwrap();
-    assert_eq!(
-        (second_study.designs().len(), second_study.number),
-        (1, study.number + 1)
-    );
+    assert_eq!((second_study.designs().len(), second_study.number), (1, study.number + 1));
     assert!(state.after(Action::Study(None)).studies.current().is_none());
 }
 
 #[test]
 fn a_sweep_stays_current_if_only_the_swept_control_changes() {
     let state = start_lab().after(Action::Study(Some(Topic::Sweep(Range::default()))));
-    let range_for = |name: &str| Range {
-        control: Some(name.to_owned()),
-        ..Range::default()
-    };
+    let range_for = |name: &str| Range { control: Some(name.to_owned()), ..Range::default() };
     let sweep = Sweep::new(state.design(), &range_for("rate")).unwrap();
     let is_current = |state: &State| {
         let query = state.studies.current().unwrap().equal_except_query(
@@ -58,27 +52,18 @@ fn a_sweep_stays_current_if_only_the_swept_control_changes() {
     let state = state.after(set_control("rate", &sweep.values[2], false));
     assert!(is_current(&state));
     assert_eq!(sweep.fractional_index(state.design()), Some(2.0));
-    let other_control = state
-        .design()
-        .controls
-        .iter()
-        .find(|control| control.name != "rate");
+    let other_control = state.design().controls.iter().find(|control| control.name != "rate");
     let path = "nodes.app.replicas";
     assert!(other_control.is_some() && document_of(state.design()).get("nodes.app").is_some());
     let state = state.after(set_control(path, "7", false));
     assert!(!is_current(&state));
     assert_eq!(Sweep::new(state.design(), &range_for("nope")), None);
     assert!(Sweep::new(state.design(), &range_for("global.errors")).is_some());
-    let subrange = Range {
-        ends: [Some("100/s".to_owned()), Some("200/s".to_owned())],
-        ..range_for("rate")
-    };
+    let subrange =
+        Range { ends: [Some("100/s".to_owned()), Some("200/s".to_owned())], ..range_for("rate") };
     let partial_sweep = Sweep::new(state.design(), &subrange).unwrap();
     assert_eq!(
-        (
-            &*partial_sweep.values[0],
-            &*partial_sweep.values[partial_sweep.values.len() - 1]
-        ),
+        (&*partial_sweep.values[0], &*partial_sweep.values[partial_sweep.values.len() - 1]),
         ("100/s", "200/s")
     );
     assert!(partial_sweep.validate_bound("150/s").is_ok());

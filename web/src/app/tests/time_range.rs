@@ -3,19 +3,13 @@
 use super::*;
 
 fn operations_received(from: f64, to: f64) -> Action {
-    let operations = Operations {
-        from,
-        to,
-        ..Operations::default()
-    };
+    let operations = Operations { from, to, ..Operations::default() };
     Action::Received(Box::new(Response::Operations { run: 1, operations }))
 }
 
 /// A state with the Operations tab open from 9.5 s to 10.5 s.
 fn with_operations() -> Rc<State> {
-    let state = start_lab()
-        .after(run_result(1, 10.0))
-        .after(Action::Seek(10.0));
+    let state = start_lab().after(run_result(1, 10.0)).after(Action::Seek(10.0));
     let state = state.after(Action::Tab(Tab::Operations));
     assert_eq!(state.panel.evidence().window, Window::Around(10.0));
     state.after(operations_received(9.5, 10.5))
@@ -58,10 +52,7 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
             .after(Action::Evidence(EvidenceAction::Verdict(Some(proof))))
     };
     let state = open_verdict(evidence(&[3, 4], &[]));
-    assert_eq!(
-        (state.playback.cursor(), state.panel.tab()),
-        (12.0, Tab::Operations)
-    );
+    assert_eq!((state.playback.cursor(), state.panel.tab()), (12.0, Tab::Operations));
     assert_eq!(state.panel.evidence().window, Window::Of(vec![3, 4]));
     assert_eq!(state.panel.evidence().wanted_operations().marked, [3, 4]);
     let state = state.after(Action::Evidence(EvidenceAction::Request(Some(3))));
@@ -70,8 +61,5 @@ fn evidence_moves_the_cursor_and_opens_the_view_that_shows_it() {
     let state = state.after(Action::Deselect);
     assert!(state.panel.evidence().proof.is_none());
     let state = open_verdict(evidence(&[], &[]));
-    assert_eq!(
-        (state.playback.cursor(), state.panel.tab()),
-        (12.0, Tab::Charts)
-    );
+    assert_eq!((state.playback.cursor(), state.panel.tab()), (12.0, Tab::Charts));
 }

@@ -33,9 +33,7 @@ pub fn run(
 ) -> Result<JsValue, JsValue> {
     let summary = run_scenario(scenario, options, Catalog { labs, revisions });
     let summary = summary.map_err(|issues| with_positions(scenario, issues));
-    Ok(summary_to_js(
-        &summary.map_err(|issues| scenario_error(&issues))?,
-    ))
+    Ok(summary_to_js(&summary.map_err(|issues| scenario_error(&issues))?))
 }
 
 /// True if a string for [`run`] is a scenario in YAML, which `netsplit.js` converts first.
@@ -53,11 +51,7 @@ pub fn is_yaml(text: &str) -> bool {
 pub fn parse(link: &JsValue, labs: &Map, revisions: &Map) -> Result<JsValue, JsValue> {
     let link = match link.as_string() {
         Some(text) => resolve_link(&text, Catalog { labs, revisions }),
-        None => Err(invalid_value(
-            "link",
-            link,
-            "a string such as \"?lab=start&seed=7\"",
-        )),
+        None => Err(invalid_value("link", link, "a string such as \"?lab=start&seed=7\"")),
     };
     link_to_js(link.map_err(|issues| scenario_error(&issues))?)
 }
@@ -84,9 +78,7 @@ impl Catalog<'_> {
     fn revision(self, file: &str) -> Result<Document, Issues> {
         let text = self.revisions.get(&file.into()).as_string();
         let missing_error = || {
-            Issue::whole(format!(
-                "the lab revision {file} is missing from the site's labs.json"
-            ))
+            Issue::whole(format!("the lab revision {file} is missing from the site's labs.json"))
         };
         Document::parse(&text.ok_or_else(missing_error)?)
     }
@@ -102,19 +94,11 @@ fn link_to_js(link: Link) -> Result<JsValue, JsValue> {
     if notices.length() > 0 {
         set(&link_object, "notices", &notices);
     }
-    set(
-        &link_object,
-        "lab",
-        &link.lab.map_or(JsValue::NULL, JsValue::from),
-    );
+    set(&link_object, "lab", &link.lab.map_or(JsValue::NULL, JsValue::from));
     let scenario = with_units(&link.document).to_string();
     set(&link_object, "scenario", &JSON::parse(&scenario)?);
     set(&link_object, "seed", &link.seed.into());
-    set(
-        &link_object,
-        "at",
-        &link.at.map_or(JsValue::NULL, JsValue::from),
-    );
+    set(&link_object, "at", &link.at.map_or(JsValue::NULL, JsValue::from));
     set(&link_object, "view", &view);
     Ok(link_object.into())
 }
@@ -139,9 +123,7 @@ fn run_scenario(
     let run = experiment::run_sampled(&link.document, link.seed, sample_interval)?;
     let diagnosis = Diagnosis::of(&run, link.seed);
     let mut summary = run.summary;
-    summary
-        .notices
-        .extend(diagnosis.caveats.iter().filter_map(Caveat::notice));
+    summary.notices.extend(diagnosis.caveats.iter().filter_map(Caveat::notice));
     summary.digest = Some(run.recording.digest().to_string());
     summary.notices.splice(0..0, link.notices());
     Ok(summary)
@@ -192,9 +174,7 @@ fn resolve_link(text: &str, catalog: Catalog<'_>) -> Result<Link, Issues> {
 
 fn stringify_scenario(scenario: &JsValue) -> Result<String, Issues> {
     let expected = "a scenario object or JSON string, a lab id, or a link";
-    let text = JSON::stringify(scenario)
-        .ok()
-        .and_then(|text| text.as_string());
+    let text = JSON::stringify(scenario).ok().and_then(|text| text.as_string());
     text.ok_or_else(|| invalid_value("scenario", scenario, expected))
 }
 
@@ -205,16 +185,9 @@ fn parse_options(options: &JsValue) -> Result<Option<Object>, Issues> {
     let expected = "an object with seed, set or sample";
     let object =
         plain_object(options).ok_or_else(|| invalid_value("options", options, expected))?;
-    for name in Object::keys(&object)
-        .iter()
-        .filter_map(|name| name.as_string())
-    {
+    for name in Object::keys(&object).iter().filter_map(|name| name.as_string()) {
         if !OPTION_NAMES.contains(&name.as_str()) {
-            return Err(invalid_value(
-                "options",
-                &name.into(),
-                "the key seed, set or sample",
-            ));
+            return Err(invalid_value("options", &name.into(), "the key seed, set or sample"));
         }
     }
     Ok(Some(object))
@@ -274,11 +247,7 @@ fn invalid_value(path: &str, found: &JsValue, allowed: &str) -> Issues {
         |text| format!("\"{text}\""),
     );
     let problem = format!("expected {allowed}, found {found}");
-    Issue {
-        path: path.to_owned(),
-        problem,
-    }
-    .into()
+    Issue { path: path.to_owned(), problem }.into()
 }
 
 /// Converts a summary to an object. Chart values become arrays, with `null` for missing measurements.
@@ -286,11 +255,7 @@ fn summary_to_js(summary: &Summary) -> JsValue {
     let object = plain(summary);
     let charts = array_property(&object, "charts");
     for (chart, js_chart) in summary.charts.iter().zip(charts.iter()) {
-        for (line, js_line) in chart
-            .lines
-            .iter()
-            .zip(array_property(&js_chart, "lines").iter())
-        {
+        for (line, js_line) in chart.lines.iter().zip(array_property(&js_chart, "lines").iter()) {
             set(js_line.unchecked_ref(), "values", &line_values_to_js(line));
         }
     }
@@ -303,11 +268,8 @@ fn array_property(object: &JsValue, name: &str) -> Array {
 }
 
 fn line_values_to_js(line: &Line) -> Array {
-    let number_or_null = |value: &f64| {
-        (!value.is_nan())
-            .then_some(*value)
-            .map_or(JsValue::NULL, JsValue::from)
-    };
+    let number_or_null =
+        |value: &f64| (!value.is_nan()).then_some(*value).map_or(JsValue::NULL, JsValue::from);
     line.values.iter().map(number_or_null).collect()
 }
 

@@ -54,10 +54,7 @@ mod tests {
 
     #[test]
     fn a_block_asks_for_its_source_then_resolves() {
-        assert_eq!(
-            resolve_block("lab: start", None, None),
-            r#"{"needs":{"lab":"start"}}"#
-        );
+        assert_eq!(resolve_block("lab: start", None, None), r#"{"needs":{"lab":"start"}}"#);
         let lab = presets::first().text.to_owned();
         assert!(resolve_block("lab: start", Some(lab), None).contains(r#""link":"?lab=start&e="#));
     }
@@ -67,9 +64,6 @@ mod tests {
         let error =
             |text| resolve(text, None, Some(vec!["start".to_owned()])).unwrap_err()[0].to_string();
         assert!(error("lab: strat").ends_with("did you mean `start`?"));
-        assert_eq!(
-            error("\nlab: start"),
-            "line 2: lab: could not load \"start\""
-        );
+        assert_eq!(error("\nlab: start"), "line 2: lab: could not load \"start\"");
     }
 }

@@ -56,9 +56,7 @@ impl References {
     /// An `Error` with every issue, if it cannot be read.
     #[wasm_bindgen(constructor)]
     pub fn new(text: &str) -> Result<Self, JsValue> {
-        Topic::parse(text)
-            .map(Self)
-            .map_err(|issues| scenario_error(&issues))
+        Topic::parse(text).map(Self).map_err(|issues| scenario_error(&issues))
     }
 
     /// Lists the topic's references and expected values without running them.
@@ -67,9 +65,8 @@ impl References {
     /// An `Error`, if a reference has no scenario that can be run.
     pub fn contents(&self) -> Result<JsValue, JsValue> {
         let references = self.0.references.iter();
-        let references: Result<_, Issues> = references
-            .map(|reference| self.reference_listing(reference))
-            .collect();
+        let references: Result<_, Issues> =
+            references.map(|reference| self.reference_listing(reference)).collect();
         Ok(plain(&TopicContents {
             title: &self.0.title,
             about: &self.0.about,
@@ -94,9 +91,7 @@ impl References {
     /// # Errors
     /// An `Error`, if there is no such reference, or there are no whole runs.
     pub fn rows(&self, reference: u32, samples: &[f64]) -> Result<JsValue, JsValue> {
-        let reference = self
-            .reference(reference)
-            .map_err(|issues| scenario_error(&issues))?;
+        let reference = self.reference(reference).map_err(|issues| scenario_error(&issues))?;
         let figure_count = reference.figures.len();
         if samples.is_empty() || !samples.len().is_multiple_of(figure_count.max(1)) {
             let problem = format!(
@@ -107,10 +102,7 @@ impl References {
         }
         let runs: Vec<_> = samples.chunks(figure_count).map(<[f64]>::to_vec).collect();
         let rows = reference.rows(&runs).into_iter();
-        let formatted_rows = rows.map(|row| FormattedRow {
-            shown: row.shown(),
-            row,
-        });
+        let formatted_rows = rows.map(|row| FormattedRow { shown: row.shown(), row });
         Ok(plain(&formatted_rows.collect::<Vec<_>>()))
     }
 

@@ -19,21 +19,15 @@ impl Playback {
                     .filter(|fault| fault.is_ever_active())
                     .flat_map(|fault| [fault.from, fault.to]),
             );
-            let evidence = summary
-                .verdicts
-                .iter()
-                .filter_map(|verdict| verdict.evidence.as_ref());
+            let evidence = summary.verdicts.iter().filter_map(|verdict| verdict.evidence.as_ref());
             marks.extend(evidence.map(|evidence| evidence.at));
         }
         let nearest_mark = if forward {
-            let later_marks = marks
-                .into_iter()
-                .filter(|at| *at > self.cursor + TOLERANCE_SECONDS);
+            let later_marks = marks.into_iter().filter(|at| *at > self.cursor + TOLERANCE_SECONDS);
             later_marks.min_by(f64::total_cmp)
         } else {
-            let earlier_marks = marks
-                .into_iter()
-                .filter(|at| *at < self.cursor - TOLERANCE_SECONDS);
+            let earlier_marks =
+                marks.into_iter().filter(|at| *at < self.cursor - TOLERANCE_SECONDS);
             earlier_marks.max_by(f64::total_cmp)
         };
         nearest_mark.unwrap_or(if forward { outline.duration } else { 0.0 })

@@ -116,11 +116,7 @@ impl Playback {
     pub(super) fn for_link(link: &Opened) -> Self {
         let fault = view_param(link, ACTED).and_then(read_acted);
         let (fault_time, drawn_request) = fault.filter(|_| link.at.is_none()).unzip();
-        let brief = Brief {
-            window: link.window,
-            fault,
-            ..Brief::default()
-        };
+        let brief = Brief { window: link.window, fault, ..Brief::default() };
         Self {
             cursor: link.at.or(fault_time).unwrap_or(link.first_moment),
             last_timeline_time: f64::INFINITY,
@@ -146,10 +142,7 @@ impl Playback {
     }
 
     pub(super) fn reopened(&self, link: &Opened) -> Self {
-        Self {
-            chosen_speed: self.chosen_speed,
-            ..Self::for_link(link)
-        }
+        Self { chosen_speed: self.chosen_speed, ..Self::for_link(link) }
     }
 
     pub(super) fn update(
@@ -230,11 +223,7 @@ impl Playback {
         (self.cursor, self.shown_check) = (self.cursor.min(duration), None);
         if std::mem::take(&mut self.follows_result) && self.is_looping(view) {
             let (from, to) = self.clip.range;
-            self.cursor = if (from..to).contains(&frame_time) {
-                frame_time
-            } else {
-                from
-            };
+            self.cursor = if (from..to).contains(&frame_time) { frame_time } else { from };
         }
     }
 
@@ -285,17 +274,12 @@ impl Playback {
         self.seeks_at_rest += 1;
         let effects = self.seek(at, design);
         self.shown_check = None;
-        (self.injected_fault, self.followed_request, self.loop_state) = (
-            Some((at, drawn_request)),
-            drawn_request,
-            LoopState::Provisional,
-        );
+        (self.injected_fault, self.followed_request, self.loop_state) =
+            (Some((at, drawn_request)), drawn_request, LoopState::Provisional);
         self.is_held = !self.is_playing;
         if drawn_request.is_none() || drawn_request != self.clip.focus {
-            self.clip = Shared::new(Clip::provisional(
-                design,
-                &self.finding_constraints(self.step),
-            ));
+            self.clip =
+                Shared::new(Clip::provisional(design, &self.finding_constraints(self.step)));
         }
         effects
     }
@@ -314,20 +298,15 @@ impl Playback {
     }
 
     fn recall_fault(&mut self, design: &Design) {
-        let entry = self
-            .earlier_faults
-            .iter()
-            .find(|(list, _)| *list == design.fault_list);
+        let entry = self.earlier_faults.iter().find(|(list, _)| *list == design.fault_list);
         self.injected_fault = entry.and_then(|(_, fault)| *fault);
     }
 
     fn remember_fault(&mut self, design: &Design) {
         let history = self.earlier_faults.change();
         history.retain(|(list, _)| *list != design.fault_list);
-        history.extend(
-            self.injected_fault
-                .map(|_| (design.fault_list.clone(), self.injected_fault)),
-        );
+        history
+            .extend(self.injected_fault.map(|_| (design.fault_list.clone(), self.injected_fault)));
     }
 
     /// Stops following a fixed request once the loop plays, so that the loop chooses the request to show.
@@ -341,11 +320,7 @@ impl Playback {
         let effects = self.present_step(Step::Introduction(0), design, view);
         if page < introduction(design).len() {
             self.set_page(Some(page), design);
-            self.cursor = if self.is_playing {
-                self.clip.range.0
-            } else {
-                self.clip.still
-            };
+            self.cursor = if self.is_playing { self.clip.range.0 } else { self.clip.still };
         }
         effects
     }
@@ -422,9 +397,8 @@ impl Playback {
     /// The time at which the loop restarts. After the reader injects a fault, the run plays to its end to show the recovery, unless the traced
     /// operation outlasts the fault.
     fn loop_end(&self, runs: &Runs) -> f64 {
-        let newest_fault = runs
-            .summary()
-            .and_then(|summary| summary.faults.iter().max_by_key(|span| span.origin));
+        let newest_fault =
+            runs.summary().and_then(|summary| summary.faults.iter().max_by_key(|span| span.origin));
         match self.injected_fault.zip(newest_fault) {
             Some(((at, _), span)) if !self.clip.follows_until(span.to.max(at)) => f64::INFINITY,
             _ => self.clip.range.1,
@@ -491,12 +465,8 @@ impl Playback {
     /// otherwise stay valid.
     pub(crate) fn figure_query(&self, figure: &str, view: &View) -> String {
         if self.followed_request.is_some() || !view.is_simple() && !self.clip.has_slow_motion() {
-            return Query {
-                id: figure,
-                is_playing: self.is_playing,
-                focus: self.followed_request,
-            }
-            .to_string();
+            return Query { id: figure, is_playing: self.is_playing, focus: self.followed_request }
+                .to_string();
         }
         self.clip.query(figure, self.cursor, self.is_playing)
     }
@@ -514,8 +484,7 @@ impl Playback {
 
     /// Simulated seconds per second of playback.
     pub(crate) fn speed(&self, design: &Design) -> f64 {
-        self.chosen_speed
-            .unwrap_or(SpeedProfile::default_speed(design.outline.duration))
+        self.chosen_speed.unwrap_or(SpeedProfile::default_speed(design.outline.duration))
     }
 
     fn bounds(&self) -> (f64, f64) {
@@ -538,21 +507,13 @@ impl Playback {
 
     /// The time of the first frame to show after a control changes.
     pub(crate) fn result_time(&self, view: &View) -> f64 {
-        if self.is_looping(view) {
-            self.clip.still
-        } else {
-            self.cursor
-        }
+        if self.is_looping(view) { self.clip.still } else { self.cursor }
     }
 
     /// The time at which [`PlaybackMessage::Present`] begins.
     pub(super) fn step_start_time(&self, step: Step, design: &Design, view: &View) -> f64 {
         let clip = self.initial_clip(step, design);
-        if view.autoplays() {
-            clip.range.0
-        } else {
-            clip.still
-        }
+        if view.autoplays() { clip.range.0 } else { clip.still }
     }
 
     /// The initial loop of a step. The current loop is kept when the reader makes the change that the step asks for.
@@ -562,10 +523,7 @@ impl Playback {
         }
         Shared::new(Clip::provisional(
             design,
-            &Brief {
-                fault: None,
-                ..self.finding_constraints(step)
-            },
+            &Brief { fault: None, ..self.finding_constraints(step) },
         ))
     }
 }

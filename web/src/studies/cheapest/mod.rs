@@ -38,10 +38,7 @@ struct Form {
 impl Form {
     /// A callback that edits the request.
     fn edit_callback<E: 'static>(&self, change: impl Fn(&mut Request, E) + 'static) -> Callback<E> {
-        let Self {
-            request,
-            request_setter: edited,
-        } = self.clone();
+        let Self { request, request_setter: edited } = self.clone();
         Callback::from(move |event| {
             let mut request = request.clone();
             change(&mut request, event);
@@ -62,10 +59,7 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
         pass_percent: PASS_PERCENTS[0],
         minimize: METRICS[0].0.to_owned(),
     });
-    let form = Form {
-        request,
-        request_setter: edited.setter(),
-    };
+    let form = Form { request, request_setter: edited.setter() };
     let dispatch = props.dispatch.clone();
     // Submitting counts as an edit, so that applying a design does not change the default ranges.
     let onsubmit = form.edit_callback(move |request, event: SubmitEvent| {
@@ -128,10 +122,8 @@ fn prerequisite_warnings(suggestions: &Suggestions, dispatch: &Dispatch) -> Html
 fn parameter_row(form: &Form, index: usize, suggestions: &Rc<Suggestions>) -> Html {
     let Over { name, values } = form.request.over[index].clone();
     let suggestion = suggestions.all.iter().find(|(over, _)| over.name == name);
-    let caption = suggestion.map_or_else(
-        || "Parameter".to_owned(),
-        |(_, label)| format!("Parameter: {label}"),
-    );
+    let caption = suggestion
+        .map_or_else(|| "Parameter".to_owned(), |(_, label)| format!("Parameter: {label}"));
     let suggestions = Rc::clone(suggestions);
     let set_name = form.edit_callback(move |request, event: InputEvent| {
         let name = input_value(&event);

@@ -77,10 +77,7 @@ fn cli_command(link: &str, request: &Request) -> String {
     let mut words = vec![format!("netsplit optimize {}", shell_quote(link))];
     let axes = request.over.iter();
     words.extend(axes.map(|axis| format!("--over {}", shell_quote(&axis.argument()))));
-    words.push(format!(
-        "--minimize {} --pass-rate {}%",
-        request.minimize, request.pass_percent
-    ));
+    words.push(format!("--minimize {} --pass-rate {}%", request.minimize, request.pass_percent));
     words.join(" ")
 }
 
@@ -95,10 +92,7 @@ fn conclusion(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     let best = outcome.winner.as_ref().or(outcome.closest.as_ref());
     let mut lines = vec![format!("SLOs: {}.", slos.join(", "))];
     if let Some(design) = &outcome.closest {
-        lines.push(format!(
-            "Closest design: {}",
-            rejection_text(optimum, design)
-        ));
+        lines.push(format!("Closest design: {}", rejection_text(optimum, design)));
     }
     if let Some(design) = best {
         let [cost, latency] = cost_and_latency(outcome, design);
@@ -131,9 +125,7 @@ fn caveats(optimum: &Optimum) -> Html {
         confirmed_runs.map_or(&[][..], |confirmation| &confirmation.failed_verdicts);
     let inconclusive = outcome.inconclusive.iter().collect();
     let invalid = outcome.designs.iter();
-    let invalid = invalid
-        .filter(|design| design.status == Status::Invalid)
-        .collect();
+    let invalid = invalid.filter(|design| design.status == Status::Invalid).collect();
     html! {
         <>
             { titled_list("Assumptions", &outcome.assumptions) }
@@ -168,10 +160,7 @@ fn cost_and_latency(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
     let print = |unit: Unit, value: Option<f64>| {
         value.map_or_else(|| "not measured".to_owned(), |value| unit.print(value))
     };
-    [
-        print(outcome.cost_metric.1, design.cost),
-        print(outcome.latency_metric.1, design.latency),
-    ]
+    [print(outcome.cost_metric.1, design.cost), print(outcome.latency_metric.1, design.latency)]
 }
 
 fn apply_on_click(design: &DesignResult, dispatch: &Dispatch) -> Callback<MouseEvent> {
@@ -205,11 +194,7 @@ fn frontier_table(optimum: &Optimum, dispatch: &Dispatch) -> Html {
     let outcome = &optimum.outcome;
     let row = |design: &DesignResult| {
         let [cost, latency] = cost_and_latency(outcome, design);
-        let values: Vec<_> = design
-            .settings
-            .iter()
-            .map(|(_, value)| value.as_str())
-            .collect();
+        let values: Vec<_> = design.settings.iter().map(|(_, value)| value.as_str()).collect();
         html! {
             <tr>
                 <th scope="row">{ values.join(", ") }</th>

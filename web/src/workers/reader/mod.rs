@@ -71,9 +71,7 @@ pub fn ask<Q: Query>(query: Q, resolve: impl FnOnce(Q::Answer) + 'static) {
 impl QueryWorker {
     fn send(&mut self, pending: PendingQuery) {
         let start = || Client::start(None, receive);
-        self.client
-            .get_or_insert_with(start)
-            .request(&pending.query);
+        self.client.get_or_insert_with(start).request(&pending.query);
         self.pending.push_back(pending);
         self.update_watchdog();
     }
@@ -81,9 +79,7 @@ impl QueryWorker {
     /// Enables the watchdog and sets `data-reading` on the root element while any query is pending.
     fn update_watchdog(&self) {
         let has_pending = !self.pending.is_empty();
-        self.client
-            .as_ref()
-            .inspect(|client| client.set_expects_response(has_pending));
+        self.client.as_ref().inspect(|client| client.set_expects_response(has_pending));
         // Cannot fail: the attribute name is valid.
         let _ = browser::root().toggle_attribute_with_force("data-reading", has_pending);
     }

@@ -7,14 +7,8 @@ use netsplit_model::scenario::{Control, ControlState, Document, Editor};
 use crate::workers::optimization::Over;
 
 /// The node keys that count as policies. Thread counts and service times are excluded, because varying them would add capacity at no cost.
-const NODE_POLICIES: [&str; 6] = [
-    "autoscale",
-    "limit",
-    "liveness",
-    "queue",
-    "queueing",
-    "readiness",
-];
+const NODE_POLICIES: [&str; 6] =
+    ["autoscale", "limit", "liveness", "queue", "queueing", "readiness"];
 
 /// Returns a search axis for each policy control, in the design's order. The current value comes first, so that it wins ties on cost.
 pub(super) fn search_axes(
@@ -23,9 +17,7 @@ pub(super) fn search_axes(
     states: &[ControlState],
 ) -> Vec<Over> {
     let axis = |state: &ControlState| {
-        controls
-            .iter()
-            .find(|control| control.name == state.name && is_policy(control))?;
+        controls.iter().find(|control| control.name == state.name && is_policy(control))?;
         let mut values = Vec::new();
         for value in std::iter::once(state.text.clone()).chain(alternatives(state)) {
             if !values.contains(&value)
@@ -39,10 +31,7 @@ pub(super) fn search_axes(
                 *value = serde_json::Value::from(value.as_str()).to_string();
             }
         }
-        (values.len() > 1).then(|| Over {
-            name: state.name.clone(),
-            values: values.join(","),
-        })
+        (values.len() > 1).then(|| Over { name: state.name.clone(), values: values.join(",") })
     };
     states.iter().filter_map(axis).collect()
 }
@@ -63,21 +52,13 @@ fn alternatives(state: &ControlState) -> Vec<String> {
     match &state.editor {
         Editor::Choice { options } => options.clone(),
         Editor::Flag => vec!["false".to_owned(), "true".to_owned()],
-        Editor::Slider {
-            kind,
-            min,
-            max,
-            magnitude,
-            ..
-        } => {
+        Editor::Slider { kind, min, max, magnitude, .. } => {
             let nearby_values = match *magnitude {
                 Some(now) if *kind == Kind::Count && now <= 1.0 => [now + 1.0, now + 2.0],
                 Some(now) if now > 0.0 => [now / 2.0, now * 2.0],
                 _ => [max / 10.0, max / 2.0],
             };
-            nearby_values
-                .map(|value| kind.print(value.max(*min).min(*max)))
-                .into()
+            nearby_values.map(|value| kind.print(value.max(*min).min(*max))).into()
         }
         _ => Vec::new(),
     }

@@ -28,9 +28,8 @@ pub(super) fn extract_primary(
     }
     for (call, call_label) in calls.iter().take(MAX_PER_KEY) {
         let call_parameters = parameters(document, original, &format!("calls.{call}"));
-        let timeout = call_parameters
-            .into_iter()
-            .find(|state| primary_label(state, "timeout").is_some());
+        let timeout =
+            call_parameters.into_iter().find(|state| primary_label(state, "timeout").is_some());
         let label = format!("Timeout ({})", call_label.replace("->", " \u{2192} "));
         primary.extend(timeout.map(|state| ControlState { label, ..state }));
     }

@@ -80,15 +80,9 @@ impl Query for PathControls {
     type Answer = Vec<ControlState>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (current, original) = (
-            documents.read(&self.scenario)?,
-            documents.read(&self.original)?,
-        );
-        Ok(self
-            .paths
-            .iter()
-            .filter_map(|path| path_control(&current, &original, path))
-            .collect())
+        let (current, original) =
+            (documents.read(&self.scenario)?, documents.read(&self.original)?);
+        Ok(self.paths.iter().filter_map(|path| path_control(&current, &original, path)).collect())
     }
 }
 
@@ -109,19 +103,11 @@ impl Query for Parameters {
     type Answer = Listing;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (current, original) = (
-            documents.read(&self.scenario)?,
-            documents.read(&self.original)?,
-        );
-        let groups = self
-            .paths
-            .iter()
-            .map(|path| parameters(&current, &original, path));
+        let (current, original) =
+            (documents.read(&self.scenario)?, documents.read(&self.original)?);
+        let groups = self.paths.iter().map(|path| parameters(&current, &original, path));
         let controls = current.get("controls").and_then(Value::as_array);
-        let paths = controls
-            .into_iter()
-            .flatten()
-            .map(|control| &control["path"]);
+        let paths = controls.into_iter().flatten().map(|control| &control["path"]);
         let mut groups: Vec<_> = groups.filter(|group| !group.is_empty()).collect();
         let primary = primary::extract_primary(&mut groups, &self.calls, &current, &original);
         let provenance_entry = |state: &ControlState| {
@@ -189,10 +175,7 @@ impl Query for FaultOptions {
                 .collect(),
         };
         let document = documents.read(&self.scenario)?;
-        Ok(mishaps(&document, &self.part)
-            .into_iter()
-            .map(option)
-            .collect())
+        Ok(mishaps(&document, &self.part).into_iter().map(option).collect())
     }
 }
 
@@ -258,11 +241,8 @@ impl Query for NodeZones {
         };
         let candidates = zones.all.iter().map(|(zone, _)| zone).chain([&zones.next]);
         let is_challenge = document.challenge_seeds().is_some();
-        let locked_zones = candidates
-            .filter(|_| is_challenge)
-            .filter(is_refused)
-            .cloned()
-            .collect();
+        let locked_zones =
+            candidates.filter(|_| is_challenge).filter(is_refused).cloned().collect();
         Ok((zones, locked_zones))
     }
 }
@@ -295,10 +275,7 @@ impl Query for CallOperations {
     type Answer = Vec<OperationChoice>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        Ok(operation_choices(
-            &*documents.read(&self.scenario)?,
-            &self.call,
-        ))
+        Ok(operation_choices(&*documents.read(&self.scenario)?, &self.call))
     }
 }
 
@@ -321,10 +298,7 @@ impl Query for Differences {
             Some((path, [before.clone(), after]))
         };
         let forward_changes = differences(&a, &b).unwrap_or_default();
-        Ok(forward_changes
-            .into_iter()
-            .filter_map(with_both_values)
-            .collect())
+        Ok(forward_changes.into_iter().filter_map(with_both_values).collect())
     }
 }
 
@@ -376,10 +350,7 @@ impl Query for Addresses {
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
         let address = |link_request: &WantedLink| {
-            Ok(link_request
-                .link(documents)?
-                .stem()
-                .address(self.seed, None, &[]))
+            Ok(link_request.link(documents)?.stem().address(self.seed, None, &[]))
         };
         self.links.iter().map(address).collect()
     }

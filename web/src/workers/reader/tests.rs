@@ -24,33 +24,18 @@ fn parameters_include_their_original_values() {
         scenario: with_replicas("7"),
         original: with_replicas("5"),
     });
-    let changed = listing
-        .primary
-        .iter()
-        .chain(&listing.groups[0])
-        .filter(|control| control.is_changed());
-    let changed: Vec<_> = changed
-        .map(|control| [&control.original, &control.text])
-        .collect();
+    let changed =
+        listing.primary.iter().chain(&listing.groups[0]).filter(|control| control.is_changed());
+    let changed: Vec<_> = changed.map(|control| [&control.original, &control.text]).collect();
     assert_eq!(changed, [["5", "7"]]);
-    let primary_labels: Vec<_> = listing
-        .primary
-        .iter()
-        .map(|control| &control.label)
-        .collect();
-    assert_eq!(
-        primary_labels,
-        ["Replicas", "Service time", "Timeout (A \u{2192} B)"]
-    );
+    let primary_labels: Vec<_> = listing.primary.iter().map(|control| &control.label).collect();
+    assert_eq!(primary_labels, ["Replicas", "Service time", "Timeout (A \u{2192} B)"]);
 }
 
 #[test]
 fn differences_have_both_values() {
     let scenarios = ["5", "7"].map(with_replicas);
-    let expected = (
-        "nodes.app.replicas".to_owned(),
-        ["5", "7"].map(str::to_owned),
-    );
+    let expected = ("nodes.app.replicas".to_owned(), ["5", "7"].map(str::to_owned));
     assert_eq!(run_query(Differences { scenarios }), [expected]);
 }
 

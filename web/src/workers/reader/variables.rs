@@ -75,23 +75,15 @@ fn suggest_axis(state: &ControlState) -> Option<(Over, String)> {
             options.join(",")
         }
         Editor::Flag => "false,true".to_owned(),
-        Editor::Slider {
-            kind,
-            min,
-            max,
-            magnitude,
-            ..
-        } => match suggested_count_range(state) {
+        Editor::Slider { kind, min, max, magnitude, .. } => match suggested_count_range(state) {
             Some((low, now, high)) if f64::from(now) <= MAX_RANGED_COUNT => {
                 format!("{low}..{high}")
             }
             _ => {
-                let nearby_values = magnitude
-                    .iter()
-                    .flat_map(|current| [current / 2.0, *current, current * 2.0]);
-                let mut values: Vec<_> = nearby_values
-                    .map(|value| kind.print(value.max(*min).min(*max)))
-                    .collect();
+                let nearby_values =
+                    magnitude.iter().flat_map(|current| [current / 2.0, *current, current * 2.0]);
+                let mut values: Vec<_> =
+                    nearby_values.map(|value| kind.print(value.max(*min).min(*max))).collect();
                 values.dedup();
                 values.join(",")
             }
@@ -104,13 +96,7 @@ fn suggest_axis(state: &ControlState) -> Option<(Over, String)> {
 
 /// The start of a count's suggested range, its current value, and the end of the range.
 fn suggested_count_range(state: &ControlState) -> Option<(u32, u32, u32)> {
-    let Editor::Slider {
-        kind: Kind::Count,
-        min,
-        max,
-        magnitude: Some(now),
-        ..
-    } = state.editor
+    let Editor::Slider { kind: Kind::Count, min, max, magnitude: Some(now), .. } = state.editor
     else {
         return None;
     };
@@ -143,16 +129,10 @@ fn replica_count_axes(document: &Document, nodes: &[ControlState]) -> Vec<Over> 
         let price = nodes.iter().find(|other| other.name == path)?;
         let price = Kind::Money.parse(&price.text).ok()?;
         let (low, current, high) = suggested_count_range(state).filter(|_| price > 0.0)?;
-        Some((
-            (current > 1, price * f64::from(current)),
-            state.name.clone(),
-            low..=high,
-        ))
+        Some(((current > 1, price * f64::from(current)), state.name.clone(), low..=high))
     };
     let mut candidates: Vec<_> = nodes.iter().filter_map(priced_candidate).collect();
-    sort::by(&mut candidates, |(a, ..), (b, ..)| {
-        b.0.cmp(&a.0).then(b.1.total_cmp(&a.1))
-    });
+    sort::by(&mut candidates, |(a, ..), (b, ..)| b.0.cmp(&a.0).then(b.1.total_cmp(&a.1)));
     let mut axes = Vec::new();
     for (_, name, mut range) in candidates.into_iter().take(MAX_DEFAULT_NODES) {
         // Other parameters may rule out the counts at either end.
@@ -178,22 +158,15 @@ mod tests {
                 "app": {{ "kind": "service", "replicas": 6, "price": "{price}", "handlers": {{ "any": [{{ "work": "1ms" }}] }} }} }},
             "workload": {{ "users": {{ "loop": "open", "to": "app", "rate": "20/s" }} }} }}"#
         );
-        Variables { scenario }
-            .answer(&Documents::default())
-            .unwrap()
+        Variables { scenario }.answer(&Documents::default()).unwrap()
     }
 
     #[test]
     fn policy_controls_are_varied_but_the_load_is_not() {
         let scenario = netsplit_model::presets::first().document().text();
-        let result = Variables { scenario }
-            .answer(&Documents::default())
-            .unwrap();
+        let result = Variables { scenario }.answer(&Documents::default()).unwrap();
         let defaults: Vec<_> = result.defaults.iter().map(Over::argument).collect();
-        assert!(
-            defaults.contains(&"attempts=1,2,3".to_owned()),
-            "{defaults:?}"
-        );
+        assert!(defaults.contains(&"attempts=1,2,3".to_owned()), "{defaults:?}");
         assert!(result.defaults.iter().all(|over| over.name != "rate"));
     }
 

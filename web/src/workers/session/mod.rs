@@ -88,11 +88,8 @@ impl SessionClient {
         if let Some(checkpoint) = state.checkpoint.take() {
             state.send(&Input::Resume(&checkpoint));
         } else {
-            (
-                state.pending_move,
-                state.last_started_run,
-                state.last_completed_run,
-            ) = (None, None, None);
+            (state.pending_move, state.last_started_run, state.last_completed_run) =
+                (None, None, None);
         }
     }
 
@@ -153,10 +150,7 @@ impl SessionClient {
                 failure.describe()
             )));
         }
-        for request in pending_lanes
-            .into_iter()
-            .filter_map(|lane| lane.queued.or(lane.in_flight))
-        {
+        for request in pending_lanes.into_iter().filter_map(|lane| lane.queued.or(lane.in_flight)) {
             self.handle_locally(&request);
         }
     }
@@ -210,17 +204,14 @@ impl SessionClient {
     fn handle_locally(&self, request: &Request) {
         if let Request::Read(reading) = request {
             let on_report = self.0.borrow().on_report.clone();
-            on_report.emit(Report::Response(Box::new(
-                reading.answer(&Documents::default()),
-            )));
+            on_report.emit(Report::Response(Box::new(reading.answer(&Documents::default()))));
         }
     }
 }
 
 impl SessionState {
     fn send(&self, input: &Input<'_>) {
-        self.awaits_checkpoint
-            .set(matches!(input, Input::Checkpoint));
+        self.awaits_checkpoint.set(matches!(input, Input::Checkpoint));
         if let Some(client) = &self.client {
             client.request(&input.encode());
         }
@@ -259,11 +250,7 @@ impl SessionState {
                 self.last_completed_run = Some(run);
                 // The worker will not respond to requests about the previous run.
                 let reads_recording = |traffic: &&mut LaneState| {
-                    traffic
-                        .in_flight
-                        .as_ref()
-                        .and_then(Request::recording)
-                        .is_some()
+                    traffic.in_flight.as_ref().and_then(Request::recording).is_some()
                 };
                 self.lanes
                     .iter_mut()
@@ -277,21 +264,14 @@ impl SessionState {
                     .filter(|pending| pending.design_to_run(amended).is_some())
                 {
                     self.last_started_run = Some(run);
-                    self.lanes[Lane::Run as usize].in_flight = Some(Request::Run {
-                        run,
-                        scenario: String::new(),
-                        seed: 0,
-                        at,
-                    });
+                    self.lanes[Lane::Run as usize].in_flight =
+                        Some(Request::Run { run, scenario: String::new(), seed: 0, at });
                 }
             }
             _ => {}
         }
         let lane_state = &mut self.lanes[lane as usize];
-        if lane_state
-            .in_flight
-            .take_if(|request| Lane::of_request(request).1 == run)
-            .is_some()
+        if lane_state.in_flight.take_if(|request| Lane::of_request(request).1 == run).is_some()
             && let Some(next) = lane_state.queued.take()
         {
             self.request(next);

@@ -71,9 +71,7 @@ pub fn start_worker() {
         server.posted_at = None;
         server.run_slice(BACKGROUND_SLICE_MS);
     });
-    channel
-        .port1()
-        .set_onmessage(Some(slice.into_js_value().unchecked_ref()));
+    channel.port1().set_onmessage(Some(slice.into_js_value().unchecked_ref()));
     server::listen(move |message| worker.borrow_mut().receive(message));
 }
 
@@ -112,11 +110,7 @@ impl Server {
         if has_work != self.fallback_timer.is_some() {
             self.fallback_timer = has_work.then(|| self.start_timer());
             let counters = (!has_work).then(|| self.session.counters());
-            protocol::set(
-                &js_sys::global(),
-                "idleCounters",
-                &protocol::plain(&counters),
-            );
+            protocol::set(&js_sys::global(), "idleCounters", &protocol::plain(&counters));
         }
     }
 
@@ -149,11 +143,7 @@ impl Server {
     }
 
     fn slice_length(&self, background_ms: f64) -> f64 {
-        if self.session.is_awaited() {
-            SLICE_MS
-        } else {
-            background_ms
-        }
+        if self.session.is_awaited() { SLICE_MS } else { background_ms }
     }
 
     /// Records a slice's duration, and truncates a run that exceeds the time limit. The longest slice is excluded, because the
@@ -161,10 +151,7 @@ impl Server {
     fn enforce_time_limit(&mut self, elapsed_ms: f64) {
         let run = self.session.running();
         if run != self.run_time.run {
-            self.run_time = RunTime {
-                run,
-                ..RunTime::default()
-            };
+            self.run_time = RunTime { run, ..RunTime::default() };
         }
         self.run_time.total_ms += elapsed_ms;
         self.run_time.longest_slice = self.run_time.longest_slice.max(elapsed_ms);
@@ -183,11 +170,7 @@ impl Server {
             return;
         }
         let is_early = |reply: &Reply| matches!(reply.answer, Response::EarlyFrame(_));
-        let kind = if replies.iter().all(is_early) {
-            "progress"
-        } else {
-            "response"
-        };
+        let kind = if replies.iter().all(is_early) { "progress" } else { "response" };
         let (batch, buffers) =
             codec::encode_batch(self.session.take_caveats().as_ref(), &replies, &updates);
         server::post(kind, &batch, &buffers);
@@ -197,7 +180,5 @@ impl Server {
 /// Milliseconds since the worker started.
 fn now() -> f64 {
     let clock = Reflect::get(&js_sys::global(), &"performance".into());
-    clock.map_or(0.0, |clock| {
-        clock.unchecked_into::<web_sys::Performance>().now()
-    })
+    clock.map_or(0.0, |clock| clock.unchecked_into::<web_sys::Performance>().now())
 }

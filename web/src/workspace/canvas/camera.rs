@@ -21,43 +21,25 @@ pub(super) struct Camera {
 impl Camera {
     /// Centres an area of the diagram on a canvas of this size.
     pub(super) fn fit(area: Rect, (width, height): (f64, f64)) -> Self {
-        let scale = (width / area.width)
-            .min(height / area.height)
-            .clamp(MIN_SCALE, MAX_FIT_SCALE);
+        let scale = (width / area.width).min(height / area.height).clamp(MIN_SCALE, MAX_FIT_SCALE);
         let centre = area.center();
-        let origin = Point::new(
-            width / 2.0 - centre.x * scale,
-            height / 2.0 - centre.y * scale,
-        );
+        let origin = Point::new(width / 2.0 - centre.x * scale, height / 2.0 - centre.y * scale);
         Self { origin, scale }
     }
 
     pub(super) fn project(self, area: Rect) -> Rect {
-        let corner = self
-            .origin
-            .shifted(area.x * self.scale, area.y * self.scale);
-        Rect::new(
-            corner.x,
-            corner.y,
-            area.width * self.scale,
-            area.height * self.scale,
-        )
+        let corner = self.origin.shifted(area.x * self.scale, area.y * self.scale);
+        Rect::new(corner.x, corner.y, area.width * self.scale, area.height * self.scale)
     }
 
     pub(super) fn panned(self, dx: f64, dy: f64) -> Self {
-        Self {
-            origin: self.origin.shifted(dx, dy),
-            ..self
-        }
+        Self { origin: self.origin.shifted(dx, dy), ..self }
     }
 
     /// Zooms around a pixel of the canvas, which stays in place.
     pub(super) fn zoomed(self, factor: f64, anchor: Point) -> Self {
         let scale = (self.scale * factor).clamp(MIN_SCALE, MAX_SCALE);
-        Self {
-            origin: anchor.towards(self.origin, scale / self.scale),
-            scale,
-        }
+        Self { origin: anchor.towards(self.origin, scale / self.scale), scale }
     }
 
     /// Pans as little as possible to show an area of the diagram.
@@ -92,18 +74,9 @@ mod tests {
         let node = |x| Rect::new(x, 50.0, 100.0, 50.0);
         assert_eq!(camera.panned_to_show(node(200.0), SIZE), camera);
         assert_eq!(
-            camera
-                .panned_to_show(node(900.0), SIZE)
-                .project(node(900.0))
-                .right(),
+            camera.panned_to_show(node(900.0), SIZE).project(node(900.0)).right(),
             400.0 - MARGIN
         );
-        assert_eq!(
-            camera
-                .panned_to_show(node(-900.0), SIZE)
-                .project(node(-900.0))
-                .x,
-            MARGIN
-        );
+        assert_eq!(camera.panned_to_show(node(-900.0), SIZE).project(node(-900.0)).x, MARGIN);
     }
 }

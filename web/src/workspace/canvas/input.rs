@@ -51,17 +51,12 @@ impl Interaction {
             let can_grab_node = self.pointers.is_empty() && event.button() == 0;
             self.pressed_node = view.targeted_node(event).filter(|_| can_grab_node);
             (self.dragged, self.target) = (None, None);
-            self.pointers
-                .push((event.pointer_id(), view.pointer_position(event)));
+            self.pointers.push((event.pointer_id(), view.pointer_position(event)));
         }
     }
 
     pub(super) fn on_pointer_move(&mut self, view: &CanvasView, event: &PointerEvent) {
-        let Some(index) = self
-            .pointers
-            .iter()
-            .position(|(id, _)| *id == event.pointer_id())
-        else {
+        let Some(index) = self.pointers.iter().position(|(id, _)| *id == event.pointer_id()) else {
             return;
         };
         let (from, to) = (self.pointers[index].1, view.pointer_position(event));
@@ -77,9 +72,8 @@ impl Interaction {
         if let [(_, first), (_, second)] = self.pointers[..] {
             let other_pointer = if index == 0 { second } else { first };
             let factor = to.distance(other_pointer) / from.distance(other_pointer).max(1.0);
-            *camera = camera
-                .panned(dx / 2.0, dy / 2.0)
-                .zoomed(factor, to.towards(other_pointer, 0.5));
+            *camera =
+                camera.panned(dx / 2.0, dy / 2.0).zoomed(factor, to.towards(other_pointer, 0.5));
         } else if let Some(node) = self.pressed_node {
             move_node(
                 self.dragged.get_or_insert_with(|| view.positions()),
@@ -98,10 +92,9 @@ impl Interaction {
         let name = |node: Option<usize>| Some(view.props.topology.nodes.get(node?)?.name.clone());
         let connection = name(self.pressed_node.take()).zip(name(self.target.take()));
         match (self.dragged.take(), connection) {
-            (_, Some((from, to))) => view
-                .props
-                .dispatch
-                .dispatch(Action::Edit(Edit::Connect { from, to })),
+            (_, Some((from, to))) => {
+                view.props.dispatch.dispatch(Action::Edit(Edit::Connect { from, to }))
+            }
             (Some(positions), None) => view.save_positions(positions),
             (None, None) => {}
         }
@@ -116,8 +109,7 @@ impl Interaction {
 
     /// Fits the diagram again, unless the user has panned or zoomed.
     pub(super) fn resume_auto_fit(&mut self) {
-        self.camera
-            .take_if(|camera| Some(*camera) == self.frozen_camera);
+        self.camera.take_if(|camera| Some(*camera) == self.frozen_camera);
     }
 
     pub(super) fn cancel_gesture(&mut self) {
@@ -130,10 +122,7 @@ impl Interaction {
             return;
         }
         match targeted_zone(event).filter(|_| view.props.can_fail_zones) {
-            Some(zone) => view
-                .props
-                .dispatch
-                .dispatch(outage_action(&format!("zone:{zone}"))),
+            Some(zone) => view.props.dispatch.dispatch(outage_action(&format!("zone:{zone}"))),
             None => select(view, event),
         }
     }
@@ -141,20 +130,12 @@ impl Interaction {
     /// Pans on a wheel event, or zooms if Ctrl or Cmd is held. Browsers report a touchpad pinch as a wheel event with Ctrl.
     pub(super) fn on_wheel(&mut self, view: &CanvasView, event: &WheelEvent) {
         event.prevent_default();
-        let pixels_per_unit = if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL {
-            1.0
-        } else {
-            KEY_STEP
-        };
-        let (dx, dy) = (
-            event.delta_x() * pixels_per_unit,
-            event.delta_y() * pixels_per_unit,
-        );
+        let pixels_per_unit =
+            if event.delta_mode() == WheelEvent::DOM_DELTA_PIXEL { 1.0 } else { KEY_STEP };
+        let (dx, dy) = (event.delta_x() * pixels_per_unit, event.delta_y() * pixels_per_unit);
         self.camera = Some(if event.ctrl_key() || event.meta_key() {
-            view.camera.zoomed(
-                libm::exp(-dy.clamp(-25.0, 25.0) / 100.0),
-                view.pointer_position(event),
-            )
+            view.camera
+                .zoomed(libm::exp(-dy.clamp(-25.0, 25.0) / 100.0), view.pointer_position(event))
         } else {
             view.camera.panned(-dx, -dy)
         });
@@ -167,13 +148,10 @@ impl Interaction {
 
     /// Pans to a node, unless a pointer is pressed or the camera fits everything anyway.
     pub(super) fn pan_to_node(&mut self, view: &CanvasView, node: Option<usize>) {
-        if let Some(area) = node
-            .and_then(|node| view.node_bounds(node))
-            .filter(|_| self.pointers.is_empty())
+        if let Some(area) =
+            node.and_then(|node| view.node_bounds(node)).filter(|_| self.pointers.is_empty())
         {
-            self.camera = self
-                .camera
-                .map(|camera| camera.panned_to_show(area, view.size));
+            self.camera = self.camera.map(|camera| camera.panned_to_show(area, view.size));
         }
     }
 

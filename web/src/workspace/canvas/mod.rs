@@ -56,9 +56,7 @@ fn pending_positions(state: &StateHandle) -> Option<NodePositions> {
         .filter(|entry| entry.problem.is_none())?;
     let positions = read_json(entry.text.as_bytes()).ok()?;
     let positions = positions.as_object()?.iter();
-    positions
-        .map(|(name, at)| Some((name.clone(), [at[0].as_f64()?, at[1].as_f64()?])))
-        .collect()
+    positions.map(|(name, at)| Some((name.clone(), [at[0].as_f64()?, at[1].as_f64()?]))).collect()
 }
 
 /// Connects events to the interaction state.
@@ -73,11 +71,7 @@ impl Handlers {
     fn callback<E: 'static>(&self, handle: fn(&mut Interaction, &CanvasView, &E)) -> Callback<E> {
         let handlers = self.clone();
         Callback::from(move |event| {
-            handle(
-                &mut handlers.interaction.borrow_mut(),
-                &handlers.view,
-                &event,
-            );
+            handle(&mut handlers.interaction.borrow_mut(), &handlers.view, &event);
             handlers.redraw.force_update();
         })
     }
@@ -87,22 +81,12 @@ impl Handlers {
 fn Canvas(props: &CanvasProps) -> Html {
     let interaction = use_mut_ref(Interaction::default);
     let view = use_view(props, &interaction.borrow());
-    let handlers = Handlers {
-        view: Rc::clone(&view),
-        interaction,
-        redraw: use_force_update(),
-    };
-    let selected = props
-        .selection
-        .as_ref()
-        .and_then(|selection| view.index_of(selection));
+    let handlers = Handlers { view: Rc::clone(&view), interaction, redraw: use_force_update() };
+    let selected = props.selection.as_ref().and_then(|selection| view.index_of(selection));
     let resume_auto_fit = handlers.callback(|canvas, _, (): &()| canvas.resume_auto_fit());
-    use_effect_with(
-        (props.topology.nodes.len(), view.size, view.spacing),
-        move |_| {
-            resume_auto_fit.emit(());
-        },
-    );
+    use_effect_with((props.topology.nodes.len(), view.size, view.spacing), move |_| {
+        resume_auto_fit.emit(());
+    });
     let reveal = handlers.callback(|canvas, view, node| canvas.pan_to_node(view, *node));
     use_effect_with((selected, view.size), move |_| reveal.emit(selected));
     let drag = handlers.callback(Interaction::on_pointer_move);
@@ -136,32 +120,21 @@ fn Canvas(props: &CanvasProps) -> Html {
 #[hook]
 fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
     let (element, size) = use_size();
-    let direction = if size.0 < NARROW_BREAKPOINT {
-        Direction::Down
-    } else {
-        Direction::Across
-    };
-    let is_compact = *use_memo((props.topology.clone(), size), |_| {
-        is_cramped(&props.topology, direction, size)
-    });
+    let direction = if size.0 < NARROW_BREAKPOINT { Direction::Down } else { Direction::Across };
+    let is_compact =
+        *use_memo((props.topology.clone(), size), |_| is_cramped(&props.topology, direction, size));
     let spacing = if is_compact { CLOSER } else { 1.0 };
     let positions = &interaction
         .dragged
         .clone()
         .unwrap_or_else(|| view::scaled(props.positions.clone(), spacing));
     let layout = use_memo((props.topology.clone(), size, positions.clone()), |_| {
-        let lay_out = if is_compact {
-            compact_canvas
-        } else {
-            Layout::for_canvas
-        };
+        let lay_out = if is_compact { compact_canvas } else { Layout::for_canvas };
         Shared::new(lay_out(&props.topology, direction, size, positions))
     });
     let bounds = view::bounds(&layout, props, positions);
     Rc::new(CanvasView {
-        camera: interaction
-            .camera
-            .unwrap_or_else(|| Camera::fit(bounds, size)),
+        camera: interaction.camera.unwrap_or_else(|| Camera::fit(bounds, size)),
         props: props.clone(),
         layout: (*layout).clone(),
         element,
@@ -174,10 +147,8 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
 /// The highlight of a drop target, and the field that renames a node.
 fn overlays(handlers: &Handlers) -> Html {
     let (view, interaction) = (&handlers.view, handlers.interaction.borrow());
-    let overlay_for = |index: usize| {
-        view.overlay_style(index)
-            .zip(view.props.topology.nodes.get(index))
-    };
+    let overlay_for =
+        |index: usize| view.overlay_style(index).zip(view.props.topology.nodes.get(index));
     let on_close = handlers.callback(|canvas, _, (): &()| canvas.renamed = None);
     html! {
         <>

@@ -46,13 +46,7 @@ pub(super) fn bounds(layout: &Layout, props: &CanvasProps, positions: &NodePosit
 impl CanvasView {
     /// The box of a node, in diagram coordinates.
     pub(super) fn node_bounds(&self, node: usize) -> Option<Rect> {
-        Some(
-            self.layout
-                .boxes
-                .get(node)?
-                .rect
-                .shifted(self.bounds.x, self.bounds.y),
-        )
+        Some(self.layout.boxes.get(node)?.rect.shifted(self.bounds.x, self.bounds.y))
     }
 
     /// The centres of all nodes. Saving every position keeps the other nodes in place when one node moves.
@@ -72,9 +66,7 @@ impl CanvasView {
         self.props.dispatch.dispatch(Action::Set {
             name: POSITIONS.to_owned(),
             text: Value::Object(collect_map(
-                scaled(positions, 1.0 / self.spacing)
-                    .into_iter()
-                    .map(round_position),
+                scaled(positions, 1.0 / self.spacing).into_iter().map(round_position),
             ))
             .to_string(),
             dragging: false,
@@ -83,25 +75,17 @@ impl CanvasView {
 
     /// The position of a pointer on the canvas.
     pub(super) fn pointer_position(&self, event: &MouseEvent) -> Point {
-        let canvas_rect = self
-            .element
-            .cast::<Element>()
-            .map(|element| element.get_bounding_client_rect());
+        let canvas_rect =
+            self.element.cast::<Element>().map(|element| element.get_bounding_client_rect());
         let (left, top) = canvas_rect.map_or((0.0, 0.0), |rect| (rect.left(), rect.top()));
-        Point::new(
-            f64::from(event.client_x()) - left,
-            f64::from(event.client_y()) - top,
-        )
+        Point::new(f64::from(event.client_x()) - left, f64::from(event.client_y()) - top)
     }
 
     pub(super) fn node_at(&self, pixel: Point, except: usize) -> Option<usize> {
         let is_hit = |node: &usize| {
-            self.node_bounds(*node)
-                .is_some_and(|area| self.camera.project(area).holds(pixel))
+            self.node_bounds(*node).is_some_and(|area| self.camera.project(area).holds(pixel))
         };
-        (0..self.layout.boxes.len())
-            .filter(|node| *node != except)
-            .find(is_hit)
+        (0..self.layout.boxes.len()).filter(|node| *node != except).find(is_hit)
     }
 
     /// The node that an event targets, directly or through one of its replicas.
@@ -116,14 +100,7 @@ impl CanvasView {
 
     /// The inline style that puts an element over a node.
     pub(super) fn overlay_style(&self, node: usize) -> Option<String> {
-        let Rect {
-            x,
-            y,
-            width,
-            height,
-        } = self.camera.project(self.node_bounds(node)?);
-        Some(format!(
-            "left:{x:.0}px;top:{y:.0}px;width:{width:.0}px;height:{height:.0}px"
-        ))
+        let Rect { x, y, width, height } = self.camera.project(self.node_bounds(node)?);
+        Some(format!("left:{x:.0}px;top:{y:.0}px;width:{width:.0}px;height:{height:.0}px"))
     }
 }

@@ -78,9 +78,7 @@ pub(super) fn value_names(document: &Value, path: &[String]) -> DescribedNames {
 }
 
 fn names_in(map: &Value, description: &str) -> DescribedNames {
-    entries(map)
-        .map(|(name, _)| (name.to_owned(), description.to_owned()))
-        .collect()
+    entries(map).map(|(name, _)| (name.to_owned(), description.to_owned())).collect()
 }
 
 fn node_names(document: &Value, is_wanted: fn(&str) -> bool) -> DescribedNames {
@@ -107,9 +105,7 @@ fn editable_paths(document: &Value) -> DescribedNames {
 }
 
 fn topic_names(document: &Value) -> DescribedNames {
-    entries(&document["nodes"])
-        .flat_map(|(_, node)| names_in(&node["topics"], "topic"))
-        .collect()
+    entries(&document["nodes"]).flat_map(|(_, node)| names_in(&node["topics"], "topic")).collect()
 }
 
 fn control_names(document: &Value) -> DescribedNames {
@@ -124,9 +120,7 @@ fn call_names(document: &Value) -> DescribedNames {
     let mut routes = Vec::new();
     for (caller, settings) in entries(&document["workload"]).chain(entries(&document["nodes"])) {
         // A load balancer without `to` gets its backend from `calls`.
-        if settings["kind"]
-            .as_str()
-            .is_some_and(|kind| kind.ends_with("balancer"))
+        if settings["kind"].as_str().is_some_and(|kind| kind.ends_with("balancer"))
             && settings["to"].is_null()
         {
             let backends = node_names(document, |kind| kind != "client")
@@ -148,9 +142,7 @@ fn call_names(document: &Value) -> DescribedNames {
 fn for_each_callee(key: &str, value: &Value, visit: &mut dyn FnMut(&str)) {
     match value {
         Value::String(name) if is_callee_key(key) => visit(name),
-        Value::Array(items) => items
-            .iter()
-            .for_each(|item| for_each_callee(key, item, visit)),
+        Value::Array(items) => items.iter().for_each(|item| for_each_callee(key, item, visit)),
         Value::Object(weights) if key == "to" => weights.keys().for_each(|name| visit(name)),
         _ => entries(value).for_each(|(key, value)| for_each_callee(key, value, visit)),
     }

@@ -33,15 +33,10 @@ impl<'a> SchemaLocation<'a> {
         let value = child_value(self.value, part);
         let forms = self.all_alternatives();
         // A tag key (such as `kind`) selects the variant, so consider every variant rather than only the current one.
-        let is_tag = forms
-            .iter()
-            .any(|form| tag_property(form).is_some_and(|(key, _)| key == part));
+        let is_tag =
+            forms.iter().any(|form| tag_property(form).is_some_and(|(key, _)| key == part));
         let (mut canonical, mut schemas) = (part, Vec::new());
-        for form in if is_tag {
-            forms
-        } else {
-            self.matching_alternatives()
-        } {
+        for form in if is_tag { forms } else { self.matching_alternatives() } {
             if let Some((key, schema)) = property(form, part) {
                 canonical = key;
                 schemas.push(schema);
@@ -56,23 +51,16 @@ impl<'a> SchemaLocation<'a> {
         }
         let mut path = self.path.clone();
         path.push(canonical.to_owned());
-        let mut child = Self {
-            path,
-            value,
-            schemas,
-            description: "",
-        };
+        let mut child = Self { path, value, schemas, description: "" };
         child.description = match child.schemas.first() {
             None => "",
             Some(_) if is_tag => {
-                let selected_option = child
-                    .schemas
-                    .iter()
-                    .find(|option| matches_option(option, value));
-                selected_option.map_or(
-                    "Selects the variant, which decides the other keys.",
-                    |option| description(option),
-                )
+                let selected_option =
+                    child.schemas.iter().find(|option| matches_option(option, value));
+                selected_option
+                    .map_or("Selects the variant, which decides the other keys.", |option| {
+                        description(option)
+                    })
             }
             Some(schema) if schema["description"].is_string() => description(schema),
             Some(_) => match child.matching_alternatives()[..] {
@@ -85,19 +73,14 @@ impl<'a> SchemaLocation<'a> {
 
     /// Every schema alternative that the item may match.
     pub(super) fn all_alternatives(&self) -> Vec<&'static Value> {
-        self.schemas
-            .iter()
-            .flat_map(|schema| alternatives(schema))
-            .collect()
+        self.schemas.iter().flat_map(|schema| alternatives(schema)).collect()
     }
 
     /// The alternatives that match the item's tag. For untagged alternatives, those that match the largest number of its keys.
     fn matching_alternatives(&self) -> Vec<&'static Value> {
         let match_score = |form: &'static Value| match tag_property(form) {
             Some((key, word)) => usize::from(matches_option(word, &self.value[key])),
-            None => entries(self.value)
-                .filter(|(key, _)| property(form, key).is_some())
-                .count(),
+            None => entries(self.value).filter(|(key, _)| property(form, key).is_some()).count(),
         };
         let mut forms = self.all_alternatives();
         let best_score = forms.iter().map(|form| match_score(form)).max();
@@ -119,9 +102,7 @@ impl<'a> SchemaLocation<'a> {
         for form in &variants {
             let has_any_key = entries(self.value).any(|(key, _)| property(form, key).is_some());
             for (key, schema) in entries(&form["properties"]) {
-                let is_shared = variants
-                    .iter()
-                    .all(|other| other["properties"].get(key).is_some());
+                let is_shared = variants.iter().all(|other| other["properties"].get(key).is_some());
                 if is_shared
                     || tag_property(form).is_none() && (has_any_key || form["required"][0] == key)
                 {
@@ -139,10 +120,7 @@ impl<'a> SchemaLocation<'a> {
 
 /// A schema's alternatives, with unions flattened and references resolved.
 pub(super) fn alternatives(schema: &'static Value) -> Vec<&'static Value> {
-    if let Some(target) = schema["$ref"]
-        .as_str()
-        .and_then(|target| SCHEMA.pointer(&target[1..]))
-    {
+    if let Some(target) = schema["$ref"].as_str().and_then(|target| SCHEMA.pointer(&target[1..])) {
         return alternatives(target);
     }
     match schema["oneOf"].as_array().or(schema["anyOf"].as_array()) {
@@ -163,9 +141,7 @@ fn matches_option(option: &Value, value: &Value) -> bool {
     let (Some(word), Some(actual)) = (option["const"].as_str(), value.as_str()) else {
         return false;
     };
-    spellings(word, option)
-        .iter()
-        .any(|spelling| is_same_term(spelling, actual))
+    spellings(word, option).iter().any(|spelling| is_same_term(spelling, actual))
 }
 
 fn property(form: &'static Value, name: &str) -> Option<(&'static str, &'static Value)> {
@@ -174,14 +150,7 @@ fn property(form: &'static Value, name: &str) -> Option<(&'static str, &'static 
 
 /// The spellings of a key. A tag key has no aliases, because the `spellings` in its schema apply to its value.
 pub(super) fn key_spellings<'a>(key: &'a str, schema: &'a Value) -> Vec<&'a str> {
-    spellings(
-        key,
-        if schema["const"].is_null() {
-            schema
-        } else {
-            &Value::Null
-        },
-    )
+    spellings(key, if schema["const"].is_null() { schema } else { &Value::Null })
 }
 
 fn tag_property(form: &Value) -> Option<(&str, &Value)> {
@@ -193,25 +162,16 @@ pub(super) fn description(schema: &Value) -> &str {
 }
 
 pub(super) fn entries(value: &Value) -> impl Iterator<Item = (&str, &Value)> {
-    value
-        .as_object()
-        .into_iter()
-        .flatten()
-        .map(|(key, value)| (key.as_str(), value))
+    value.as_object().into_iter().flatten().map(|(key, value)| (key.as_str(), value))
 }
 
 /// The entry of a map, or the item of a list; `null` if there is none.
 pub(super) fn child_value<'a>(value: &'a Value, part: &str) -> &'a Value {
-    let item = part
-        .parse::<usize>()
-        .ok()
-        .and_then(|index| value.get(index));
+    let item = part.parse::<usize>().ok().and_then(|index| value.get(index));
     item.unwrap_or(&value[part])
 }
 
 /// Formats a scalar value without quotes.
 pub(super) fn scalar_text(value: &Value) -> String {
-    value
-        .as_str()
-        .map_or_else(|| value.to_string(), str::to_owned)
+    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }

@@ -18,9 +18,8 @@ const DRAFT: &str = r#"{
 }"#;
 
 fn describe_at(path: &str) -> Value {
-    let parts = path
-        .split_terminator('.')
-        .map(|part| part.parse::<u32>().map_or(json!(part), Value::from));
+    let parts =
+        path.split_terminator('.').map(|part| part.parse::<u32>().map_or(json!(part), Value::from));
     serde_json::from_str(&describe_path(DRAFT, &parts.collect::<Value>().to_string())).unwrap()
 }
 
@@ -38,51 +37,16 @@ fn a_draft_gets_the_keys_and_values_of_its_variant() {
         ("", "keys", "slos v", "objectives nodes"),
         ("nodes.new", "keys", "kind", "replicas"),
         ("challenge", "keys", "editable hints", "path"),
-        (
-            "challenge.editable.0.path",
-            "values",
-            "nodes.max.replicas calls.users->max.retry",
-            "max",
-        ),
-        (
-            "nodes.max",
-            "keys",
-            "replicas contention",
-            "kind concurrency threads topics",
-        ),
+        ("challenge.editable.0.path", "values", "nodes.max.replicas calls.users->max.retry", "max"),
+        ("nodes.max", "keys", "replicas contention", "kind concurrency threads topics"),
         ("nodes.max.kind", "values", "service balancer", "max"),
         ("nodes.max.replicas", "values", "1", "bus"),
         ("nodes.max.handlers.any.0", "keys", "endpoint", "work call"),
-        (
-            "nodes.max.handlers.any.1.try.0",
-            "keys",
-            "call work publish",
-            "else",
-        ),
-        (
-            "nodes.max.handlers.any.1.degraded",
-            "values",
-            "true false",
-            "bus",
-        ),
-        (
-            "nodes.max.handlers.any.0.call",
-            "values",
-            "bus",
-            "users max",
-        ),
-        (
-            "nodes.bus.topics.orders",
-            "keys",
-            "partitions",
-            "parallel consumer_group",
-        ),
-        (
-            "nodes.bus.topics.orders.consumer_group.rebalance",
-            "values",
-            "eager",
-            "all",
-        ),
+        ("nodes.max.handlers.any.1.try.0", "keys", "call work publish", "else"),
+        ("nodes.max.handlers.any.1.degraded", "values", "true false", "bus"),
+        ("nodes.max.handlers.any.0.call", "values", "bus", "users max"),
+        ("nodes.bus.topics.orders", "keys", "partitions", "parallel consumer_group"),
+        ("nodes.bus.topics.orders.consumer_group.rebalance", "values", "eager", "all"),
         ("calls", "keys", "users->max max->bus lb->max", "users->bus"),
         ("calls.max->bus.retry.on.0", "values", "bad-gateway", "bus"),
         ("faults.0", "keys", "one_way", "duration target"),
@@ -90,14 +54,8 @@ fn a_draft_gets_the_keys_and_values_of_its_variant() {
     ] {
         let description = describe_at(path);
         let actual = labels(&description[list]);
-        assert!(
-            expected.split(' ').all(|label| actual.contains(&label)),
-            "{path}: {actual:?}"
-        );
-        assert!(
-            !unexpected.split(' ').any(|label| actual.contains(&label)),
-            "{path}: {actual:?}"
-        );
+        assert!(expected.split(' ').all(|label| actual.contains(&label)), "{path}: {actual:?}");
+        assert!(!unexpected.split(' ').any(|label| actual.contains(&label)), "{path}: {actual:?}");
     }
 }
 
@@ -107,14 +65,8 @@ fn help_has_the_range_and_the_default() {
         describe_at("duration")["help"],
         "Simulated duration of the run. Range: 1ms to 86400s. Default: 30s."
     );
-    assert_eq!(
-        describe_at("nodes.max.threads"),
-        describe_at("nodes.max.concurrency")
-    );
-    assert_eq!(
-        describe_at("nodes.max.colour.x"),
-        json!({ "help": "", "keys": [], "values": [] })
-    );
+    assert_eq!(describe_at("nodes.max.threads"), describe_at("nodes.max.concurrency"));
+    assert_eq!(describe_at("nodes.max.colour.x"), json!({ "help": "", "keys": [], "values": [] }));
     assert!(describe_path("{", "?").contains("\"nodes\""));
 }
 
@@ -126,10 +78,7 @@ fn check_keys(
     seen_schemas: &mut BTreeSet<*const Value>,
 ) -> usize {
     let path: Vec<_> = item.path.iter().map(String::as_str).collect();
-    let is_declared = item
-        .all_alternatives()
-        .iter()
-        .any(|form| form["properties"].is_object());
+    let is_declared = item.all_alternatives().iter().any(|form| form["properties"].is_object());
     let mut count = 0;
     for (key, _) in schema::entries(item.value) {
         let child = item.child(key);
@@ -150,11 +99,7 @@ fn check_keys(
             assert!(labels(&suggestions).iter().any(is_key), "{path:?} {key}");
         }
         // Skip values without a declared type, such as a setting's free-form value.
-        if child
-            .all_alternatives()
-            .iter()
-            .any(|form| form["type"].is_string())
-        {
+        if child.all_alternatives().iter().any(|form| form["type"].is_string()) {
             count += check_keys(document, &child, seen_schemas);
         }
     }

@@ -73,16 +73,11 @@ pub(crate) fn run_named_mutants(filters: &[String]) -> TaskResult {
     let mutants = select_mutants(filters)?;
     let workspace_root = workspace_copy::with_suites(&paths::target().join("mutants"))?;
     inject_mutants(&workspace_root, &mutants)?;
-    run(
-        suites_command(&workspace_root).arg("--no-run"),
-        "A mutant does not compile.",
-    )?;
+    run(suites_command(&workspace_root).arg("--no-run"), "A mutant does not compile.")?;
     check_baseline(&workspace_root, &mutants)?;
     let mut missed_count = 0;
     for (number, mutant) in mutants.iter().enumerate() {
-        let failure = mutant
-            .killed_by
-            .run_for_failure(&workspace_root, Some(number))?;
+        let failure = mutant.killed_by.run_for_failure(&workspace_root, Some(number))?;
         missed_count += u32::from(failure.is_none());
         let evidence = failure.unwrap_or_else(|| "MISSED".to_string());
         println!("\n{} ({:?})\n    {evidence}", mutant.name, mutant.killed_by);
@@ -103,9 +98,8 @@ fn select_mutants(filters: &[String]) -> TaskResult<Vec<&'static Mutant>> {
     let matches_word = |(family, mutant): (&str, &Mutant), word: &String| {
         family == word || mutant.name.contains(word.as_str())
     };
-    if let Some(word) = filters
-        .iter()
-        .find(|word| !all_mutants().any(|entry| matches_word(entry, word)))
+    if let Some(word) =
+        filters.iter().find(|word| !all_mutants().any(|entry| matches_word(entry, word)))
     {
         let families = FAMILIES.map(|(family, _)| family).join(", ");
         return Err(format!(
@@ -120,22 +114,16 @@ fn select_mutants(filters: &[String]) -> TaskResult<Vec<&'static Mutant>> {
 
 /// Injects the mutants into the workspace copy.
 fn inject_mutants(workspace_root: &Path, mutants: &[&Mutant]) -> TaskResult {
-    let roots: BTreeSet<_> = mutants
-        .iter()
-        .map(|mutant| mutant.crate_root(workspace_root))
-        .collect();
+    let roots: BTreeSet<_> =
+        mutants.iter().map(|mutant| mutant.crate_root(workspace_root)).collect();
     // Each mutation is parenthesised, whether or not its context requires that.
     for root in roots {
         edit_file(&root, |text| {
-            Ok(format!(
-                "#![allow(unused_parens)]\n{text}{MUTANT_SWITCH_SOURCE}"
-            ))
+            Ok(format!("#![allow(unused_parens)]\n{text}{MUTANT_SWITCH_SOURCE}"))
         })?;
     }
     for (number, mutant) in mutants.iter().enumerate() {
-        edit_file(&mutant.path(workspace_root), |text| {
-            mutant.mutated_source(number, text)
-        })?;
+        edit_file(&mutant.path(workspace_root), |text| mutant.mutated_source(number, text))?;
     }
     Ok(())
 }
@@ -164,20 +152,11 @@ fn check_baseline(workspace_root: &Path, mutants: &[&Mutant]) -> TaskResult {
 
 /// Returns a Cargo command that runs the `suites` tests in a workspace copy.
 fn suites_command(workspace_root: &Path) -> Command {
-    let test = [
-        "test",
-        "--quiet",
-        "--package",
-        "netsplit-tests",
-        "--test",
-        "suites",
-    ];
+    let test = ["test", "--quiet", "--package", "netsplit-tests", "--test", "suites"];
     let mut cargo = command("cargo", test);
     cargo.args(workspace_copy::opt_level_options(1));
     // Share the checkout's target folder, so that dependencies are not compiled again.
-    cargo
-        .current_dir(workspace_root)
-        .env("CARGO_TARGET_DIR", paths::target());
+    cargo.current_dir(workspace_root).env("CARGO_TARGET_DIR", paths::target());
     cargo
 }
 
@@ -194,11 +173,7 @@ impl Mutant {
 
     /// The file's text, with a runtime switch between the original and the faulty expression.
     fn mutated_source(&self, number: usize, text: &str) -> TaskResult<String> {
-        let Self {
-            original: from,
-            replacement: to,
-            ..
-        } = self;
+        let Self { original: from, replacement: to, .. } = self;
         let occurrences = text.matches(from).count();
         if occurrences != 1 {
             return Err(format!(
@@ -236,9 +211,7 @@ impl KillingTest {
         suites.args(["--", &test]).args(WITH_SLOW_TESTS);
         suites.envs(mutant.map(|number| (MUTANT_VARIABLE, number.to_string())));
         suites.envs(filter_variable);
-        let output = suites
-            .output()
-            .map_err(|cause| format!("cargo does not start ({cause})"))?;
+        let output = suites.output().map_err(|cause| format!("cargo does not start ({cause})"))?;
         let text = String::from_utf8_lossy(&output.stdout);
         if text.contains("running 0 tests") {
             return Err(format!("there is no test {test}"));
@@ -249,9 +222,7 @@ impl KillingTest {
 
 /// A failed test's message: the line after the panic header, and the next if it ends in a colon.
 fn failure_message(output: &str) -> String {
-    let lines = output
-        .lines()
-        .skip_while(|line| !line.contains("panicked at"));
+    let lines = output.lines().skip_while(|line| !line.contains("panicked at"));
     let mut lines = lines.skip(1);
     let first_line = lines.next().unwrap_or("the test failed without a message");
     match lines.next() {
@@ -270,11 +241,7 @@ mod tests {
             let file = mutant.path(&paths::root());
             let text =
                 fs::read_to_string(file).unwrap_or_else(|cause| panic!("{}: {cause}", mutant.file));
-            assert!(
-                mutant.crate_root(&paths::root()).is_file(),
-                "{}",
-                mutant.file
-            );
+            assert!(mutant.crate_root(&paths::root()).is_file(), "{}", mutant.file);
             let mutated_source = mutant.mutated_source(7, &text);
             let mutated_source = mutated_source.unwrap_or_else(|error| panic!("{error}"));
             assert!(mutated_source.contains("(if crate::mistake(7) {"));
@@ -287,19 +254,13 @@ mod tests {
         let by_name = select_mutants(&["hints".to_string()]).expect("a name");
         assert!(by_name.len() < by_family.len());
         let error = select_mutants(&["unicorn".to_string()]).unwrap_err();
-        assert!(
-            error.starts_with("found `unicorn`, expected a family (stores"),
-            "{error}"
-        );
+        assert!(error.starts_with("found `unicorn`, expected a family (stores"), "{error}");
     }
 
     #[test]
     fn a_failure_is_summarised_by_its_panic_message() {
         let output = "running 1 test\n\nthread 'a' panicked at b.rs:1:1:\nclaims that do not hold:\nquorum: 0 % of 20 seeds\nmore\n";
-        assert_eq!(
-            failure_message(output),
-            "claims that do not hold: quorum: 0 % of 20 seeds"
-        );
+        assert_eq!(failure_message(output), "claims that do not hold: quorum: 0 % of 20 seeds");
         assert_eq!(failure_message(""), "the test failed without a message");
     }
 }

@@ -70,10 +70,7 @@ impl Candidate {
             return is_cheaper;
         }
         let differences = self.screening.iter().filter_map(|sample| {
-            let leader_run = leader
-                .screening
-                .iter()
-                .find(|run| run.seed == sample.seed)?;
+            let leader_run = leader.screening.iter().find(|run| run.seed == sample.seed)?;
             Some(sample.cost? - leader_run.cost?)
         });
         let difference = Estimate::of(&differences.collect::<Vec<_>>());
@@ -94,9 +91,8 @@ pub(super) fn compare_cost(left: &Candidate, right: &Candidate) -> Ordering {
 /// The mean of some values; exact if they are all equal.
 pub(super) fn mean(mut values: impl Iterator<Item = f64>) -> Option<f64> {
     let first = values.next()?;
-    let (sum, count) = values.fold((0.0, 1.0), |(sum, count), value| {
-        (sum + (value - first), count + 1.0)
-    });
+    let (sum, count) =
+        values.fold((0.0, 1.0), |(sum, count), value| (sum + (value - first), count + 1.0));
     Some(first + sum / count)
 }
 

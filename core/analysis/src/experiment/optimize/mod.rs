@@ -198,11 +198,7 @@ impl Optimizer {
 
     /// Estimated number of runs in the whole search, for a progress bar. It grows when a promising design fails.
     pub fn expected_runs(&self) -> u32 {
-        let Options {
-            seeds,
-            confirmation_seeds,
-            ..
-        } = self.options;
+        let Options { seeds, confirmation_seeds, .. } = self.options;
         let round_size = self.slots.len() as u32;
         let first_run = self.slots.first();
         let remaining_runs = first_run.map_or(0, |slot| match self.phase {
@@ -238,15 +234,11 @@ impl Optimizer {
             let completed_runs = candidate.screening.len() as u32;
             self.plan_batch(candidate, 0..seeds, completed_runs.max(MIN_SCREENING_BATCH))
         };
-        let unscreened = self
-            .remaining_candidates()
-            .filter(|candidate| !self.is_screened(candidate));
+        let unscreened =
+            self.remaining_candidates().filter(|candidate| !self.is_screened(candidate));
         let Some(leader) = self.best_candidate() else {
             let cheapest = unscreened.min_by(|left, right| compare_cost(left, right));
-            return (
-                Phase::Screening,
-                cheapest.map(screening_batch).unwrap_or_default(),
-            );
+            return (Phase::Screening, cheapest.map(screening_batch).unwrap_or_default());
         };
         let possibly_cheaper = unscreened.filter(|candidate| candidate.may_beat(leader));
         let rival_runs: Vec<_> = possibly_cheaper.flat_map(screening_batch).collect();
@@ -272,17 +264,9 @@ impl Optimizer {
         let mut used_seeds: SortedSet<_> = candidate.runs().map(|run| run.seed).collect();
         let hard_seeds = self.hard_seeds.iter().copied();
         let hard_seeds = hard_seeds.filter(|seed| offsets.contains(&seed.wrapping_sub(first_seed)));
-        let all_seeds = offsets
-            .clone()
-            .map(|offset| first_seed.wrapping_add(offset));
-        let seeds = hard_seeds
-            .chain(all_seeds)
-            .filter(|seed| used_seeds.insert(*seed));
-        let schedule_run = |seed| ScheduledRun {
-            design: candidate.design,
-            seed,
-            result: None,
-        };
+        let all_seeds = offsets.clone().map(|offset| first_seed.wrapping_add(offset));
+        let seeds = hard_seeds.chain(all_seeds).filter(|seed| used_seeds.insert(*seed));
+        let schedule_run = |seed| ScheduledRun { design: candidate.design, seed, result: None };
         seeds.take(count as usize).map(schedule_run).collect()
     }
 
@@ -297,9 +281,7 @@ impl Optimizer {
 
     /// The cheapest design that passed on the shared seeds and has not failed its confirmation.
     fn best_candidate(&self) -> Option<&Candidate> {
-        let screened = self
-            .remaining_candidates()
-            .filter(|candidate| self.is_screened(candidate));
+        let screened = self.remaining_candidates().filter(|candidate| self.is_screened(candidate));
         screened.min_by(|left, right| compare_cost(left, right))
     }
 }

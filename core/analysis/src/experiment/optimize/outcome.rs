@@ -168,11 +168,7 @@ impl Outcome {
     /// True if at least two designs have a measured cost and all those costs are equal. The winner is then the first passing design in
     /// enumeration order.
     pub fn has_equal_costs(&self) -> bool {
-        let costs: Vec<_> = self
-            .designs
-            .iter()
-            .filter_map(|design| design.cost)
-            .collect();
+        let costs: Vec<_> = self.designs.iter().filter_map(|design| design.cost).collect();
         costs.len() > 1 && costs.iter().all(|cost| cost.total_cmp(&costs[0]).is_eq())
     }
 }
@@ -236,9 +232,7 @@ impl Optimizer {
         let build_design = |candidate: &Candidate| {
             Design::with(&self.document, &self.space.settings(candidate.design)).ok()
         };
-        let Some(design) = cheapest
-            .or_else(|| self.closest_to_passing())
-            .and_then(build_design)
+        let Some(design) = cheapest.or_else(|| self.closest_to_passing()).and_then(build_design)
         else {
             return Vec::new();
         };
@@ -277,25 +271,19 @@ impl Optimizer {
             cost: candidate.cost,
             latency: mean(candidate.screening.iter().filter_map(|run| run.latency)),
             runs: candidate.runs().count() as u32,
-            passed: candidate
-                .runs()
-                .filter(|run| run.holds == Holds::Yes)
-                .count() as u32,
+            passed: candidate.runs().filter(|run| run.holds == Holds::Yes).count() as u32,
             reason: candidate.error.clone().or(failure_reason),
         }
     }
 
     fn confirmation(&self, winner: &Candidate) -> Confirmation {
         let candidates = self.candidates.iter();
-        let attempts = candidates
-            .filter(|candidate| !candidate.confirmation.is_empty())
-            .count() as u32;
+        let attempts =
+            candidates.filter(|candidate| !candidate.confirmation.is_empty()).count() as u32;
         let confirmation_runs = winner.confirmation.iter();
         let pass_rate = Chance {
             runs: confirmation_runs.len() as u32,
-            times: confirmation_runs
-                .filter(|run| run.holds == Holds::Yes)
-                .count() as u32,
+            times: confirmation_runs.filter(|run| run.holds == Holds::Yes).count() as u32,
         };
         // Alpha spending: attempt k gets 1 / (k (k + 1)) of the error probability, which sums to 1 over all attempts.
         let alpha = (1.0 - CONFIDENCE) / f64::from(attempts * (attempts + 1));
@@ -349,23 +337,15 @@ fn frontier(designs: &[DesignResult]) -> Vec<DesignResult> {
         designs.partition(|design| design.status.is_rejected());
     let survivors = pareto_frontier(&survivors);
     let mut frontier = pareto_frontier(&rejected);
-    frontier.retain(|design| {
-        survivors
-            .first()
-            .is_none_or(|cheapest| design.cost < cheapest.cost)
-    });
+    frontier.retain(|design| survivors.first().is_none_or(|cheapest| design.cost < cheapest.cost));
     frontier.into_iter().chain(survivors).cloned().collect()
 }
 
 /// The designs that are faster than every cheaper one, cheapest first.
 fn pareto_frontier<'a>(designs: &[&'a DesignResult]) -> Vec<&'a DesignResult> {
-    let points = designs
-        .iter()
-        .filter_map(|design| Some((design.point()?, *design)));
+    let points = designs.iter().filter_map(|design| Some((design.point()?, *design)));
     let mut points: Vec<_> = points.collect();
-    sort::by(&mut points, |(a, _), (b, _)| {
-        a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1))
-    });
+    sort::by(&mut points, |(a, _), (b, _)| a.0.total_cmp(&b.0).then(a.1.total_cmp(&b.1)));
     let mut min_latency = f64::INFINITY;
     points.retain(|((_, latency), _)| {
         let is_faster = *latency < min_latency;

@@ -6,11 +6,7 @@ fn optimizer() -> Optimizer {
     let objectives = serde_json::json!([{ "want": "availability >= 99%" }]);
     document.set("objectives", objectives).unwrap();
     let axes = vec![Axis::parse("nodes.app.replicas=1..6").unwrap()];
-    let options = Options {
-        seeds: 4,
-        confirmation_seeds: 3,
-        ..Options::default()
-    };
+    let options = Options { seeds: 4, confirmation_seeds: 3, ..Options::default() };
     Optimizer::new(&document, Space::new(axes).unwrap(), options).unwrap()
 }
 

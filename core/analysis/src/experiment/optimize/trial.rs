@@ -60,21 +60,14 @@ impl DesignTrial {
             design.run_for_capacity(self.seed, &[&self.cost, &self.latency, "availability"]),
         );
         let is_cost_fixed = self.cost == DEFAULT_COST_METRIC && plan.deployments.is_empty();
-        let cost = if is_cost_fixed {
-            Some(plan.price)
-        } else {
-            answers.value(&self.cost)
-        };
+        let cost = if is_cost_fixed { Some(plan.price) } else { answers.value(&self.cost) };
         let outcomes = answers.holds.iter().map(|(_, holds)| *holds);
         let objectives = plan.goals.iter().zip(outcomes);
         let mut unmet_requirements: Vec<_> = objectives
             .filter(|(_, holds)| *holds != Holds::Yes)
             .map(|((want, goal), holds)| UnmetRequirement::for_slo(want, goal, holds, &answers))
             .collect();
-        if unmet_requirements
-            .iter()
-            .all(|miss| miss.outcome != Holds::No)
-        {
+        if unmet_requirements.iter().all(|miss| miss.outcome != Holds::No) {
             if !unmet_requirements.is_empty() && Assumptions::of(plan).capacity.is_some() {
                 unmet_requirements = vec![UnmetRequirement::assumed_capacity()];
             }
@@ -82,9 +75,8 @@ impl DesignTrial {
         }
         if answers.is_truncated() {
             unmet_requirements.retain(|miss| miss.outcome == Holds::No);
-            unmet_requirements.push(UnmetRequirement::inconclusive(
-                "the run hit a limit".to_owned(),
-            ));
+            unmet_requirements
+                .push(UnmetRequirement::inconclusive("the run hit a limit".to_owned()));
         } else if cost.is_none() {
             let reason = format!("{} was not measured", self.cost);
             unmet_requirements.push(UnmetRequirement::inconclusive(reason));
@@ -102,14 +94,8 @@ impl DesignTrial {
             is_cost_fixed,
             latency: answers.value(&self.latency),
             availability: answers.value("availability"),
-            shortfall: unmet_requirements
-                .iter()
-                .map(|miss| miss.threshold_distance)
-                .sum(),
-            reasons: unmet_requirements
-                .into_iter()
-                .map(|miss| miss.reason)
-                .collect(),
+            shortfall: unmet_requirements.iter().map(|miss| miss.threshold_distance).sum(),
+            reasons: unmet_requirements.into_iter().map(|miss| miss.reason).collect(),
             failed_verdicts: verdict_failures.map(|(name, _)| name.clone()).collect(),
         }
     }
@@ -125,11 +111,7 @@ struct UnmetRequirement {
 
 impl UnmetRequirement {
     fn inconclusive(reason: String) -> Self {
-        Self {
-            outcome: Holds::Undecided,
-            reason,
-            threshold_distance: 1.0,
-        }
+        Self { outcome: Holds::Undecided, reason, threshold_distance: 1.0 }
     }
 
     /// An inconclusive result caused by assumed capacity. Its distance is 0 because no SLO failed, so the design ranks ahead of any failed design.
@@ -156,22 +138,13 @@ impl UnmetRequirement {
             Some((value, distance)) => (format!("{want} failed with {value}"), distance),
             None => (format!("{want} failed"), 1.0),
         };
-        Self {
-            outcome: holds,
-            reason,
-            threshold_distance: distance,
-        }
+        Self { outcome: holds, reason, threshold_distance: distance }
     }
 }
 
 /// The printed value of an SLO's metric, and its relative distance from the threshold.
 fn value_and_distance(goal: &Goal, answers: &Answers) -> Option<(String, f64)> {
-    let Goal::Metric {
-        id,
-        comparison,
-        bound,
-    } = goal
-    else {
+    let Goal::Metric { id, comparison, bound } = goal else {
         return None;
     };
     let metric = answers.metrics.iter().find(|metric| metric.id == *id)?;

@@ -131,11 +131,7 @@ fn first_valid_design(
 fn check_prices(document: &Document, space: &Space) -> Result<(), Issue> {
     let designs = (0..space.size()).map(|design| Design::with(document, &space.settings(design)));
     let is_priced = |plan: &Plan| {
-        plan.price > 0.0
-            || plan
-                .deployments
-                .iter()
-                .any(|deployment| deployment.price > 0.0)
+        plan.price > 0.0 || plan.deployments.iter().any(|deployment| deployment.price > 0.0)
     };
     if designs.flatten().any(|design| is_priced(design.plan())) {
         return Ok(());

@@ -48,10 +48,7 @@ pub struct TimeParameter {
 
 impl TimeParameter {
     pub(super) fn from_timeout(timeout: &Timeout) -> Self {
-        Self {
-            path: timeout.path.clone(),
-            seconds: timeout.value.as_secs(),
-        }
+        Self { path: timeout.path.clone(), seconds: timeout.value.as_secs() }
     }
 }
 
@@ -86,11 +83,7 @@ impl Coverage {
         ];
         let mut add_line = |label: &str, names: &[String], fallback: Option<&str>| {
             let text = (!names.is_empty()).then(|| format_list(names));
-            lines.extend(
-                text.as_deref()
-                    .or(fallback)
-                    .map(|text| format!("{label}: {text}.")),
-            );
+            lines.extend(text.as_deref().or(fallback).map(|text| format!("{label}: {text}.")));
         };
         let labels = |parameters: &[TimeParameter]| -> Vec<String> {
             let label = |parameter: &TimeParameter| {
@@ -109,11 +102,7 @@ impl Coverage {
             None,
         );
         add_line("Calls targeted by network faults", &self.calls, None);
-        add_line(
-            "Zone loss",
-            &self.zones,
-            Some("not tried, because all servers are in one zone"),
-        );
+        add_line("Zone loss", &self.zones, Some("not tried, because all servers are in one zone"));
         add_line(
             "Permanent loss of a replica, at most one per run",
             &self.permanent,

@@ -59,17 +59,14 @@ impl Finding {
         let summary = summarise(&self.link.document, self.link.seed)?;
         let verdict = summary.verdict(&self.want);
         let evidence = verdict.and_then(|verdict| verdict.evidence.as_ref());
-        let at = evidence.map_or_else(
-            || self.first_fault_midpoint(&summary, &scenario),
-            |evidence| evidence.at,
-        );
+        let at = evidence
+            .map_or_else(|| self.first_fault_midpoint(&summary, &scenario), |evidence| evidence.at);
         // Round up to a whole millisecond, so that the link opens just after the violation.
         let at = (at * 1e3).ceil() / 1e3;
         let says = self.describe_result(&summary)?;
         let evidence = evidence.map(|evidence| evidence.says.clone());
-        let evidence_parameter = evidence
-            .is_some()
-            .then(|| ("proof".to_owned(), self.want.clone()));
+        let evidence_parameter =
+            evidence.is_some().then(|| ("proof".to_owned(), self.want.clone()));
         let link = Link {
             at: Some(at),
             view: evidence_parameter.into_iter().collect(),
@@ -111,10 +108,8 @@ impl Finding {
         let spans = summary.faults.iter();
         let added_faults = spans.filter(|span| span.origin as usize >= self.spared);
         let earliest_fault = added_faults.min_by(|left, right| left.from.total_cmp(&right.from));
-        earliest_fault.map_or_else(
-            || scenario.first_moment(),
-            |span| f64::midpoint(span.from, span.to),
-        )
+        earliest_fault
+            .map_or_else(|| scenario.first_moment(), |span| f64::midpoint(span.from, span.to))
     }
 
     /// The simulated time, in seconds, halfway through the earliest fault needed to reproduce the failure; `None` if there is no such fault.

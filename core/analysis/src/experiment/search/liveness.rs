@@ -77,10 +77,7 @@ fn leaves_recovery_time(fault: &Value, duration: Span) -> bool {
     let at = time_field(fault, "at").unwrap_or_default();
     match time_field(fault, "lasts") {
         Some(fault_duration) => at + fault_duration * 2 <= duration,
-        None => matches!(
-            fault["fault"].as_str(),
-            Some("flush" | "restart" | "rollout" | "set")
-        ),
+        None => matches!(fault["fault"].as_str(), Some("flush" | "restart" | "rollout" | "set")),
     }
 }
 

@@ -120,10 +120,8 @@ impl Search {
             let problem = "this scenario has nothing to inject a fault into; set the number of faults to 0 to vary only the seed";
             return Err(Issue::whole(problem).into());
         }
-        let fixed_fault_count = link
-            .lab
-            .as_ref()
-            .map_or(0, |_| document_faults(&link.original).len());
+        let fixed_fault_count =
+            link.lab.as_ref().map_or(0, |_| document_faults(&link.original).len());
         Ok(Self {
             original_faults: document_faults(&link.document),
             fixed_fault_count,
@@ -193,11 +191,7 @@ impl Search {
 
     /// The number of runs in which the SLO or verdict (built-in check) named `want` passed.
     pub fn passed_for(&self, want: &str) -> u32 {
-        self.run_counts
-            .passes_by_check
-            .get(want)
-            .copied()
-            .unwrap_or_default()
+        self.run_counts.passes_by_check.get(want).copied().unwrap_or_default()
     }
 
     /// The runs that were truncated, had an invalid scenario, or left a requested check undecided.
@@ -209,10 +203,8 @@ impl Search {
     /// if no run passed or a violation was found.
     pub fn bound(&self) -> Option<Chance> {
         let passed_runs = self.run_counts.passed_runs;
-        (passed_runs > 0 && !self.shrinks() && self.finding().is_none()).then_some(Chance {
-            times: 0,
-            runs: passed_runs,
-        })
+        (passed_runs > 0 && !self.shrinks() && self.finding().is_none())
+            .then_some(Chance { times: 0, runs: passed_runs })
     }
 
     /// Describes the faults that this search can inject.
@@ -259,11 +251,8 @@ impl Search {
 
     fn case_document(&self, case: &Case) -> Document {
         let mut document = self.link.document.clone();
-        let faults = if case.faults.is_empty() {
-            Value::Null
-        } else {
-            Value::Array(case.faults.clone())
-        };
+        let faults =
+            if case.faults.is_empty() { Value::Null } else { Value::Array(case.faults.clone()) };
         // Cannot fail: a scenario is a JSON object.
         let _ = document.set("faults", faults);
         if !case.faults.starts_with(&self.original_faults) {
@@ -284,10 +273,8 @@ impl Search {
         match first_violation {
             Some(_) if run_index == 0 && self.bounds.want.is_none() => {
                 let violated = &result.violated;
-                self.fails_unchanged = self
-                    .required_checks
-                    .iter()
-                    .any(|want| violated.contains(want));
+                self.fails_unchanged =
+                    self.required_checks.iter().any(|want| violated.contains(want));
                 self.checks.retain(|want| !violated.contains(want));
                 self.required_checks.retain(|want| !violated.contains(want));
                 self.violated_before.clone_from(violated);
@@ -295,11 +282,7 @@ impl Search {
             Some(want) => return self.start_shrinking(case, want),
             None => {}
         }
-        self.run_counts.record_run(
-            result,
-            &self.applicable_checks(&case),
-            &self.required_checks,
-        );
+        self.run_counts.record_run(result, &self.applicable_checks(&case), &self.required_checks);
         if self.completed_runs >= self.bounds.runs || self.checks.is_empty() {
             self.stage = Stage::Ended(None);
         }
@@ -392,19 +375,14 @@ impl Experiment for Search {
     fn next_trial(&mut self) -> Option<(TrialNumber, Trial)> {
         let (number, case) = match &self.stage {
             Stage::Searching => {
-                let trial_number = self
-                    .reorder_buffer
-                    .issue_trial_number(self.bounds.runs.max(1))?;
+                let trial_number =
+                    self.reorder_buffer.issue_trial_number(self.bounds.runs.max(1))?;
                 (trial_number, self.case_for_run(trial_number.place))
             }
             Stage::Shrinking(shrinking) => {
-                let trial_number = self
-                    .reorder_buffer
-                    .issue_trial_number(shrinking.candidates.len() as u32)?;
-                (
-                    trial_number,
-                    shrinking.candidates[trial_number.place as usize].clone(),
-                )
+                let trial_number =
+                    self.reorder_buffer.issue_trial_number(shrinking.candidates.len() as u32)?;
+                (trial_number, shrinking.candidates[trial_number.place as usize].clone())
             }
             Stage::Ended(_) => return None,
         };
@@ -424,10 +402,7 @@ impl Experiment for Search {
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
         self.reorder_buffer.insert(number, result);
         while let Some((index, result)) = self.reorder_buffer.pop_in_order() {
-            let first_violation = self
-                .checks
-                .iter()
-                .find(|want| result.violated.contains(want));
+            let first_violation = self.checks.iter().find(|want| result.violated.contains(want));
             let first_violation = first_violation.cloned();
             match &mut self.stage {
                 Stage::Searching => self.record_search_run(index, first_violation, result),

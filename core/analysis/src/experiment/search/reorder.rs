@@ -16,10 +16,7 @@ pub(super) struct ReorderBuffer {
 impl ReorderBuffer {
     /// Starts a new round. Results of earlier rounds are ignored.
     pub(super) fn start_round(&mut self) {
-        *self = Self {
-            round: self.round + 1,
-            ..Self::default()
-        };
+        *self = Self { round: self.round + 1, ..Self::default() };
     }
 
     /// Issues the next trial number, if its index is below `end`.
@@ -27,10 +24,7 @@ impl ReorderBuffer {
         let trial_index = self.issued_count;
         (trial_index < end).then(|| {
             self.issued_count += 1;
-            TrialNumber {
-                round: self.round,
-                place: trial_index,
-            }
+            TrialNumber { round: self.round, place: trial_index }
         })
     }
 

@@ -29,21 +29,12 @@ pub(super) struct ShrinkConstraints<'a> {
 type ShrinkStrategy = fn(&Case, &ShrinkConstraints<'_>) -> Vec<Case>;
 
 /// The shrinking strategies, in the order of their use.
-pub(super) const SHRINK_STRATEGIES: [ShrinkStrategy; 6] = [
-    fewer_faults,
-    original_seed,
-    milder_faults,
-    shorter_faults,
-    later_starts,
-    rounded_start_times,
-];
+pub(super) const SHRINK_STRATEGIES: [ShrinkStrategy; 6] =
+    [fewer_faults, original_seed, milder_faults, shorter_faults, later_starts, rounded_start_times];
 
 fn original_seed(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
     let seed = limits.preferred_seed;
-    let reseeded_case = (case.seed != seed).then(|| Case {
-        seed,
-        ..case.clone()
-    });
+    let reseeded_case = (case.seed != seed).then(|| Case { seed, ..case.clone() });
     reseeded_case.into_iter().collect()
 }
 
@@ -69,18 +60,14 @@ fn milder_faults(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
 }
 
 fn shorter_faults(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
-    replace_each_fault(case, limits, |fault| {
-        limits.fault_space.shorter_variants(fault)
-    })
+    replace_each_fault(case, limits, |fault| limits.fault_space.shorter_variants(fault))
 }
 
 /// Delays a fault by all, half or a quarter of the available time, which leaves more of the run undisturbed.
 fn later_starts(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
     replace_each_fault(case, limits, |fault| {
-        let (Some(at), latest) = (
-            time_field(fault, "at"),
-            limits.fault_space.latest_start(fault),
-        ) else {
+        let (Some(at), latest) = (time_field(fault, "at"), limits.fault_space.latest_start(fault))
+        else {
             return Vec::new();
         };
         let max_delay = latest.0.saturating_sub(at.0);
@@ -89,11 +76,7 @@ fn later_starts(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case> {
         let divisors = [1, 2, 4].into_iter().filter(|_| is_worth_delaying);
         divisors
             .map(|divisor| {
-                with_field(
-                    fault,
-                    "at",
-                    json!(format_rounded_up(at + Span(max_delay / divisor), 1)),
-                )
+                with_field(fault, "at", json!(format_rounded_up(at + Span(max_delay / divisor), 1)))
             })
             .collect()
     })
@@ -107,9 +90,7 @@ fn rounded_start_times(case: &Case, limits: &ShrinkConstraints<'_>) -> Vec<Case>
         };
         let steps = [1000, 100, 10].into_iter();
         let steps = steps.take_while(|step| !at.0.is_multiple_of(Span::from_millis(*step).0));
-        steps
-            .map(|step| with_field(fault, "at", json!(format_rounded_up(at, step))))
-            .collect()
+        steps.map(|step| with_field(fault, "at", json!(format_rounded_up(at, step)))).collect()
     })
 }
 

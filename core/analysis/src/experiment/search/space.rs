@@ -13,9 +13,8 @@ use super::coverage::{Coverage, TimeParameter};
 use super::timeouts::Timeout;
 
 /// The possible durations of a short fault, in ascending order. Durations above a quarter of the run are not used.
-const SHORT_DURATIONS_MS: [u64; 12] = [
-    10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 50_000,
-];
+const SHORT_DURATIONS_MS: [u64; 12] =
+    [10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10_000, 20_000, 50_000];
 
 /// The maximum number of faults that a search adds to a run.
 #[doc(alias = "MAX_FAULTS")]
@@ -103,11 +102,7 @@ impl FaultSpace {
     pub(super) fn new(document: &Document, scenario: &Scenario, plan: &Plan) -> Self {
         let topology = &plan.shape.topology;
         let is_server = |node: u32| !plan.shape.is_client(node as u16);
-        let servers = topology
-            .nodes
-            .iter()
-            .zip(0..)
-            .filter(|(_, index)| is_server(*index));
+        let servers = topology.nodes.iter().zip(0..).filter(|(_, index)| is_server(*index));
         let servers: Vec<_> = servers.map(|(node, _)| node).collect();
         // Replicas that may never start cannot be targeted individually.
         let absent_processes: Vec<_> = plan.absent_processes().collect();
@@ -118,26 +113,18 @@ impl FaultSpace {
                 .map(|process| topology.processes[process as usize].name.clone())
                 .collect()
         };
-        let nodes = servers
-            .iter()
-            .map(|node| (&node.name, process_names(node.processes())));
+        let nodes = servers.iter().map(|node| (&node.name, process_names(node.processes())));
         let calls = topology.routes.iter().filter(|route| is_server(route.from));
         let calls = calls.map(|route| (&route.name, Vec::new()));
         let targets = nodes.chain(calls).map(|(name, processes)| FaultTarget {
             name: name.clone(),
             processes,
-            faults: mishaps(document, name)
-                .into_iter()
-                .filter(is_searched_kind)
-                .collect(),
+            faults: mishaps(document, name).into_iter().filter(is_searched_kind).collect(),
         });
         let (zones, survivable_zones) = failure_domains(topology, &servers, &exists);
-        let replica_groups = servers
-            .iter()
-            .map(|node| process_names(node.member_processes()));
-        let redundant_groups = replica_groups
-            .filter(|members| members.len() > 1)
-            .chain([survivable_zones]);
+        let replica_groups = servers.iter().map(|node| process_names(node.member_processes()));
+        let redundant_groups =
+            replica_groups.filter(|members| members.len() > 1).chain([survivable_zones]);
         let mut timeouts = Timeout::all(scenario);
         sort::by_key(&mut timeouts, |timeout| std::cmp::Reverse(timeout.value));
         let mut space = Self {
@@ -170,16 +157,13 @@ impl FaultSpace {
     /// The description of this space.
     pub(super) fn coverage(&self) -> Coverage {
         let target_names = |select_nodes: bool| {
-            let targets = self
-                .targets
-                .iter()
-                .filter(|part| part.processes.is_empty() != select_nodes);
+            let targets =
+                self.targets.iter().filter(|part| part.processes.is_empty() != select_nodes);
             targets.map(|part| part.name.clone()).collect()
         };
         let faults = self.targets.iter().flat_map(|part| &part.faults);
-        let mut kinds: Vec<_> = faults
-            .filter_map(|fault| Some(fault["fault"].as_str()?.to_owned()))
-            .collect();
+        let mut kinds: Vec<_> =
+            faults.filter_map(|fault| Some(fault["fault"].as_str()?.to_owned())).collect();
         sort::ascending(&mut kinds);
         kinds.dedup();
         let unreachable_timeouts =
@@ -190,15 +174,8 @@ impl FaultSpace {
             kinds,
             nodes: target_names(true),
             calls: target_names(false),
-            lengths: (
-                seconds(self.fault_durations.first()),
-                seconds(self.fault_durations.last()),
-            ),
-            timeouts: self
-                .reachable_timeouts()
-                .iter()
-                .map(TimeParameter::from_timeout)
-                .collect(),
+            lengths: (seconds(self.fault_durations.first()), seconds(self.fault_durations.last())),
+            timeouts: self.reachable_timeouts().iter().map(TimeParameter::from_timeout).collect(),
             timeouts_not_reached: unreachable_timeouts
                 .iter()
                 .rev()
@@ -215,11 +192,7 @@ impl FaultSpace {
         let random = Luck::new(Seed(0));
         let draw = |fault: u32, choice: u32| {
             let key = u64::from(run) << 32 | u64::from(fault) << 8 | u64::from(choice);
-            random.draw(
-                Entity::named("search"),
-                Purpose::Chaos,
-                DrawKey::ordinal(key),
-            )
+            random.draw(Entity::named("search"), Purpose::Chaos, DrawKey::ordinal(key))
         };
         let fault_indices = 0..fault_count;
         let faults = fault_indices
@@ -258,17 +231,12 @@ impl FaultSpace {
         let timeouts = self.reachable_timeouts();
         let timeout = timeouts.get(draw(8).below(timeouts.len() as u32 + 1) as usize);
         let length = match timeout {
-            Some(timeout) => *pick_random(
-                &timeout.outlasting_durations(self.max_fault_duration()),
-                draw(5),
-            )?,
+            Some(timeout) => {
+                *pick_random(&timeout.outlasting_durations(self.max_fault_duration()), draw(5))?
+            }
             None => self.fraction_of_run(0.5),
         };
-        let nodes: Vec<_> = self
-            .targets
-            .iter()
-            .filter(|part| !part.processes.is_empty())
-            .collect();
+        let nodes: Vec<_> = self.targets.iter().filter(|part| !part.processes.is_empty()).collect();
         let timeout_owner =
             timeout.and_then(|timeout| nodes.iter().find(|part| part.name == timeout.node));
         let target = timeout_owner
@@ -282,11 +250,7 @@ impl FaultSpace {
 
     fn draw_zone_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let length = pick_random(&self.fault_durations, draw(5))?.to_string();
-        Some(with_field(
-            &host_loss(pick_random(&self.zones, draw(0))?),
-            "lasts",
-            json!(length),
-        ))
+        Some(with_field(&host_loss(pick_random(&self.zones, draw(0))?), "lasts", json!(length)))
     }
 
     fn draw_permanent_loss(&self, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
@@ -304,11 +268,8 @@ impl FaultSpace {
     fn short_durations(&self, min: Span) -> Vec<Span> {
         let lengths = SHORT_DURATIONS_MS.into_iter().map(Span::from_millis);
         let mut lengths: Vec<_> = lengths.filter(|length| *length >= min).collect();
-        lengths.truncate(
-            lengths
-                .partition_point(|length| length.0 <= self.run_duration.0 / 4)
-                .max(1),
-        );
+        lengths
+            .truncate(lengths.partition_point(|length| length.0 <= self.run_duration.0 / 4).max(1));
         lengths
     }
 
@@ -333,20 +294,13 @@ impl FaultSpace {
         let remaining_time = self.run_duration - time_field(fault, "at").unwrap_or_default();
         let length_range =
             min_duration(fault)..time_field(fault, "lasts").unwrap_or(remaining_time);
-        let shorter_lengths: Vec<_> = self
-            .fault_durations
-            .iter()
-            .filter(|length| length_range.contains(length))
-            .collect();
+        let shorter_lengths: Vec<_> =
+            self.fault_durations.iter().filter(|length| length_range.contains(length)).collect();
         let last_index = shorter_lengths.len().checked_sub(1);
         let mut indices = last_index.map_or(Vec::new(), |last| vec![last / 2, last]);
         indices.dedup();
-        let lengths = indices
-            .into_iter()
-            .map(|index| json!(shorter_lengths[index].to_string()));
-        lengths
-            .map(|length| with_field(fault, "lasts", length))
-            .collect()
+        let lengths = indices.into_iter().map(|index| json!(shorter_lengths[index].to_string()));
+        lengths.map(|length| with_field(fault, "lasts", length)).collect()
     }
 }
 
@@ -355,15 +309,10 @@ impl FaultTarget {
     fn randomize_fault(&self, fault: &Value, draw: &impl Fn(u32) -> Draw) -> Option<Value> {
         let mut fault = fault.clone();
         let severity_table = severity_levels();
-        let severity_fields: Vec<_> = severity_table
-            .iter()
-            .filter(|(kind, ..)| fault["fault"] == *kind)
-            .collect();
+        let severity_fields: Vec<_> =
+            severity_table.iter().filter(|(kind, ..)| fault["fault"] == *kind).collect();
         let (_, field, values) = pick_random(&severity_fields, draw(2))?;
-        if let Some(value) = values
-            .as_array()
-            .and_then(|values| pick_random(values, draw(3)))
-        {
+        if let Some(value) = values.as_array().and_then(|values| pick_random(values, draw(3))) {
             fault[*field] = value.clone();
         }
         if let Some(process) = pick_random(&self.processes, draw(4)) {
@@ -385,18 +334,12 @@ fn failure_domains(
     exists: &dyn Fn(&u32) -> bool,
 ) -> (Vec<String>, Vec<String>) {
     let zone = |process: u32| topology.processes[process as usize].zone.as_str();
-    let mut zones: Vec<_> = servers
-        .iter()
-        .flat_map(|node| node.processes())
-        .filter(exists)
-        .map(zone)
-        .collect();
+    let mut zones: Vec<_> =
+        servers.iter().flat_map(|node| node.processes()).filter(exists).map(zone).collect();
     sort::ascending(&mut zones);
     zones.dedup();
-    let mut domains: Vec<_> = zones
-        .iter()
-        .map(|zone| (format!("zone:{zone}"), vec![*zone]))
-        .collect();
+    let mut domains: Vec<_> =
+        zones.iter().map(|zone| (format!("zone:{zone}"), vec![*zone])).collect();
     let region = |zone: &str| zone.split('/').next().unwrap_or_default().to_owned();
     let regions = zones.chunk_by(|zone, next| region(zone) == region(next));
     let regions = regions.filter(|zones| zones.len() > 1);
@@ -411,10 +354,7 @@ fn failure_domains(
         };
         servers.iter().all(survives)
     });
-    (
-        targets,
-        domains.into_iter().map(|(target, _)| target).collect(),
-    )
+    (targets, domains.into_iter().map(|(target, _)| target).collect())
 }
 
 /// A permanent crash of the target's hosts.
@@ -424,9 +364,7 @@ fn host_loss(target: &str) -> Value {
 
 /// True if a search tries faults of this kind.
 fn is_searched_kind(fault: &Value) -> bool {
-    severity_levels()
-        .iter()
-        .any(|(kind, ..)| fault["fault"] == *kind)
+    severity_levels().iter().any(|(kind, ..)| fault["fault"] == *kind)
 }
 
 fn pick_random<T>(choices: &[T], draw: Draw) -> Option<&T> {
@@ -450,14 +388,10 @@ pub(super) fn time_field(fault: &Value, field: &str) -> Option<Span> {
 /// Less severe versions of a fault, mildest first.
 pub(super) fn milder_variants(fault: &Value) -> Vec<Value> {
     let mut variants = Vec::new();
-    for (_, field, values) in severity_levels()
-        .iter()
-        .filter(|(kind, ..)| fault["fault"] == *kind)
+    for (_, field, values) in severity_levels().iter().filter(|(kind, ..)| fault["fault"] == *kind)
     {
         let values = values.as_array().map_or(&[][..], Vec::as_slice);
-        let current_index = values
-            .iter()
-            .position(|value| fault.get(field) == Some(value));
+        let current_index = values.iter().position(|value| fault.get(field) == Some(value));
         let milder_values = values[..current_index.unwrap_or(0)].iter();
         variants.extend(milder_values.map(|value| with_field(fault, field, value.clone())));
     }

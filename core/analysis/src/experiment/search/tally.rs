@@ -28,17 +28,10 @@ impl RunTally {
         for want in &passed_checks {
             *self.passes_by_check.entry((*want).clone()).or_default() += 1;
         }
-        let affects_required_check = |reason: &Inconclusive| {
-            reason
-                .want
-                .as_ref()
-                .is_none_or(|want| required.contains(want))
-        };
-        let reasons: Vec<_> = result
-            .inconclusive
-            .into_iter()
-            .filter(affects_required_check)
-            .collect();
+        let affects_required_check =
+            |reason: &Inconclusive| reason.want.as_ref().is_none_or(|want| required.contains(want));
+        let reasons: Vec<_> =
+            result.inconclusive.into_iter().filter(affects_required_check).collect();
         if !reasons.is_empty() {
             self.inconclusive.record_run(reasons);
         } else if !passed_checks.is_empty()

@@ -26,11 +26,7 @@ fn scenario_with_faults(faults: &Value) -> Document {
 }
 
 fn search_bounds(runs: u32, faults: (u32, u32), want: Option<&str>) -> Bounds {
-    Bounds {
-        runs,
-        faults,
-        want: want.map(str::to_owned),
-    }
+    Bounds { runs, faults, want: want.map(str::to_owned) }
 }
 
 /// Runs a search with `max_in_flight` trials in flight, and records their results in reverse order.
@@ -43,9 +39,7 @@ fn run_search(document: &Document, bounds: Bounds, max_in_flight: usize) -> Sear
         {
             in_flight.push(trial);
         }
-        let (number, trial) = in_flight
-            .pop()
-            .expect("an unfinished search has a run in progress");
+        let (number, trial) = in_flight.pop().expect("an unfinished search has a run in progress");
         search.record(number, trial.evaluate());
     }
     search
@@ -61,36 +55,20 @@ fn shrinking_keeps_only_the_necessary_fault() {
         { "fault": "slow", "at": "6s", "lasts": "1s", "target": "app/3", "factor": 2 }
     ]);
     let slo = "availability >= 97%";
-    let search = run_search(
-        &scenario_with_faults(&planted_faults),
-        search_bounds(1, (0, 0), Some(slo)),
-        1,
-    );
+    let search =
+        run_search(&scenario_with_faults(&planted_faults), search_bounds(1, (0, 0), Some(slo)), 1);
     let finding = search.finding().expect("it breaks as it is");
     let remaining_faults = document_faults(&finding.link.document);
     assert_eq!(remaining_faults.len(), 1, "{remaining_faults:?}");
     assert_eq!(
-        (
-            &remaining_faults[0]["fault"],
-            &remaining_faults[0]["target"]
-        ),
+        (&remaining_faults[0]["fault"], &remaining_faults[0]["target"]),
         (&json!("crash"), &json!("db"))
     );
     let duration = space::time_field(&remaining_faults[0], "lasts").unwrap();
-    assert!(
-        duration <= Span::from_millis(1000),
-        "shorter is enough: {duration}"
-    );
+    assert!(duration <= Span::from_millis(1000), "shorter is enough: {duration}");
     let report = finding.tell().unwrap();
-    assert!(
-        report.says.starts_with("Availability is 9"),
-        "{}",
-        report.says
-    );
-    assert!(
-        report.faults[0].contains("db crashes and refuses connections for"),
-        "{report:?}"
-    );
+    assert!(report.says.starts_with("Availability is 9"), "{}", report.says);
+    assert!(report.faults[0].contains("db crashes and refuses connections for"), "{report:?}");
 }
 
 #[test]
@@ -104,19 +82,10 @@ fn search_finds_a_fault_that_the_failure_requires() {
     let violations = |document: &Document| {
         let (document, seed) = (document.clone(), finding.link.seed);
         let checks = vec![finding.want.clone()];
-        Trial {
-            other_luck: None,
-            document,
-            seed,
-            wants: checks,
-        }
-        .run()
+        Trial { other_luck: None, document, seed, wants: checks }.run()
     };
     assert_eq!(violations(&finding.link.document), [finding.want.as_str()]);
-    assert!(
-        violations(&document).is_empty(),
-        "without the fault it holds"
-    );
+    assert!(violations(&document).is_empty(), "without the fault it holds");
 }
 
 #[test]
@@ -145,16 +114,8 @@ fn a_search_without_a_failure_uses_all_its_runs() {
 #[test]
 fn checks_that_already_fail_are_ignored() {
     let crash = json!([{ "fault": "crash", "at": "1s", "target": "db" }]);
-    let search = run_search(
-        &scenario_with_faults(&crash),
-        search_bounds(3, (0, 0), None),
-        2,
-    );
-    assert!(
-        search
-            .violated_before()
-            .contains(&"availability >= 97%".to_owned())
-    );
+    let search = run_search(&scenario_with_faults(&crash), search_bounds(3, (0, 0), None), 2);
+    assert!(search.violated_before().contains(&"availability >= 97%".to_owned()));
     assert!(search.wants().contains(&"conservation".to_owned()));
     assert_eq!(search.finding(), None);
 }
@@ -175,38 +136,27 @@ fn an_inapplicable_check_is_refused() {
 fn every_drawn_fault_is_allowed_and_ends_in_time_unless_permanent() {
     for lab in ["start", "raft-replication", "caching", "saga-orchestration"] {
         let document = netsplit_model::presets::find(lab).unwrap().document();
-        let space = FaultSpace::new(
-            &document,
-            &document.scenario().unwrap(),
-            &plan(&document).unwrap(),
-        );
+        let space =
+            FaultSpace::new(&document, &document.scenario().unwrap(), &plan(&document).unwrap());
         let drawn_faults: Vec<_> = (0..40).flat_map(|run| space.draw_faults(run, 5)).collect();
         assert_eq!(drawn_faults.len(), 200, "{lab}");
         let mut with_faults = document.clone();
         for fault in &drawn_faults {
             with_faults.intervene(fault.clone());
             let duration = space::time_field(fault, "lasts").unwrap_or(Span::ZERO);
-            assert!(
-                fault["fault"] != "loss" || duration >= Span::from_millis(1000),
-                "{fault}"
-            );
+            assert!(fault["fault"] != "loss" || duration >= Span::from_millis(1000), "{fault}");
         }
         let plan = plan(&with_faults).unwrap();
         assert_eq!(plan.notices, [], "{lab}");
         let original_count = document.scenario().unwrap().faults.len();
         let end = Instant::ZERO + plan.duration;
-        let mut added_faults = plan
-            .faults
-            .iter()
-            .filter(|fault| fault.origin as usize >= original_count);
+        let mut added_faults =
+            plan.faults.iter().filter(|fault| fault.origin as usize >= original_count);
         let is_permanent = |fault: &PlannedFault| {
             let target = &drawn_faults[fault.origin as usize - original_count]["target"];
             let mut permanent_targets = space.coverage().permanent.into_iter();
             fault.to == Instant::NEVER && permanent_targets.any(|allowed| *target == allowed)
         };
-        assert!(
-            added_faults.all(|fault| fault.to < end || is_permanent(fault)),
-            "{lab}"
-        );
+        assert!(added_faults.all(|fault| fault.to < end || is_permanent(fault)), "{lab}");
     }
 }

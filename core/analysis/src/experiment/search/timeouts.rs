@@ -31,9 +31,7 @@ impl Timeout {
         let mut parameters = Vec::new();
         scenario.list("", &mut parameters);
         let values = scenario.write();
-        let time_parameters = parameters
-            .into_iter()
-            .filter(|(_, param)| param.kind == Kind::Time);
+        let time_parameters = parameters.into_iter().filter(|(_, param)| param.kind == Kind::Time);
         let timeouts = time_parameters.filter_map(|(path, _)| {
             let node = match path.split('.').collect::<Vec<_>>()[..] {
                 ["nodes", node, ..] => node,
@@ -45,9 +43,7 @@ impl Timeout {
             let value = value.as_str()?.parse().ok()?;
             Some(Self { path, value, node })
         });
-        timeouts
-            .filter(|timeout| timeout.value >= MIN_TIMEOUT)
-            .collect()
+        timeouts.filter(|timeout| timeout.value >= MIN_TIMEOUT).collect()
     }
 
     /// True if a fault of this length outlasts the timeout.

@@ -20,13 +20,7 @@ fn first_election_time(fault: &Value) -> f64 {
     let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
     let mut observations = run.recording.observations.iter();
     let is_election_win = |observed: &Observed| {
-        matches!(
-            observed,
-            Observed::Became {
-                role: ReplicaRole::Leader,
-                ..
-            }
-        )
+        matches!(observed, Observed::Became { role: ReplicaRole::Leader, .. })
     };
     let first_win = observations.find(|observation| is_election_win(&observation.what));
     first_win.map_or(f64::INFINITY, |observation| observation.at.as_secs())
@@ -47,10 +41,7 @@ fn running_timers_follow_a_clock_rate_change() {
     assert!((0.015..0.1).contains(&fast_clock_time), "{fast_clock_time}");
     // The clock slows about halfway through the election timeout, so the remainder takes ten times as long.
     let late_slowdown_time = first_election_time(&clock_fault("100ms", 0.1));
-    assert!(
-        (0.6..slow_clock_time).contains(&late_slowdown_time),
-        "{late_slowdown_time}"
-    );
+    assert!((0.6..slow_clock_time).contains(&late_slowdown_time), "{late_slowdown_time}");
 }
 
 /// The mean time in seconds that a request spends in the service. Each request needs 500 ms of work, and its caller times out after 100 ms.
@@ -72,9 +63,5 @@ fn mean_service_time(propagate: bool) -> f64 {
 #[test]
 fn a_propagated_deadline_cancels_work() {
     assert!((0.499..0.501).contains(&mean_service_time(false)));
-    assert!(
-        (0.099..0.101).contains(&mean_service_time(true)),
-        "{}",
-        mean_service_time(true)
-    );
+    assert!((0.099..0.101).contains(&mean_service_time(true)), "{}", mean_service_time(true));
 }

@@ -28,12 +28,7 @@ fn totals_take_no_memory_for_the_trace() {
     assert_eq!(totals.entries.capacity(), 0);
     let trace_bytes = (full.entries.len() * size_of::<netsplit_engine::recording::Entry>()) as u64;
     assert!(totals.memory() + trace_bytes <= full.memory());
-    assert!(
-        totals.memory() * 4 < full.memory(),
-        "{} of {}",
-        totals.memory(),
-        full.memory()
-    );
+    assert!(totals.memory() * 4 < full.memory(), "{} of {}", totals.memory(), full.memory());
 }
 
 #[test]
@@ -75,15 +70,8 @@ fn sampling_approximates_request_metrics_in_less_memory() {
     let [full, sample] = [Level::Full, Level::Sample(10)].map(|level| {
         let recording = record(&plan, 1, level);
         let summary = judge(&plan, &recording);
-        ["availability", "offered", "p99"].map(|id| {
-            summary
-                .metrics
-                .iter()
-                .find(|metric| metric.id == id)
-                .unwrap()
-                .value
-                .unwrap()
-        })
+        ["availability", "offered", "p99"]
+            .map(|id| summary.metrics.iter().find(|metric| metric.id == id).unwrap().value.unwrap())
     });
     for (full, sample) in full.into_iter().zip(sample) {
         assert!((sample / full - 1.0).abs() < 0.02, "{sample}, not {full}");

@@ -35,9 +35,7 @@ impl Counts for Run {
     /// The number of client requests with this outcome.
     fn ended(&self, outcome: Outcome) -> usize {
         let requests = self.recording.operations.iter();
-        requests
-            .filter(|request| request.outcome == Some(outcome))
-            .count()
+        requests.filter(|request| request.outcome == Some(outcome)).count()
     }
 
     /// The number of attempts on a route with this outcome.
@@ -75,12 +73,7 @@ fn every_preset_runs_and_passes_its_verdicts() {
             };
             assert_eq!(verdict.holds, expected, "{}: {}", preset.id, verdict.says);
         }
-        assert!(
-            run.summary.events <= 150_000,
-            "{}: {} events",
-            preset.id,
-            run.summary.events
-        );
+        assert!(run.summary.events <= 150_000, "{}: {} events", preset.id, run.summary.events);
         assert!(run.summary.truncated.is_none());
     }
 }
@@ -113,13 +106,7 @@ fn the_replication_mode_determines_the_messages() {
             .recording
             .entries
             .iter()
-            .all(|entry| !matches!(
-                entry.what,
-                What::Sent {
-                    kind: MessageKind::Vote,
-                    ..
-                }
-            ))
+            .all(|entry| !matches!(entry.what, What::Sent { kind: MessageKind::Vote, .. }))
     );
 }
 
@@ -151,11 +138,8 @@ fn a_raft_store_survives_the_crash_of_two_of_five() {
         }
         let availability = run.summary.metric("availability").unwrap().value;
         assert!(availability > Some(0.8), "seed {seed}: {availability:?}");
-        let late_requests = run
-            .recording
-            .operations
-            .iter()
-            .filter(|operation| operation.arrived.as_secs() > 8.0);
+        let late_requests =
+            run.recording.operations.iter().filter(|operation| operation.arrived.as_secs() > 8.0);
         assert!(
             late_requests.clone().count() > 50
                 && late_requests.take(50).all(ClientRequest::is_success),
@@ -176,34 +160,21 @@ fn a_crashed_in_memory_store_is_not_linearizable() {
         "faults": [{ "fault": "crash", "at": "5s", "lasts": "1s", "target": "db" }]
     });
     let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
-    let verdict = run
-        .summary
-        .verdicts
-        .iter()
-        .find(|verdict| verdict.id == "linearizable")
-        .unwrap();
+    let verdict = run.summary.verdicts.iter().find(|verdict| verdict.id == "linearizable").unwrap();
     assert_eq!(verdict.holds, Holds::No, "{}", verdict.says);
     let evidence = verdict.evidence.as_ref().unwrap();
-    assert!(
-        (6.0..6.5).contains(&evidence.at) && !evidence.requests.is_empty(),
-        "{evidence:?}"
-    );
+    assert!((6.0..6.5).contains(&evidence.at) && !evidence.requests.is_empty(), "{evidence:?}");
 }
 
 #[test]
 fn nothing_is_acknowledged_without_a_majority() {
     let faults = serde_json::json!([{ "fault": "cut", "at": "3s", "from": ["db/1"] }, { "fault": "cut", "at": "3s", "from": ["db/2"] }, { "fault": "crash", "at": "3s", "target": "db/3" }]);
     let run = run(&raft_store(&faults), 1).unwrap();
-    let late_requests = run
-        .recording
-        .operations
-        .iter()
-        .filter(|operation| operation.arrived.as_secs() > 4.0);
+    let late_requests =
+        run.recording.operations.iter().filter(|operation| operation.arrived.as_secs() > 4.0);
     assert!(
         late_requests.clone().count() > 100
-            && late_requests
-                .clone()
-                .all(|operation| !operation.is_success())
+            && late_requests.clone().all(|operation| !operation.is_success())
     );
 }
 
@@ -228,10 +199,7 @@ fn a_breaker_fails_fast_and_lets_probes_through() {
     let breaker =
         serde_json::json!({ "timeout": "1s", "breaker": { "failures": 5, "open": "2s" } });
     let with_breaker = run_with_callee_outage(&breaker);
-    assert_eq!(
-        without_breaker.attempts("app->part", Outcome::BreakerOpen),
-        0
-    );
+    assert_eq!(without_breaker.attempts("app->part", Outcome::BreakerOpen), 0);
     assert!(without_breaker.attempts("app->part", Outcome::Timeout) > 450);
     assert!(
         with_breaker.attempts("app->part", Outcome::Timeout) < 100,
@@ -243,10 +211,7 @@ fn a_breaker_fails_fast_and_lets_probes_through() {
         .operations
         .iter()
         .filter(|operation| operation.arrived.as_secs() > 16.0);
-    assert!(
-        late_requests.take(100).all(ClientRequest::is_success),
-        "it closes again"
-    );
+    assert!(late_requests.take(100).all(ClientRequest::is_success), "it closes again");
     for verdict in &with_breaker.summary.verdicts {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
     }

@@ -39,10 +39,7 @@ fn chart<'a>(summary: &'a Summary, id: &str) -> &'a Chart {
 }
 
 fn assert_near(actual: f64, expected: f64, tolerance: f64) {
-    assert!(
-        (actual / expected - 1.0).abs() < tolerance,
-        "{actual}, not {expected}"
-    );
+    assert!((actual / expected - 1.0).abs() < tolerance, "{actual}, not {expected}");
 }
 
 #[test]
@@ -54,26 +51,17 @@ fn amplification_covers_only_the_measurement_window() {
         &service("1ms", 50, 1),
         &[
             ("cool_down", json!("10s")),
-            (
-                "calls",
-                json!({ "users->app": { "retry": { "attempts": 4 } } }),
-            ),
+            ("calls", json!({ "users->app": { "retry": { "attempts": 4 } } })),
             ("faults", error_faults),
         ],
     );
     // With up to four attempts that each fail 30 % of the time, the mean is (1 - 0.3^4) / 0.7 attempts.
-    assert_near(
-        metric_value(&run(&document, 1).unwrap().summary, "amplification"),
-        1.417,
-        0.02,
-    );
+    assert_near(metric_value(&run(&document, 1).unwrap().summary, "amplification"), 1.417, 0.02);
 }
 
 #[test]
 fn mean_queue_length_never_exceeds_the_maximum() {
-    let summary = run(&scenario("100/s", &service("100ms", 1, 2), &[]), 1)
-        .unwrap()
-        .summary;
+    let summary = run(&scenario("100/s", &service("100ms", 1, 2), &[]), 1).unwrap().summary;
     let app = node_summary(&summary, "app");
     assert!(app.queue_mean > 700.0, "{}", app.queue_mean);
     assert!(app.queue_mean <= f64::from(app.queue_max));
@@ -106,11 +94,7 @@ fn unfinished_requests_do_not_lower_mean_residence_time() {
         &[("warm_up", json!("0s")), ("cool_down", json!("0s"))],
     );
     let summary = run(&document, 1).unwrap().summary;
-    assert_near(
-        node_summary(&summary, "app").time_in_node.unwrap(),
-        0.7,
-        1e-9,
-    );
+    assert_near(node_summary(&summary, "app").time_in_node.unwrap(), 0.7, 1e-9);
     // An unfinished request that is already slower than the rest raises the mean.
     let stall = json!([{ "fault": "slow", "at": "10s", "target": "app", "factor": 1000 }]);
     let document = scenario("5/s", &service("700ms", 1000, 1), &[("faults", stall)]);
@@ -121,17 +105,11 @@ fn unfinished_requests_do_not_lower_mean_residence_time() {
 #[test]
 fn overall_latency_includes_failed_requests() {
     let host_crash = json!([{ "fault": "crash", "at": "10s", "target": "app/1", "scope": "host" }]);
-    let changes = [
-        ("calls", json!({ "users->app": { "timeout": "1s" } })),
-        ("faults", host_crash),
-    ];
+    let changes = [("calls", json!({ "users->app": { "timeout": "1s" } })), ("faults", host_crash)];
     let document = scenario("100/s", &service("10ms", 50, 3), &changes);
     let mut document = document;
     document
-        .set(
-            "objectives",
-            json!([{ "want": "p99 <= 500ms" }, { "want": "p99_success <= 500ms" }]),
-        )
+        .set("objectives", json!([{ "want": "p99 <= 500ms" }, { "want": "p99_success <= 500ms" }]))
         .unwrap();
     let summary = run(&document, 1).unwrap().summary;
     assert_near(metric_value(&summary, "p99"), 1.0, 1e-6);
@@ -140,25 +118,13 @@ fn overall_latency_includes_failed_requests() {
         panic!("there are two objectives");
     };
     assert_eq!((overall.holds, successes.holds), (Holds::No, Holds::Yes));
-    assert!(
-        overall.says.starts_with("p99 latency is 1.00 s."),
-        "{}",
-        overall.says
-    );
-    assert!(
-        successes.says.contains("This latency excludes the"),
-        "{}",
-        successes.says
-    );
+    assert!(overall.says.starts_with("p99 latency is 1.00 s."), "{}", overall.says);
+    assert!(successes.says.contains("This latency excludes the"), "{}", successes.says);
 }
 
 #[test]
 fn a_truncated_run_is_checked_only_on_observed_data() {
-    let document = scenario(
-        "1000/s",
-        &service("exp(50ms)", 200, 1),
-        &[("cool_down", json!("0s"))],
-    );
+    let document = scenario("1000/s", &service("exp(50ms)", 200, 1), &[("cool_down", json!("0s"))]);
     let plan = Arc::new(plan(&document).unwrap());
     let run_with_budget = |events| {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(1)).with_budget(events);
@@ -167,16 +133,8 @@ fn a_truncated_run_is_checked_only_on_observed_data() {
     let (full_run, truncated_run) = (run_with_budget(u64::MAX), run_with_budget(30_000));
     assert!(truncated_run.truncated.is_some() && truncated_run.duration > truncated_run.window.1);
     assert_eq!(metric_value(&truncated_run, "availability"), 1.0);
-    assert_near(
-        metric_value(&truncated_run, "mean"),
-        metric_value(&full_run, "mean"),
-        0.1,
-    );
-    assert_near(
-        metric_value(&truncated_run, "p99"),
-        metric_value(&full_run, "p99"),
-        0.25,
-    );
+    assert_near(metric_value(&truncated_run, "mean"), metric_value(&full_run, "mean"), 0.1);
+    assert_near(metric_value(&truncated_run, "p99"), metric_value(&full_run, "p99"), 0.25);
 }
 
 #[test]
@@ -193,15 +151,9 @@ fn views_agree_and_show_no_future_events() {
             chart.lines[line].values[chart.place(seconds).unwrap()]
         };
         let nan_to_zero = |value: f64| if value.is_nan() { 0.0 } else { value };
-        assert_eq!(
-            frame.routes[0].rate,
-            nan_to_zero(chart_value("attempts", 1)),
-            "at {seconds}"
-        );
-        let utilisation = f64::midpoint(
-            frame.processes[0].utilisation,
-            frame.processes[1].utilisation,
-        );
+        assert_eq!(frame.routes[0].rate, nan_to_zero(chart_value("attempts", 1)), "at {seconds}");
+        let utilisation =
+            f64::midpoint(frame.processes[0].utilisation, frame.processes[1].utilisation);
         assert!(
             (utilisation - nan_to_zero(chart_value("utilisation", 0))).abs() < 1e-9,
             "at {seconds}"
@@ -235,19 +187,14 @@ fn a_slow_process_shows_both_its_impairment_and_its_role_badge() {
     let replay = Replay::new(run.plan.clone(), run.recording.clone());
     let impaired_processes = |seconds| {
         let processes = replay.frame(Instant::from_secs(seconds)).processes;
-        let impaired = processes
-            .into_iter()
-            .filter(|process| !process.impairments.is_empty());
+        let impaired = processes.into_iter().filter(|process| !process.impairments.is_empty());
         impaired.collect::<Vec<_>>()
     };
     assert_eq!(impaired_processes(4.9), []);
     let [slow_process] = &impaired_processes(5.1)[..] else {
         panic!("one process is slow");
     };
-    assert_eq!(
-        slow_process.mark.as_ref().map(|mark| mark.letter.as_str()),
-        Some("L")
-    );
+    assert_eq!(slow_process.mark.as_ref().map(|mark| mark.letter.as_str()), Some("L"));
     assert!(
         slow_process.impairments[0].says.contains("8x as long"),
         "{:?}",
@@ -259,10 +206,8 @@ fn a_slow_process_shows_both_its_impairment_and_its_role_badge() {
 fn protocol_messages_do_not_count_as_attempts() {
     let store = json!({ "kind": "store", "replication": { "mode": "raft", "replicas": 3 } });
     let summary = run(&scenario("10/s", &store, &[]), 1).unwrap().summary;
-    let (peer_routes, call_routes): (Vec<_>, Vec<_>) = summary
-        .routes
-        .iter()
-        .partition(|route| route.messages.is_some());
+    let (peer_routes, call_routes): (Vec<_>, Vec<_>) =
+        summary.routes.iter().partition(|route| route.messages.is_some());
     let [peer_route] = peer_routes[..] else {
         panic!("one route between replicas");
     };
@@ -278,22 +223,15 @@ fn protocol_messages_do_not_count_as_attempts() {
 }
 
 fn line_values<'a>(summary: &'a Summary, id: &str) -> &'a [f64] {
-    &summary
-        .line_of(summary.metric(id).unwrap())
-        .unwrap()
-        .1
-        .values
+    &summary.line_of(summary.metric(id).unwrap()).unwrap().1.values
 }
 
 #[test]
 fn the_goodput_line_excludes_fallbacks() {
     let app = json!({ "kind": "service", "handlers": { "any": [{ "try": [{ "call": "extra" }], "else": [{ "work": "1ms" }] }] } });
     let crash = json!([{ "fault": "crash", "at": "10s", "target": "extra" }]);
-    let document = scenario(
-        "50/s",
-        &app,
-        &[("nodes.extra", service("1ms", 5, 1)), ("faults", crash)],
-    );
+    let document =
+        scenario("50/s", &app, &[("nodes.extra", service("1ms", 5, 1)), ("faults", crash)]);
     let summary = run(&document, 1).unwrap().summary;
     let (goodput, requests) = (line_values(&summary, "goodput"), chart(&summary, "answers"));
     let [before, after] = [8.0, 15.0].map(|seconds| requests.place(seconds).unwrap());
@@ -307,16 +245,10 @@ fn the_goodput_line_excludes_fallbacks() {
 fn the_line_of_the_peak_reaches_the_peak() {
     let errors = json!([{ "fault": "errors", "at": "9.995s", "lasts": "200ms", "target": "app", "share": "100%" }]);
     let calls = json!({ "users->app": { "retry": { "attempts": 4 } } });
-    let document = scenario(
-        "100/s",
-        &service("0.1ms", 5, 1),
-        &[("calls", calls), ("faults", errors)],
-    );
+    let document =
+        scenario("100/s", &service("0.1ms", 5, 1), &[("calls", calls), ("faults", errors)]);
     let summary = run(&document, 1).unwrap().summary;
-    let highest = line_values(&summary, "peak")
-        .iter()
-        .copied()
-        .fold(0.0, f64::max);
+    let highest = line_values(&summary, "peak").iter().copied().fold(0.0, f64::max);
     assert_near(highest, metric_value(&summary, "peak"), 1e-9);
     // For one chart interval, each request makes four attempts.
     assert_near(highest, 400.0, 0.01);

@@ -49,10 +49,7 @@ fn run_with_slowdown(call: &Value) -> Run {
 
 fn route_a_to_b(run: &Run) -> &RouteSummary {
     let routes = run.summary.routes.iter();
-    routes
-        .into_iter()
-        .find(|route| route.route == "a->b")
-        .expect("a calls b")
+    routes.into_iter().find(|route| route.route == "a->b").expect("a calls b")
 }
 
 /// The mean number of attempts per call.
@@ -62,13 +59,9 @@ fn amplification(run: &Run) -> f64 {
 
 /// The validation error for a call to a store with these policies; empty if they are valid.
 fn validation_error(call: &Value) -> String {
-    let mut document = two_tier_scenario(
-        call,
-        &json!({ "fault": "pause", "at": "0s", "target": "b" }),
-    );
-    document
-        .set("nodes.b", json!({ "kind": "store" }))
-        .expect("it is a node");
+    let mut document =
+        two_tier_scenario(call, &json!({ "fault": "pause", "at": "0s", "target": "b" }));
+    document.set("nodes.b", json!({ "kind": "store" })).expect("it is a node");
     run(&document, 1).map_or_else(|issues| issues.to_string(), |_| String::new())
 }
 
@@ -76,16 +69,10 @@ fn validation_error(call: &Value) -> String {
 fn only_listed_failure_kinds_are_retried() {
     let run_retrying_on =
         |on: Value| run_with_errors(&json!({ "retry": { "attempts": 3, "on": on } }));
-    assert_eq!(
-        amplification(&run_retrying_on(json!(["timeout", "refused"]))),
-        1.0
-    );
+    assert_eq!(amplification(&run_retrying_on(json!(["timeout", "refused"]))), 1.0);
     let retried_load = amplification(&run_retrying_on(json!(["error"])));
     let expected = netsplit_machines::resilience::expected_attempts(0.5, 3);
-    assert!(
-        (retried_load / expected - 1.0).abs() < 0.05,
-        "{retried_load}, expected {expected}"
-    );
+    assert!((retried_load / expected - 1.0).abs() < 0.05, "{retried_load}, expected {expected}");
 }
 
 #[test]
@@ -98,14 +85,8 @@ fn idempotent_only_does_not_retry_writes() {
         route_a_to_b(&run_with_retry(true)).attempts,
     );
     // Half of the requests fail, and half of those are reads.
-    assert!(
-        (1450..=1550).contains(&attempts_retrying_all),
-        "{attempts_retrying_all}"
-    );
-    assert!(
-        (1200..=1300).contains(&attempts_retrying_reads),
-        "{attempts_retrying_reads}"
-    );
+    assert!((1450..=1550).contains(&attempts_retrying_all), "{attempts_retrying_all}");
+    assert!((1200..=1300).contains(&attempts_retrying_reads), "{attempts_retrying_reads}");
 }
 
 #[test]
@@ -118,16 +99,10 @@ fn a_retry_budget_caps_the_retry_ratio_when_every_call_fails() {
     assert_eq!(load_with(Value::Null), 4.0, "n times the load");
     for (ratio, expected) in [("0%", 1.0), ("20%", 1.2), ("50%", 1.5)] {
         let load = load_with(json!({ "ratio": ratio, "minimum": 0 }));
-        assert!(
-            (load - expected).abs() < 0.01,
-            "{ratio}: {load}, expected {expected}"
-        );
+        assert!((load - expected).abs() < 0.01, "{ratio}: {load}, expected {expected}");
     }
     let load_with_minimum = load_with(json!({ "ratio": "0%", "minimum": 1 }));
-    assert!(
-        (1.09..1.12).contains(&load_with_minimum),
-        "one a second: {load_with_minimum}"
-    );
+    assert!((1.09..1.12).contains(&load_with_minimum), "one a second: {load_with_minimum}");
 }
 
 #[test]
@@ -140,21 +115,11 @@ fn a_deadline_ends_a_call_with_all_its_attempts() {
     let max_latency = |run: &Run| {
         let operations = run.recording.operations.iter();
         let latencies = operations.filter_map(ClientRequest::latency);
-        latencies
-            .map(netsplit_base::time::Span::as_secs)
-            .fold(0.0, f64::max)
+        latencies.map(netsplit_base::time::Span::as_secs).fold(0.0, f64::max)
     };
     let (without_deadline, with_deadline) = (run_with(Value::Null), run_with(json!("1500ms")));
-    assert!(
-        max_latency(&without_deadline) > 4.9,
-        "{}",
-        max_latency(&without_deadline)
-    );
-    assert!(
-        (1.49..1.53).contains(&max_latency(&with_deadline)),
-        "{}",
-        max_latency(&with_deadline)
-    );
+    assert!(max_latency(&without_deadline) > 4.9, "{}", max_latency(&without_deadline));
+    assert!((1.49..1.53).contains(&max_latency(&with_deadline)), "{}", max_latency(&with_deadline));
     assert!(route_a_to_b(&with_deadline).attempts < route_a_to_b(&without_deadline).attempts);
 }
 
@@ -178,14 +143,9 @@ fn deadline_propagation_prevents_wasted_work() {
         metric_value(&baseline, "wasted")
     );
     // Without propagation, B keeps serving requests that have already timed out.
-    let (baseline, with_propagation) = (
-        metric_value(&baseline, "availability"),
-        metric_value(&with_propagation, "availability"),
-    );
-    assert!(
-        baseline < 0.4 && with_propagation > 0.85,
-        "{baseline} and {with_propagation}"
-    );
+    let (baseline, with_propagation) =
+        (metric_value(&baseline, "availability"), metric_value(&with_propagation, "availability"));
+    assert!(baseline < 0.4 && with_propagation > 0.85, "{baseline} and {with_propagation}");
 }
 
 #[test]
@@ -199,9 +159,7 @@ fn a_deadline_bounds_downstream_calls() {
     let run = run_checked(&document);
     // A's call to B ends at the users' 300 ms deadline, not at A's own 5 s timeout.
     let node_a = run.summary.nodes.iter().find(|node| node.node == "a");
-    let mean = node_a
-        .and_then(|node| node.time_in_node)
-        .expect("a was asked");
+    let mean = node_a.and_then(|node| node.time_in_node).expect("a was asked");
     assert!(mean < 0.1, "{mean} s");
     assert!(run.attempts("a->b", Outcome::Timeout) > 150);
 }
@@ -215,10 +173,7 @@ fn fallback_responses_are_counted_separately() {
     let (baseline, with_fallback) = (run_with("none"), run_with("static"));
     assert!(metric_value(&baseline, "availability") < 0.85);
     assert_eq!(metric_value(&with_fallback, "availability"), 1.0);
-    assert_eq!(
-        metric_value(&baseline, "goodput"),
-        metric_value(&with_fallback, "goodput")
-    );
+    assert_eq!(metric_value(&baseline, "goodput"), metric_value(&with_fallback, "goodput"));
     assert_eq!(metric_value(&baseline, "fallbacks"), 0.0);
     let failure_ratio = 1.0 - metric_value(&baseline, "availability");
     assert!((metric_value(&with_fallback, "fallbacks") - failure_ratio).abs() < 1e-9);
@@ -238,10 +193,7 @@ fn a_fallback_never_confirms_a_write_to_a_store() {
 fn a_slow_call_rate_requires_a_duration_threshold() {
     let breaker = json!({ "rate": { "slow": "50%" } });
     let error = validation_error(&json!({ "breaker": breaker }));
-    assert!(
-        error.contains("set `breaker.slow` to a duration"),
-        "{error}"
-    );
+    assert!(error.contains("set `breaker.slow` to a duration"), "{error}");
 }
 
 #[test]
@@ -251,11 +203,7 @@ fn a_breaker_opens_on_failure_rate_or_slow_call_rate() {
         run.attempts("a->b", Outcome::BreakerOpen)
     };
     let failures_only = json!({ "failures": 5, "open": "2s" });
-    assert_eq!(
-        rejections(failures_only),
-        0,
-        "slow successes are no failures"
-    );
+    assert_eq!(rejections(failures_only), 0, "slow successes are no failures");
     let with_slow_threshold = json!({ "failures": 5, "open": "2s", "slow": "1s" });
     assert!(rejections(with_slow_threshold) > 10);
     let rate = json!({ "slow": "50%", "minimum": 5, "window": "10s" });
@@ -303,20 +251,12 @@ fn a_crash_resets_breaker_state() {
 fn breaker_states_appear_in_the_views() {
     let breaker = json!({ "failures": 3, "open": "30s" });
     let fault = json!({ "fault": "pause", "at": "10s", "lasts": "20s", "target": "b" });
-    let run = run_checked(&two_tier_scenario(
-        &json!({ "timeout": "500ms", "breaker": breaker }),
-        &fault,
-    ));
+    let run =
+        run_checked(&two_tier_scenario(&json!({ "timeout": "500ms", "breaker": breaker }), &fault));
     let state_timelines = &run.summary.state_timelines[0];
-    let states: Vec<_> = state_timelines.rows[0]
-        .spans
-        .iter()
-        .map(|span| span.says.as_str())
-        .collect();
-    assert_eq!(
-        (state_timelines.id.as_str(), state_timelines.rows.len()),
-        ("breakers", 1)
-    );
+    let states: Vec<_> =
+        state_timelines.rows[0].spans.iter().map(|span| span.says.as_str()).collect();
+    assert_eq!((state_timelines.id.as_str(), state_timelines.rows.len()), ("breakers", 1));
     assert_eq!(states, ["closed", "open", "half open", "closed"]);
     let replay = netsplit_model::replay::Replay::new(run.plan.clone(), run.recording.clone());
     let frame = |seconds: f64| {
@@ -324,25 +264,10 @@ fn breaker_states_appear_in_the_views() {
             netsplit_base::time::Instant::ZERO + netsplit_base::time::Span::from_secs(seconds),
         )
     };
-    let route_index = run
-        .summary
-        .routes
-        .iter()
-        .position(|route| route.route == "a->b")
-        .unwrap();
+    let route_index = run.summary.routes.iter().position(|route| route.route == "a->b").unwrap();
     assert_eq!(frame(5.0).routes[route_index].mark, None);
-    let mark = frame(20.0).routes[route_index]
-        .mark
-        .clone()
-        .expect("it is open");
-    assert_eq!(
-        (mark.letter.as_str(), mark.says.as_str()),
-        ("O", "breaker open")
-    );
-    let row = frame(20.0).processes[0]
-        .rows
-        .iter()
-        .find(|row| row.label == "breaker to b")
-        .cloned();
+    let mark = frame(20.0).routes[route_index].mark.clone().expect("it is open");
+    assert_eq!((mark.letter.as_str(), mark.says.as_str()), ("O", "breaker open"));
+    let row = frame(20.0).processes[0].rows.iter().find(|row| row.label == "breaker to b").cloned();
     assert_eq!(row.map(|row| row.value), Some("open".to_owned()));
 }

@@ -39,11 +39,7 @@ fn linearizability_outcome(run: &Run) -> Holds {
 fn requests_between(run: &Run, from: f64, to: f64) -> Vec<&ClientRequest> {
     let is_in_range =
         |operation: &&ClientRequest| (from..to).contains(&operation.arrived.as_secs());
-    run.recording
-        .operations
-        .iter()
-        .filter(is_in_range)
-        .collect()
+    run.recording.operations.iter().filter(is_in_range).collect()
 }
 
 #[test]
@@ -52,21 +48,12 @@ fn a_quorum_store_survives_minority_but_not_majority_loss() {
         { "fault": "crash", "at": "2s", "lasts": "6s", "target": "db/1", "scope": "host" },
         { "fault": "crash", "at": "5s", "lasts": "3s", "target": "db/2", "scope": "host" }
     ]);
-    let run = run(
-        &store_scenario(
-            &quorum_replication(true),
-            &json!({ "latency": "1ms" }),
-            &faults,
-        ),
-        1,
-    )
-    .unwrap();
+    let run =
+        run(&store_scenario(&quorum_replication(true), &json!({ "latency": "1ms" }), &faults), 1)
+            .unwrap();
     let count_outcome = |from, to, outcome| {
         let operations = requests_between(&run, from, to);
-        let count = operations
-            .iter()
-            .filter(|request| request.outcome == Some(outcome))
-            .count();
+        let count = operations.iter().filter(|request| request.outcome == Some(outcome)).count();
         (count, operations.len())
     };
     // A third of the requests go to the crashed coordinator. The other two coordinators always reach a quorum.
@@ -108,40 +95,30 @@ fn linearizability_needs_write_back_and_read_before_write() {
 fn an_oversized_quorum_is_rejected_in_settings_and_in_set_faults() {
     let mut replication = quorum_replication(false);
     replication["write"] = json!(4);
-    let error = run(&store_scenario(&replication, &json!({}), &json!([])), 1)
-        .unwrap_err()
-        .to_string();
+    let error =
+        run(&store_scenario(&replication, &json!({}), &json!([])), 1).unwrap_err().to_string();
     assert!(
         error.contains("nodes.db.replication.write")
             && error.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
         "{error}"
     );
     let set_read_quorum = |value: u32| json!([{ "fault": "set", "at": "5s", "path": "nodes.db.replication.read", "value": value }]);
-    let error = run(
-        &store_scenario(&quorum_replication(false), &json!({}), &set_read_quorum(4)),
-        1,
-    )
-    .unwrap_err()
-    .to_string();
+    let error =
+        run(&store_scenario(&quorum_replication(false), &json!({}), &set_read_quorum(4)), 1)
+            .unwrap_err()
+            .to_string();
     assert!(
         error.contains("faults.0")
             && error.contains("expected a value from 1 to 3 (the number of replicas), found 4"),
         "{error}"
     );
     let network = json!({ "links": { "db->db": { "latency": "20ms" } } });
-    let reconfigured_run = run(
-        &store_scenario(&quorum_replication(false), &network, &set_read_quorum(1)),
-        1,
-    )
-    .unwrap();
+    let reconfigured_run =
+        run(&store_scenario(&quorum_replication(false), &network, &set_read_quorum(1)), 1).unwrap();
     let max_read_latency = |from, to| {
         let reads = requests_between(&reconfigured_run, from, to).into_iter();
         let reads = reads.filter(|request| request.kind == netsplit_engine::vocabulary::Verb::Read);
-        reads
-            .filter_map(ClientRequest::latency)
-            .max()
-            .unwrap()
-            .as_secs()
+        reads.filter_map(ClientRequest::latency).max().unwrap().as_secs()
     };
     assert!(max_read_latency(1.0, 4.0) > 0.04 && max_read_latency(5.5, 9.0) < 0.04);
 }
@@ -156,10 +133,7 @@ fn the_replication_mode_determines_messages_history_and_verdict() {
     let weak_quorum = run_with(json!({ "mode": "quorum", "replicas": 3, "write": 1, "read": 1 }));
     let stale_reads = |run: &Run| run.summary.metric("stale_reads").unwrap().value.unwrap();
     assert_eq!(
-        (
-            linearizability_outcome(&single),
-            linearizability_outcome(&raft)
-        ),
+        (linearizability_outcome(&single), linearizability_outcome(&raft)),
         (Holds::Yes, Holds::Yes)
     );
     assert_eq!(linearizability_outcome(&weak_quorum), Holds::No);
@@ -177,35 +151,19 @@ fn state_tables_show_lagging_replicas() {
         json!([{ "fault": "crash", "at": "2s", "lasts": "2s", "target": "db/1", "scope": "host" }]);
     let replication = json!({ "mode": "quorum", "replicas": 3, "read_repair": false });
     let run = run(&store_scenario(&replication, &network, &faults), 1).unwrap();
-    let node = run
-        .plan
-        .shape
-        .topology
-        .nodes
-        .iter()
-        .position(|node| node.name == "db")
-        .unwrap() as u32;
+    let node =
+        run.plan.shape.topology.nodes.iter().position(|node| node.name == "db").unwrap() as u32;
     let replay = netsplit_model::replay::Replay::new(run.plan, run.recording);
     let state_tables = replay.state_tables(netsplit_base::time::Instant::from_secs(4.0), node);
     let stale_cells = |row: usize| {
         let cells = state_tables[0].rows[row].cells.iter();
-        cells
-            .filter(|cell| cell.tone == netsplit_base::panel::Tone::Bad)
-            .count()
+        cells.filter(|cell| cell.tone == netsplit_base::panel::Tone::Bad).count()
     };
     assert_eq!(
-        (
-            state_tables.len(),
-            state_tables[0].rows.len(),
-            state_tables[0].rows[0].cells.len()
-        ),
+        (state_tables.len(), state_tables[0].rows.len(), state_tables[0].rows[0].cells.len()),
         (1, 4, 3)
     );
-    assert_eq!(
-        stale_cells(1),
-        3,
-        "it was away while all three keys were written"
-    );
+    assert_eq!(stale_cells(1), 3, "it was away while all three keys were written");
     assert!(stale_cells(2) + stale_cells(3) < 3);
 }
 
@@ -230,11 +188,7 @@ fn coordinators_serve_calls_and_store_no_data() {
     assert!(run.summary.metric("p50").unwrap().value.unwrap() >= 0.004);
     let observations = run.recording.observations.iter();
     assert!(observations.clone().count() > 100);
-    assert!(
-        observations
-            .map(|observation| observation.process)
-            .all(|process| process < 3)
-    );
+    assert!(observations.map(|observation| observation.process).all(|process| process < 3));
     let busy_times = run
         .recording
         .processes
@@ -261,10 +215,7 @@ fn a_quorum_store_is_unavailable_without_coordinators() {
     let availability = |faults: &Value| {
         let run = run_with_coordinators(faults);
         let requests = requests_between(&run, 2.0, 8.0);
-        let success_count = requests
-            .iter()
-            .filter(|operation| operation.is_full())
-            .count();
+        let success_count = requests.iter().filter(|operation| operation.is_full()).count();
         success_count as f64 / requests.len() as f64
     };
     assert_eq!(availability(&json!([crash("db/3")])), 1.0);

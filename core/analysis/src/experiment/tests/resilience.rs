@@ -20,10 +20,9 @@ fn app_scenario(app: &Value, call: &Value, rate: u32) -> Value {
         "network": { "latency": "0s" },
         "workload": { "users": { "loop": "open", "to": "app", "rate": format!("{rate}/s") } }
     });
-    if let (Some(fields), Some(overrides)) = (
-        scenario_json["nodes"]["app"].as_object_mut(),
-        app.as_object(),
-    ) {
+    if let (Some(fields), Some(overrides)) =
+        (scenario_json["nodes"]["app"].as_object_mut(), app.as_object())
+    {
         fields.extend(overrides.clone());
     }
     scenario_json
@@ -62,19 +61,9 @@ fn adaptive_limits_keep_the_queue_of_an_overloaded_callee_short() {
     assert!(metric_value(&unlimited_run, "goodput") < 20.0);
     for algorithm in ["aimd", "gradient"] {
         let limit = json!({ "by": algorithm, "slow": "100ms" });
-        let run = run_checked(app_scenario(
-            &app,
-            &json!({ "timeout": "1s", "limit": limit }),
-            400,
-        ));
-        let (goodput, p99) = (
-            metric_value(&run, "goodput"),
-            metric_value(&run, "p99_success"),
-        );
-        assert!(
-            goodput > 170.0 && p99 < 0.4,
-            "{algorithm}: {goodput} a second, {p99} s"
-        );
+        let run = run_checked(app_scenario(&app, &json!({ "timeout": "1s", "limit": limit }), 400));
+        let (goodput, p99) = (metric_value(&run, "goodput"), metric_value(&run, "p99_success"));
+        assert!(goodput > 170.0 && p99 < 0.4, "{algorithm}: {goodput} a second, {p99} s");
     }
 }
 
@@ -88,10 +77,7 @@ fn client_throttling_relieves_a_rejecting_callee() {
     };
     let throttle = json!({ "limit": { "by": "throttle", "window": "5s" } });
     let (without_throttle, with_throttle) = (rejections(&json!({})), rejections(&throttle));
-    assert!(
-        with_throttle * 5 < without_throttle,
-        "{with_throttle} of {without_throttle}"
-    );
+    assert!(with_throttle * 5 < without_throttle, "{with_throttle} of {without_throttle}");
 }
 
 #[test]
@@ -111,10 +97,7 @@ fn queue_discipline_determines_availability_under_overload() {
         assert!(availability > 0.6, "{name}: {availability}");
     }
     let shed_count = codel.ended(Outcome::Rejected);
-    assert!(
-        metric_value(&codel, "availability") > 0.4 && shed_count > 200,
-        "{shed_count}"
-    );
+    assert!(metric_value(&codel, "availability") > 0.4 && shed_count > 200, "{shed_count}");
 }
 
 #[test]
@@ -138,17 +121,9 @@ fn hedging_cuts_tail_latency_as_predicted() {
     let baseline = run_with(&json!({}));
     let hedged_run = run_with(&json!({ "hedge": { "after": "20ms", "budget": "100%" } }));
     let p999 = |run: &Run| metric_value(run, "p999");
-    assert!(
-        (p999(&baseline) / 0.069_08 - 1.0).abs() < 0.15,
-        "{}",
-        p999(&baseline)
-    );
+    assert!((p999(&baseline) / 0.069_08 - 1.0).abs() < 0.15, "{}", p999(&baseline));
     // e^(-t / 10) e^(-(t - 20) / 10) = 0.001 at t = 44.5 ms.
-    assert!(
-        (p999(&hedged_run) / 0.044_54 - 1.0).abs() < 0.1,
-        "{}",
-        p999(&hedged_run)
-    );
+    assert!((p999(&hedged_run) / 0.044_54 - 1.0).abs() < 0.1, "{}", p999(&hedged_run));
     // 1 / e^2 of the attempts take longer than 20 ms.
     let extra_load = metric_value(&hedged_run, "amplification") - 1.0;
     assert!((extra_load / 0.1353 - 1.0).abs() < 0.05, "{extra_load}");
@@ -162,15 +137,9 @@ fn hedging_honours_its_budget_and_quantile_delay() {
         metric_value(&run, "amplification") - 1.0
     };
     let load_with_budget = extra_load(&json!({ "after": "1ms", "budget": "5%" }));
-    assert!(
-        (load_with_budget / 0.05 - 1.0).abs() < 0.1,
-        "{load_with_budget}"
-    );
+    assert!((load_with_budget / 0.05 - 1.0).abs() < 0.1, "{load_with_budget}");
     let load_with_quantile = extra_load(&json!({ "quantile": "90%", "budget": "100%" }));
-    assert!(
-        (load_with_quantile / 0.1 - 1.0).abs() < 0.2,
-        "{load_with_quantile}"
-    );
+    assert!((load_with_quantile / 0.1 - 1.0).abs() < 0.2, "{load_with_quantile}");
 }
 
 #[test]
@@ -189,10 +158,7 @@ fn cancellation_stops_wasted_work() {
     // Work is exponential (memoryless), so without cancellation an abandoned request takes another 100 ms on average.
     let (waste_with_cancel, baseline_waste) = (run_with(true), run_with(false));
     assert!(baseline_waste > 0.6, "{baseline_waste}");
-    assert!(
-        waste_with_cancel < 0.001 || waste_with_cancel < baseline_waste,
-        "{waste_with_cancel}"
-    );
+    assert!(waste_with_cancel < 0.001 || waste_with_cancel < baseline_waste, "{waste_with_cancel}");
 }
 
 #[test]
@@ -213,11 +179,7 @@ fn a_partial_fan_out_avoids_stragglers() {
         slow_requests.count() as f64 / run.recording.operations.len() as f64
     };
     // The expected ratio is 1 - 0.99^100, as in Dean and Barroso's example.
-    assert!(
-        (slow_ratio(&wait_for_all) - 0.634).abs() < 0.06,
-        "{}",
-        slow_ratio(&wait_for_all)
-    );
+    assert!((slow_ratio(&wait_for_all) - 0.634).abs() < 0.06, "{}", slow_ratio(&wait_for_all));
     assert_eq!(slow_ratio(&wait_for_95), 0.0);
     assert_eq!(metric_value(&wait_for_all, "fallbacks"), 0.0);
     assert_eq!(metric_value(&wait_for_95, "fallbacks"), 1.0);
@@ -229,10 +191,7 @@ fn retries_fix_transient_but_not_persistent_failures() {
         let app = json!({ "handlers": { "any": [{ "fail": fail }, { "work": "1ms" }] } });
         let retry = json!({ "attempts": 3, "on": ["bad request", "service unavailable"] });
         let run = run_checked(app_scenario(&app, &json!({ "retry": retry }), 500));
-        (
-            metric_value(&run, "availability"),
-            metric_value(&run, "amplification"),
-        )
+        (metric_value(&run, "availability"), metric_value(&run, "amplification"))
     };
     let (availability, amplification) = run_with(&json!({ "400": "20%" }));
     assert!((availability - 0.8).abs() < 0.02, "{availability}");
@@ -281,16 +240,8 @@ fn outlier_detection_ejects_and_readmits_a_failing_instance() {
     let error_count = |run: &Run| run.ended(Outcome::Error);
     let (baseline, with_ejection) = (run_with(&Value::Null), run_with(&json!({ "lasts": "2s" })));
     // Without ejection, one in twenty of 2,400 requests fails. With it, five fail before each ejection.
-    assert!(
-        (100..=140).contains(&error_count(&baseline)),
-        "{}",
-        error_count(&baseline)
-    );
-    assert!(
-        (10..=15).contains(&error_count(&with_ejection)),
-        "{}",
-        error_count(&with_ejection)
-    );
+    assert!((100..=140).contains(&error_count(&baseline)), "{}", error_count(&baseline));
+    assert!((10..=15).contains(&error_count(&with_ejection)), "{}", error_count(&with_ejection));
     let ejected_process = with_ejection.summary.topology.nodes[0].first + 6;
     let bins = &with_ejection.recording.processes[ejected_process as usize].bins;
     assert!(bins.last().unwrap().busy_area > 0, "it is called again");
@@ -300,11 +251,8 @@ fn outlier_detection_ejects_and_readmits_a_failing_instance() {
 fn a_breaker_backs_off_after_failed_probes() {
     let probe_count = |growth: f64| {
         let breaker = json!({ "failures": 3, "open": "500ms", "growth": growth, "longest": "4s" });
-        let mut scenario_json = app_scenario(
-            &json!({}),
-            &json!({ "timeout": "100ms", "breaker": breaker }),
-            100,
-        );
+        let mut scenario_json =
+            app_scenario(&json!({}), &json!({ "timeout": "100ms", "breaker": breaker }), 100);
         scenario_json["faults"] =
             json!([{ "fault": "crash", "at": "2s", "lasts": "15s", "target": "app" }]);
         let run = run_checked(scenario_json);

@@ -56,10 +56,7 @@ fn each_request_type_has_its_handler_weight_and_metrics() {
         assert!(*kind != RequestKind(2) || (operation.key, operation.kind) == (0, Verb::Read));
     }
     let mut charts = run.summary.charts.iter();
-    let lines = &charts
-        .find(|chart| chart.id == "availability")
-        .unwrap()
-        .lines;
+    let lines = &charts.find(|chart| chart.id == "availability").unwrap().lines;
     let names: Vec<_> = lines.iter().map(|line| line.name.as_str()).collect();
     assert_eq!(names, ["availability", "never", "quick", "slow"]);
 }
@@ -68,20 +65,11 @@ fn each_request_type_has_its_handler_weight_and_metrics() {
 fn an_unknown_request_type_is_refused() {
     let valid_slo = "p99 <= 1s";
     let message = validation_error(valid_slo, &json!(["quick", "quik"]));
-    assert!(
-        message.contains("found the unknown request type"),
-        "{message}"
-    );
+    assert!(message.contains("found the unknown request type"), "{message}");
     let message = validation_error(valid_slo, &json!(["never"]));
-    assert!(
-        message.contains("with a `weight` above 0, found none"),
-        "{message}"
-    );
+    assert!(message.contains("with a `weight` above 0, found none"), "{message}");
     let message = validation_error("p99 of quik <= 1s", &json!(["quick"]));
-    assert!(
-        message.contains("request type \"quik\"; did you mean `quick`?"),
-        "{message}"
-    );
+    assert!(message.contains("request type \"quik\"; did you mean `quick`?"), "{message}");
     let message = validation_error("cost of quick <= 1", &json!(["quick"]));
     assert!(message.contains("found the unknown metric"), "{message}");
 }

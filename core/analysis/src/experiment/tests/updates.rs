@@ -38,10 +38,7 @@ fn replication_modes() -> [Value; 3] {
 
 fn linearizability_outcome(run: &Run) -> Holds {
     let mut verdicts = run.summary.verdicts.iter();
-    verdicts
-        .find(|verdict| verdict.id == "linearizable")
-        .unwrap()
-        .holds
+    verdicts.find(|verdict| verdict.id == "linearizable").unwrap().holds
 }
 
 fn cas_calls(run: &Run) -> impl Iterator<Item = &StoreCall> {
@@ -97,11 +94,8 @@ fn a_conflict_is_retried_only_if_configured() {
     assert!(default_retries.ended(Outcome::Conflict) > 20);
     // A conflicting write has no effect, so it is safe to retry.
     let idempotent_only = json!({ "attempts": 20, "on": ["conflict"], "idempotent_only": true });
-    let idempotent_only = run_concurrent_updates(
-        &json!({ "mode": "raft" }),
-        &update_steps(),
-        &idempotent_only,
-    );
+    let idempotent_only =
+        run_concurrent_updates(&json!({ "mode": "raft" }), &update_steps(), &idempotent_only);
     assert_eq!(idempotent_only.ended(Outcome::Conflict), 0);
     assert_no_lost_update(&idempotent_only);
 }
@@ -122,44 +116,25 @@ fn a_conflict_opens_no_breaker_and_leaves_the_leader_known() {
         "warm_up": "1s"
     });
     let run = run(&Document::from_value(scenario_json).unwrap(), 1).unwrap();
-    let outcomes = &run
-        .summary
-        .routes
-        .iter()
-        .find(|route| route.route == "app->db")
-        .unwrap()
-        .outcomes;
+    let outcomes =
+        &run.summary.routes.iter().find(|route| route.route == "app->db").unwrap().outcomes;
     assert!(outcomes[Outcome::Conflict as usize] > 100);
     let rejections_after = |at: f64| {
         let breaker_calls = run.recording.guarded.iter();
-        breaker_calls
-            .filter(|call| call.asked.at.as_secs() > at && !call.asked.passed)
-            .count()
+        breaker_calls.filter(|call| call.asked.at.as_secs() > at && !call.asked.passed).count()
     };
     // Ignore the first second, because calls can fail until a leader is elected.
     assert_eq!(rejections_after(1.0), 0);
-    let store_calls = run
-        .recording
-        .store_calls
-        .iter()
-        .filter(|call| call.invoked.as_secs() >= 1.0);
+    let store_calls = run.recording.store_calls.iter().filter(|call| call.invoked.as_secs() >= 1.0);
     assert!(store_calls.clone().count() > 500);
     assert!(
-        store_calls
-            .clone()
-            .filter(|call| call.outcome.is_some())
-            .all(|call| call.attempts == 1)
+        store_calls.clone().filter(|call| call.outcome.is_some()).all(|call| call.attempts == 1)
     );
     // No request is redirected to another replica.
     let routes = &run.plan.shape.topology.routes;
-    let route = routes
-        .iter()
-        .position(|route| route.name == "app->db")
-        .unwrap();
+    let route = routes.iter().position(|route| route.name == "app->db").unwrap();
     let warm_up_bins = (netsplit_base::time::SECOND / run.recording.bin.0) as usize;
-    let attempts: u32 = run.recording.routes[route].attempts[warm_up_bins..]
-        .iter()
-        .sum();
+    let attempts: u32 = run.recording.routes[route].attempts[warm_up_bins..].iter().sum();
     assert_eq!(attempts as usize, store_calls.count());
 }
 
@@ -170,13 +145,6 @@ fn a_handler_returns_the_value_that_it_read() {
         &json!([{ "read": "db" }]),
         &json!({}),
     );
-    assert_eq!(
-        run.recording
-            .store_calls
-            .iter()
-            .map(|call| call.value)
-            .max(),
-        Some(0)
-    );
+    assert_eq!(run.recording.store_calls.iter().map(|call| call.value).max(), Some(0));
     assert_eq!(run.ended(Outcome::Conflict), 0);
 }

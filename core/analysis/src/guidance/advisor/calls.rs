@@ -43,9 +43,8 @@ pub(super) fn find_missing_timeouts(system: &System<'_>) -> Vec<Finding> {
         waits_forever.then(|| {
             let callee = &system.node(call.to).name;
             // The timeout must also cover the callee's downstream calls.
-            let downstream_times = system
-                .nested_calls(call)
-                .filter_map(|below| below.max_call_duration());
+            let downstream_times =
+                system.nested_calls(call).filter_map(|below| below.max_call_duration());
             let timeout =
                 downstream_times.fold(Span::from_millis(1000), |max, below| max.max(below * 2));
             let consequence = if system.traits(call.from).sends {
@@ -60,15 +59,9 @@ pub(super) fn find_missing_timeouts(system: &System<'_>) -> Vec<Finding> {
             let scaled_timeout = |factor: u64| {
                 let timeout = (timeout * factor).min(Span::from_millis(3_600_000));
                 let fix = vec![(call.policy_path("timeout"), json!(timeout.to_string()))];
-                Change::new(
-                    format!("Set a timeout of {}", format_duration(timeout)),
-                    fix,
-                )
+                Change::new(format!("Set a timeout of {}", format_duration(timeout)), fix)
             };
-            let Change {
-                description: remedy,
-                settings: fix,
-            } = scaled_timeout(1);
+            let Change { description: remedy, settings: fix } = scaled_timeout(1);
             Finding {
                 path: call.policy_path(""),
                 problem,
@@ -84,13 +77,9 @@ pub(super) fn find_missing_timeouts(system: &System<'_>) -> Vec<Finding> {
 /// Finds callees that keep working after their caller has timed out.
 pub(super) fn find_work_after_timeout(system: &System<'_>) -> Vec<Finding> {
     check_each_call(system, |call| {
-        let timeout = call
-            .max_attempt_duration()
-            .filter(|_| !call.settings.propagate)?;
+        let timeout = call.max_attempt_duration().filter(|_| !call.settings.propagate)?;
         let outlives_timeout = |downstream: Call<'_>| {
-            let longest = downstream
-                .max_call_duration()
-                .filter(|longest| *longest > timeout)?;
+            let longest = downstream.max_call_duration().filter(|longest| *longest > timeout)?;
             Some((downstream.name.to_owned(), downstream.to, longest))
         };
         let (name, to, longest) = system.nested_calls(call).find_map(outlives_timeout)?;
@@ -101,13 +90,7 @@ pub(super) fn find_work_after_timeout(system: &System<'_>) -> Vec<Finding> {
         );
         let remedy = "Propagate the deadline to the callee";
         let fault = fault_on("slow", &system.node(to).name);
-        Some(call_finding(
-            call,
-            problem,
-            remedy,
-            &[("propagate", json!(true))],
-            fault,
-        ))
+        Some(call_finding(call, problem, remedy, &[("propagate", json!(true))], fault))
     })
 }
 
@@ -204,9 +187,7 @@ pub(super) fn deduplication_fix(system: &System<'_>, node: u16) -> Option<Change
     let (field, value) = if parameters["idempotent"] == false {
         ("idempotent", json!(true))
     } else if parameters["kind"] == "database" {
-        parameters["idempotency"]
-            .is_null()
-            .then(|| ("idempotency", json!({})))?
+        parameters["idempotency"].is_null().then(|| ("idempotency", json!({})))?
     } else if replication["mode"] == "single" && replication["idempotency"].is_null() {
         replication["idempotency"] = json!({});
         ("replication", replication)
@@ -214,10 +195,7 @@ pub(super) fn deduplication_fix(system: &System<'_>, node: u16) -> Option<Change
         return None;
     };
     let remedy = format!("Deduplicate writes at {name} with idempotency keys");
-    Some(Change::new(
-        remedy,
-        vec![(parameter_path("nodes", name, field), value)],
-    ))
+    Some(Change::new(remedy, vec![(parameter_path("nodes", name, field), value)]))
 }
 
 /// Client errors with their HTTP status. Retrying the same request gives the same error.
@@ -271,26 +249,12 @@ fn has_transient_conflicts(system: &System<'_>, call: &Call<'_>) -> bool {
     let has_transactions = |node: &u16| {
         let handlers = &system.plan.settings[0].nodes[*node as usize].handlers;
         let mut ops = handlers.all().flat_map(Program::ops);
-        ops.any(|op| {
-            matches!(
-                op,
-                Op::Transaction { .. }
-                    | Op::Pass {
-                        reach: Reach::Two,
-                        ..
-                    }
-            )
-        })
+        ops.any(|op| matches!(op, Op::Transaction { .. } | Op::Pass { reach: Reach::Two, .. }))
     };
-    let mut flows = reachable_nodes
-        .iter()
-        .flat_map(|node| system.inbound_flows(*node));
+    let mut flows = reachable_nodes.iter().flat_map(|node| system.inbound_flows(*node));
     call.settings.knows_repetitions
         || flows.any(|((.., verb), _)| verb == Verb::CompareAndSet)
-        || reachable_nodes
-            .iter()
-            .chain([&call.from])
-            .any(has_transactions)
+        || reachable_nodes.iter().chain([&call.from]).any(has_transactions)
 }
 
 pub(super) fn find_unbudgeted_hedges(system: &System<'_>) -> Vec<Finding> {
@@ -317,10 +281,7 @@ struct PoolExhaustion {
 fn pool_exhaustion(system: &System<'_>, call: &Call<'_>) -> Option<PoolExhaustion> {
     let threads = system.total_threads(call.from)?;
     let (call_rate, other_rate) = system.split_rate_by_route(call.route);
-    let max_wait = call
-        .max_call_duration()
-        .unwrap_or(system.plan.duration)
-        .as_secs();
+    let max_wait = call.max_call_duration().unwrap_or(system.plan.duration).as_secs();
     (call_rate * max_wait >= threads && !call.settings.has_gates()).then(|| PoolExhaustion {
         threads,
         time_to_exhaust: Span::from_secs(threads / call_rate),
@@ -333,9 +294,7 @@ fn pool_exhaustion(system: &System<'_>, call: &Call<'_>) -> Option<PoolExhaustio
 pub(super) fn find_missing_breakers(system: &System<'_>) -> Vec<Finding> {
     check_each_call(system, |call| {
         // Without a timeout, a breaker would never see the failures.
-        let attempt_wait = call
-            .max_attempt_duration()
-            .filter(|_| call.settings.eject.is_none())?;
+        let attempt_wait = call.max_attempt_duration().filter(|_| call.settings.eject.is_none())?;
         let exhausted_pool = pool_exhaustion(system, call)?;
         (exhausted_pool.is_shared || system.faulted_nodes().any(|node| node == call.to)).then(|| {
             let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
@@ -355,10 +314,7 @@ pub(super) fn find_missing_breakers(system: &System<'_>) -> Vec<Finding> {
 
 /// Returns the change that adds a circuit breaker with a short open period.
 pub(super) fn short_open_breaker_fix(call: &Call<'_>) -> Change {
-    let remedy = format!(
-        "Add a circuit breaker to {} that stays open for 2 s",
-        call.name
-    );
+    let remedy = format!("Add a circuit breaker to {} that stays open for 2 s", call.name);
     let fix = vec![
         (call.policy_path("breaker.enabled"), json!(true)),
         (call.policy_path("breaker.open"), json!("2s")),

@@ -62,11 +62,7 @@ fn handlers<'a>(system: &'a System<'_>) -> Vec<Handler<'a>> {
                 .inbound_flows(index)
                 .filter(|(flow, _)| system.handler_for(*flow) == Some(name));
             for ((.., verb), rate) in arrivals {
-                *(if verb.mutates() {
-                    &mut rates.0
-                } else {
-                    &mut rates.1
-                }) += rate;
+                *(if verb.mutates() { &mut rates.0 } else { &mut rates.1 }) += rate;
             }
             if rates != (0.0, 0.0) {
                 let path = parameter_path("nodes", &node.name, &format!("handlers.{name}"));
@@ -98,12 +94,8 @@ pub(super) fn find_synchronous_notifications(system: &System<'_>) -> Vec<Finding
         .iter()
         .filter(|handler| handler.request_rates.1 == 0.0 && !handler.block.is_guarded)
     {
-        let callees: Vec<_> = handler
-            .block
-            .steps
-            .iter()
-            .filter_map(|step| called_service(system, step))
-            .collect();
+        let callees: Vec<_> =
+            handler.block.steps.iter().filter_map(|step| called_service(system, step)).collect();
         let is_subscriber = |name: &&str| {
             let label = system.scenario.nodes[*name].common.label.as_deref();
             words::suggests_subscriber(name) || label.is_some_and(words::suggests_subscriber)
@@ -144,11 +136,7 @@ fn publish_event_fix(
     let (broker, topic) = existing_topic.unwrap_or_else(|| {
         let is_taken = |name: &str| system.scenario.nodes.contains_key(name);
         let broker = format!("{caller}-events");
-        let broker = if is_taken("events") {
-            broker
-        } else {
-            "events".to_owned()
-        };
+        let broker = if is_taken("events") { broker } else { "events".to_owned() };
         let topic = format!("{caller}-done");
         let topics =
             json!({ &topic: { "to": subscribers, "delivery": "queue", "deliveries": 10 } });
@@ -167,10 +155,7 @@ fn publish_event_fix(
     let is_notified =
         |step: &Step| called_service(system, step).is_some_and(|name| subscribers.contains(&name));
     let publish_step = json!({ "publish": topic, "to": broker });
-    fix.push((
-        handler.path(),
-        handler.replace_steps(publish_step, is_notified),
-    ));
+    fix.push((handler.path(), handler.replace_steps(publish_step, is_notified)));
     let timeout = parameter_path("calls", &format!("{caller}->{broker}"), "timeout");
     if document.get(&timeout).is_none() {
         fix.push((timeout, json!("1s")));
@@ -178,21 +163,17 @@ fn publish_event_fix(
     // Remove the policies of calls that no longer exist, because the planner rejects them.
     let kind = node_kinds::of(&system.scenario.nodes[caller]);
     let handlers = kind.handlers().into_iter().flatten();
-    let calls: Vec<_> = handlers
-        .flat_map(|(_, body)| steps::all_calls(body))
-        .collect();
+    let calls: Vec<_> = handlers.flat_map(|(_, body)| steps::all_calls(body)).collect();
     let unused_callees = subscribers.iter().filter(|name| {
         let block_steps = handler.block.steps.iter();
         let replaced_steps =
             block_steps.filter(|step| called_service(system, step) == Some(**name));
         replaced_steps.count() == calls.iter().filter(|(callee, _)| callee == *name).count()
     });
-    fix.extend(unused_callees.map(|name| {
-        (
-            parameter_path("calls", &format!("{caller}->{name}"), ""),
-            Value::Null,
-        )
-    }));
+    fix.extend(
+        unused_callees
+            .map(|name| (parameter_path("calls", &format!("{caller}->{name}"), ""), Value::Null)),
+    );
     fix
 }
 
@@ -201,17 +182,13 @@ fn find_topic(system: &System<'_>, subscribers: &[&str]) -> Option<(String, Stri
     let reaches_all = |topic: &Value| {
         let to = topic["to"].as_array();
         to.is_some_and(|to| {
-            subscribers
-                .iter()
-                .all(|name| to.iter().any(|subscriber| subscriber == name))
+            subscribers.iter().all(|name| to.iter().any(|subscriber| subscriber == name))
         })
     };
     let nodes = system.document.get("nodes").and_then(Value::as_object);
     nodes.into_iter().flatten().find_map(|(name, node)| {
         let mut topics = node.get("topics")?.as_object()?.iter();
-        topics
-            .find(|(_, topic)| reaches_all(topic))
-            .map(|(topic, _)| (name.clone(), topic.clone()))
+        topics.find(|(_, topic)| reaches_all(topic)).map(|(topic, _)| (name.clone(), topic.clone()))
     })
 }
 
@@ -222,12 +199,7 @@ pub(super) fn find_sequential_calls(system: &System<'_>) -> Vec<Finding> {
         let is_call =
             |step: &Step| matches!(step, Step::Call(_) | Step::Endpoint(_) | Step::FanOut(_));
         findings.extend(find_n_plus_one_calls(&handler));
-        let call_steps: Vec<_> = handler
-            .block
-            .steps
-            .iter()
-            .filter(|step| is_call(step))
-            .collect();
+        let call_steps: Vec<_> = handler.block.steps.iter().filter(|step| is_call(step)).collect();
         let callees: Vec<_> = call_steps.iter().flat_map(|step| step.callees()).collect();
         if call_steps.len() < MIN_SEQUENTIAL_CALLS {
             continue;
@@ -253,23 +225,14 @@ pub(super) fn find_sequential_calls(system: &System<'_>) -> Vec<Finding> {
             }
         };
         let (caller, callee) = (&handler.node.name, callees[0]);
-        let mut fix = vec![(
-            handler.path(),
-            handler.replace_steps(parallel_step, is_call),
-        )];
+        let mut fix = vec![(handler.path(), handler.replace_steps(parallel_step, is_call))];
         let zones = |name: &str| node_kinds::of(&system.scenario.nodes[name]).hosting().zones;
         let is_cross_zone = zones(caller) != zones(callee);
         if is_cross_zone {
-            fix.push((
-                parameter_path("nodes", caller, "zones"),
-                json!(zones(callee)),
-            ));
+            fix.push((parameter_path("nodes", caller, "zones"), json!(zones(callee))));
         }
-        let zone_advice = if is_cross_zone {
-            format!(", from the same zone as {callee}")
-        } else {
-            String::new()
-        };
+        let zone_advice =
+            if is_cross_zone { format!(", from the same zone as {callee}") } else { String::new() };
         findings.push(Finding {
             path: handler.path(),
             problem: format!(
@@ -298,10 +261,8 @@ fn find_n_plus_one_calls(handler: &Handler<'_>) -> Vec<Finding> {
         });
         let callees: Vec<_> = callees.collect();
         let (callee, calls) = (callees.first()?, callees.len() * repeat.repeat as usize);
-        let (path, concurrency) = (
-            format!("{}.{index}", handler.block.path),
-            repeat.repeat.min(10),
-        );
+        let (path, concurrency) =
+            (format!("{}.{index}", handler.block.path), repeat.repeat.min(10));
         (repeat.concurrency == 1 && repeat.repeat > 1 && calls >= MIN_SEQUENTIAL_CALLS).then(|| Finding {
             problem: format!(
                 "{} makes {calls} sequential calls in a loop (N+1 queries), so their latencies add up",
@@ -314,13 +275,7 @@ fn find_n_plus_one_calls(handler: &Handler<'_>) -> Vec<Finding> {
             path,
         })
     };
-    handler
-        .block
-        .steps
-        .iter()
-        .enumerate()
-        .filter_map(check_step)
-        .collect()
+    handler.block.steps.iter().enumerate().filter_map(check_step).collect()
 }
 
 /// Finds long synchronous call chains.
@@ -332,29 +287,21 @@ pub(super) fn find_long_chains(system: &System<'_>) -> Vec<Finding> {
     });
     let mut findings: Vec<Finding> = Vec::new();
     for chain in chains {
-        let names: Vec<_> = chain
-            .iter()
-            .map(|node| system.node(*node).name.as_str())
-            .collect();
+        let names: Vec<_> = chain.iter().map(|node| system.node(*node).name.as_str()).collect();
         let (caller, callee) = (names[MIN_CHAIN_LENGTH - 3], names[MIN_CHAIN_LENGTH - 2]);
         let call_path = parameter_path("calls", &format!("{caller}->{callee}"), "");
         if findings.iter().any(|finding| finding.path == call_path) {
             continue;
         }
-        let Change {
-            description: remedy,
-            settings: fix,
-        } = match system
-            .calls()
-            .find(|edge| edge.policy_path("") == call_path)
-        {
-            Some(edge) if allows_fallback(system, &edge) => Change::new(
-                format!("Use a fallback response in {caller} when {callee} fails"),
-                vec![(edge.policy_path("fallback"), json!("static"))],
-            ),
-            Some(edge) if !edge.settings.has_gates() => short_open_breaker_fix(&edge),
-            _ => continue,
-        };
+        let Change { description: remedy, settings: fix } =
+            match system.calls().find(|edge| edge.policy_path("") == call_path) {
+                Some(edge) if allows_fallback(system, &edge) => Change::new(
+                    format!("Use a fallback response in {caller} when {callee} fails"),
+                    vec![(edge.policy_path("fallback"), json!("static"))],
+                ),
+                Some(edge) if !edge.settings.has_gates() => short_open_breaker_fix(&edge),
+                _ => continue,
+            };
         findings.push(Finding {
             problem: format!(
                 "{} form a synchronous call chain: their latencies add up, and a failure in any service cascades to its callers",

@@ -19,9 +19,7 @@ fn check_each_service(
     system: &System<'_>,
     rule: impl Fn(u16, &str, &Value) -> Option<Finding>,
 ) -> Vec<Finding> {
-    let services = system
-        .nodes()
-        .filter(|(.., kind)| kind.handlers().is_some());
+    let services = system.nodes().filter(|(.., kind)| kind.handlers().is_some());
     services
         .filter_map(|(index, node, _)| rule(index, &node.name, system.parameters(index)))
         .collect()
@@ -45,9 +43,7 @@ fn node_finding(name: &str, problem: String, remedy: &str, fix: &[(&str, Value)]
 fn is_valid_fix(system: &System<'_>, name: &str, fix: &[(&str, Value)]) -> bool {
     let mut document = system.document.clone();
     let is_applied = fix.iter().all(|(field, value)| {
-        document
-            .set(&parameter_path("nodes", name, field), value.clone())
-            .is_ok()
+        document.set(&parameter_path("nodes", name, field), value.clone()).is_ok()
     });
     is_applied && crate::experiment::plan(&document).is_ok()
 }
@@ -61,10 +57,7 @@ pub(super) fn health_check_fix(system: &System<'_>, call: &Call<'_>) -> Option<C
     let applies = system.handlers(call.to).is_some()
         && system.node(call.to).members() > 1
         && !has_health_check(system, call);
-    let remedy = format!(
-        "Add an HTTP health check to {} that runs once a second",
-        call.name
-    );
+    let remedy = format!("Add an HTTP health check to {} that runs once a second", call.name);
     // The panic threshold keeps an overload from marking every replica down.
     let check = json!({ "check": "http", "interval": "1s", "fall": 2, "panic": "50%" });
     applies.then(|| Change::new(remedy, vec![(call.policy_path("health_check"), check)]))
@@ -82,10 +75,8 @@ pub(super) fn find_missing_health_checks(system: &System<'_>) -> Vec<Finding> {
             || !system.parameters(call.to)["readiness"].is_null()
             || callers.all(|upstream| upstream.settings.retry.attempts > 1);
         let is_balancer = system.parameters(call.from)["kind"] == "balancer";
-        let Change {
-            description: remedy,
-            settings: fix,
-        } = health_check_fix(system, &call).filter(|_| is_balancer && !avoids_failed)?;
+        let Change { description: remedy, settings: fix } =
+            health_check_fix(system, &call).filter(|_| is_balancer && !avoids_failed)?;
         let (balancer, callee) = (&system.node(call.from).name, &system.node(call.to).name);
         Some(Finding {
             path: call.policy_path(""),
@@ -104,10 +95,8 @@ pub(super) fn find_missing_health_checks(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn find_unlimited_ejection(system: &System<'_>) -> Vec<Finding> {
     let check_call = |call: Call<'_>| {
         let eject = &system.policies(&call)["eject"];
-        let (max_ejected, panic) = (
-            parse_parameter::<Share>(&eject["most"])?,
-            parse_parameter::<Share>(&eject["panic"])?,
-        );
+        let (max_ejected, panic) =
+            (parse_parameter::<Share>(&eject["most"])?, parse_parameter::<Share>(&eject["panic"])?);
         let callee = system.node(call.to);
         (max_ejected.0 >= 1.0 && panic.0 <= 0.0 && callee.members() > 1).then(|| Finding {
             path: call.policy_path(""),
@@ -126,9 +115,7 @@ pub(super) fn find_unlimited_ejection(system: &System<'_>) -> Vec<Finding> {
 
 pub(super) fn find_fragile_liveness_probes(system: &System<'_>) -> Vec<Finding> {
     check_each_service(system, |index, name, parameters| {
-        let probe = parameters
-            .get("liveness")
-            .filter(|probe| probe["check"] == "http")?;
+        let probe = parameters.get("liveness").filter(|probe| probe["check"] == "http")?;
         let dependency = probed_dependency(system, index, probe);
         let timeout: Span = parse_parameter(&probe["timeout"])?;
         let time_to_restart =
@@ -148,10 +135,7 @@ pub(super) fn find_fragile_liveness_probes(system: &System<'_>) -> Vec<Finding> 
             return None;
         };
         let remedy = "Use a TCP liveness probe, which passes while the process listens";
-        let mut fix = vec![(
-            parameter_path("nodes", name, "liveness.check"),
-            json!("tcp"),
-        )];
+        let mut fix = vec![(parameter_path("nodes", name, "liveness.check"), json!("tcp"))];
         fix.extend(shallow_probe_fix(system, index, "liveness"));
         Some(Finding {
             exposing_fault: dependency
@@ -179,10 +163,7 @@ fn shallow_probe_fix(system: &System<'_>, node: u16, probe: &str) -> Vec<(String
     if !is_valid_fix(system, name, &[(&fields[0], Value::Null)]) {
         fields.push(format!("handlers.{endpoint}"));
     }
-    fields
-        .iter()
-        .map(|field| (parameter_path("nodes", name, field), Value::Null))
-        .collect()
+    fields.iter().map(|field| (parameter_path("nodes", name, field), Value::Null)).collect()
 }
 
 pub(super) fn find_deep_readiness_probes(system: &System<'_>) -> Vec<Finding> {
@@ -194,12 +175,7 @@ pub(super) fn find_deep_readiness_probes(system: &System<'_>) -> Vec<Finding> {
         Some(Finding {
             exposing_fault: fault_on("crash", dependency),
             fix: shallow_probe_fix(system, index, "readiness"),
-            ..node_finding(
-                name,
-                problem,
-                "Use a readiness probe that calls no dependency",
-                &[],
-            )
+            ..node_finding(name, problem, "Use a readiness probe that calls no dependency", &[])
         })
     })
 }
@@ -238,17 +214,12 @@ fn peak_cpu_demand(system: &System<'_>, node: u16, period: f64) -> Option<f64> {
 pub(super) fn find_cpu_throttling(system: &System<'_>) -> Vec<Finding> {
     check_each_service(system, |index, name, parameters| {
         let cpu = &parameters["cpu"];
-        let (limit, period) = (
-            cpu["limit"].as_f64()?,
-            parse_parameter::<Span>(&cpu["period"])?,
-        );
+        let (limit, period) = (cpu["limit"].as_f64()?, parse_parameter::<Span>(&cpu["period"])?);
         let core_limits = [&cpu["cores"], &parameters["concurrency"]];
         let core_limits = core_limits.into_iter().filter_map(Value::as_f64);
         let can_exceed = core_limits.fold(f64::INFINITY, f64::min) > limit;
-        let (quota, demand) = (
-            period.scaled(limit),
-            peak_cpu_demand(system, index, period.as_secs())?,
-        );
+        let (quota, demand) =
+            (period.scaled(limit), peak_cpu_demand(system, index, period.as_secs())?);
         (can_exceed && demand > quota.as_secs()).then(|| {
             let problem = format!(
                 "the CPU limit of {name} allows {} of CPU time every {}, but a burst of requests needs about {}: the replica is throttled until the next period, which raises tail latency",
@@ -280,12 +251,7 @@ pub(super) fn find_abrupt_shutdowns(system: &System<'_>) -> Vec<Finding> {
             "{name} has no graceful shutdown: when {controller} removes a replica, its requests in flight fail"
         );
         let remedy = "Shut down gracefully: accept requests for another 5 s, then drain";
-        Some(node_finding(
-            name,
-            problem,
-            remedy,
-            &[("shutdown", json!({ "delay": "5s" }))],
-        ))
+        Some(node_finding(name, problem, remedy, &[("shutdown", json!({ "delay": "5s" }))]))
     })
 }
 
@@ -303,22 +269,14 @@ pub(super) fn find_missing_readiness_probes(system: &System<'_>) -> Vec<Finding>
         let fix = [("readiness", json!({ "period": "2s" }))];
         Some(Finding {
             exposing_fault: fault_on("crash", &format!("{name}/1")),
-            ..node_finding(
-                name,
-                problem,
-                "Add a readiness probe that runs every 2 s",
-                &fix,
-            )
+            ..node_finding(name, problem, "Add a readiness probe that runs every 2 s", &fix)
         })
     })
 }
 
 /// The number of extra replicas that a rollout starts when the service is at its maximum size.
 fn surge_replicas(system: &System<'_>, node: u16) -> u64 {
-    let (rollout, replicas) = (
-        &system.parameters(node)["rollout"],
-        system.max_replicas(node),
-    );
+    let (rollout, replicas) = (&system.parameters(node)["rollout"], system.max_replicas(node));
     match rollout["strategy"].as_str() {
         None | Some("recreate") => 0,
         Some("blue-green") => replicas,
@@ -329,9 +287,8 @@ fn surge_replicas(system: &System<'_>, node: u16) -> u64 {
                 "rollout.max_surge",
             ));
             max_surge.and_then(Value::as_u64).unwrap_or_else(|| {
-                let ratio = max_surge
-                    .and_then(parse_parameter::<Share>)
-                    .map_or(0.25, |share| share.0);
+                let ratio =
+                    max_surge.and_then(parse_parameter::<Share>).map_or(0.25, |share| share.0);
                 (ratio * replicas as f64 - 1e-9).ceil() as u64
             })
         }
@@ -341,17 +298,10 @@ fn surge_replicas(system: &System<'_>, node: u16) -> u64 {
 pub(super) fn find_exceeded_connection_limits(system: &System<'_>) -> Vec<Finding> {
     let check_node = |index: u16, name: &str| {
         let limit = system.parameters(index)["connections"]["most"].as_u64()?;
-        let pools = system
-            .calls()
-            .filter(|call| call.to == index)
-            .filter_map(|call| {
-                let size = system.policies(&call)["connections"]["size"].as_u64()?;
-                Some((
-                    system.max_replicas(call.from) + surge_replicas(system, call.from),
-                    size,
-                    call,
-                ))
-            });
+        let pools = system.calls().filter(|call| call.to == index).filter_map(|call| {
+            let size = system.policies(&call)["connections"]["size"].as_u64()?;
+            Some((system.max_replicas(call.from) + surge_replicas(system, call.from), size, call))
+        });
         let pools: Vec<_> = pools.collect();
         let is_autoscaled = |call: &Call<'_>| system.parameters(call.from)["autoscale"].is_object();
         let (replicas, size, scaled_call) = pools
@@ -365,22 +315,9 @@ pub(super) fn find_exceeded_connection_limits(system: &System<'_>) -> Vec<Findin
         // A shared pool spreads its connections over the callee's instances, and each instance has its own limit.
         let is_spread = system.handlers(index).is_some()
             && system.policies(scaled_call)["connections"]["per_instance"] != true;
-        let limit = limit
-            * if is_spread {
-                system.max_replicas(index)
-            } else {
-                1
-            };
-        let total_connections: u64 = pools
-            .iter()
-            .map(|(replicas, size, _)| replicas * size)
-            .sum();
-        let max_pool_size = limit
-            / pools
-                .iter()
-                .map(|(replicas, ..)| replicas)
-                .sum::<u64>()
-                .max(1);
+        let limit = limit * if is_spread { system.max_replicas(index) } else { 1 };
+        let total_connections: u64 = pools.iter().map(|(replicas, size, _)| replicas * size).sum();
+        let max_pool_size = limit / pools.iter().map(|(replicas, ..)| replicas).sum::<u64>().max(1);
         (total_connections > limit).then(|| {
             let problem = format!(
                 "{} can run {replicas} replicas with a pool of {size} connections each, so {name} can get {total_connections} connections but accepts {limit}: new replicas cannot connect {when}",
@@ -400,9 +337,7 @@ pub(super) fn find_exceeded_connection_limits(system: &System<'_>) -> Vec<Findin
         })
     };
     let nodes = system.nodes();
-    nodes
-        .filter_map(|(index, node, _)| check_node(index, &node.name))
-        .collect()
+    nodes.filter_map(|(index, node, _)| check_node(index, &node.name)).collect()
 }
 
 /// The changes that limit the connection pool of a call to `size`.
@@ -411,11 +346,6 @@ fn pool_size_fix(system: &System<'_>, call: &Call<'_>, size: u64) -> Vec<(String
     ["initial", "least", "size"]
         .into_iter()
         .filter(|field| pool[*field].as_u64() > Some(size))
-        .map(|field| {
-            (
-                call.policy_path(&format!("connections.{field}")),
-                json!(size),
-            )
-        })
+        .map(|field| (call.policy_path(&format!("connections.{field}")), json!(size)))
         .collect()
 }

@@ -18,30 +18,21 @@ pub(super) fn has_evidence_for(system: &System<'_>, advice: &Advice) -> bool {
         "endless-queue" => "queue",
         // Traces show that a call is retried, but not by which policy.
         "retry-waves" | "retry-unlimited" | "retry-twice" => {
-            let source = system
-                .document
-                .provenance(&format!("{}.retry.attempts", advice.path));
+            let source = system.document.provenance(&format!("{}.retry.attempts", advice.path));
             return source.is_none_or(|source| source == Provenance::Declared);
         }
         "writes-lost" | "stale-reads" | "money-eventual" => {
-            return !advice
-                .fix
-                .iter()
-                .all(|(path, _)| system.document.is_assumed(path));
+            return !advice.fix.iter().all(|(path, _)| system.document.is_assumed(path));
         }
         "cpu-throttling" => {
-            let node = advice
-                .path
-                .strip_prefix("nodes.")
-                .and_then(|name| system.plan.shape.node(name));
+            let node =
+                advice.path.strip_prefix("nodes.").and_then(|name| system.plan.shape.node(name));
             return node
                 .is_none_or(|node| Resource::Cpu(node).assumed_value_path(system).is_none());
         }
         _ => return true,
     };
-    !system
-        .document
-        .is_assumed(&format!("{}.{field}", advice.path))
+    !system.document.is_assumed(&format!("{}.{field}", advice.path))
 }
 
 /// Describes the settings that were guessed when the scenario was imported, and the lint rules skipped as a result. Empty unless the scenario
@@ -53,9 +44,7 @@ pub fn assumptions(document: &Document) -> Result<Vec<String>, Issues> {
     let system = System::new(document)?;
     let mut sentences = Assumptions::of(&system.plan).caveats();
     let advice = apply_rules(&system);
-    let skipped_advice = advice
-        .iter()
-        .filter(|advice| !has_evidence_for(&system, advice));
+    let skipped_advice = advice.iter().filter(|advice| !has_evidence_for(&system, advice));
     let mut rules: Vec<_> = skipped_advice.map(|advice| advice.rule).collect();
     rules.dedup();
     if !rules.is_empty() {

@@ -28,9 +28,7 @@ pub(in crate::guidance) fn retain_data_loss_routes(document: &Document, routes: 
         if system.traits(call.to).calls_later {
             system.traits(call.from).takes_events
         } else if background_routes.contains(route) {
-            system
-                .call_tree(&call)
-                .any(|downstream| targets_store(&downstream))
+            system.call_tree(&call).any(|downstream| targets_store(&downstream))
                 || has_request_types && system.may_write(&call)
         } else {
             (targets_store(&call) || has_request_types && call.settings.fallback)
@@ -56,11 +54,8 @@ pub(in crate::guidance) fn find_slow_probe(
             call.from == node && callees.iter().any(|(name, _)| name == callee)
         };
         let mut calls = system.calls().filter(is_probed);
-        let is_affected = calls.any(|call| {
-            system
-                .call_tree(&call)
-                .any(|downstream| nodes.contains(&downstream.to))
-        });
+        let is_affected = calls
+            .any(|call| system.call_tree(&call).any(|downstream| nodes.contains(&downstream.to)));
         let time_to_fail =
             parse_parameter::<Span>(&probe["period"])? * (probe["failures"].as_u64()? + 1);
         let name = format!("{kind} probe of {}", system.node(node).name);

@@ -71,10 +71,7 @@ struct Change {
 
 impl Change {
     fn new(remedy: String, fix: Vec<(String, Value)>) -> Self {
-        Self {
-            description: remedy,
-            settings: fix,
-        }
+        Self { description: remedy, settings: fix }
     }
 }
 
@@ -318,16 +315,10 @@ const MIN_GROUP_SIZE: usize = 3;
 pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues> {
     let system = System::new(document)?;
     let priority = |advice: &Advice| {
-        let target = advice.exposing_fault["target"]
-            .as_str()?
-            .split('/')
-            .next()?;
+        let target = advice.exposing_fault["target"].as_str()?.split('/').next()?;
         let node = system.plan.shape.node(target)?;
         let rate: f64 = system.inbound_flows(node).map(|(_, rate)| rate).sum();
-        Some((
-            system.faulted_nodes().any(|hit| hit == node),
-            rate.round() as u64,
-        ))
+        Some((system.faulted_nodes().any(|hit| hit == node), rate.round() as u64))
     };
     let mut groups = Vec::new();
     for same_rule in advice_with_evidence(&system).chunk_by(|left, right| left.rule == right.rule) {
@@ -335,9 +326,8 @@ pub fn grouped(document: &Document) -> Result<Vec<(Advice, Vec<Advice>)>, Issues
         if findings.len() < MIN_GROUP_SIZE {
             groups.extend(findings.into_iter().map(|advice| (advice, Vec::new())));
         } else {
-            let representative = (0..findings.len())
-                .rev()
-                .max_by_key(|index| priority(&findings[*index]));
+            let representative =
+                (0..findings.len()).rev().max_by_key(|index| priority(&findings[*index]));
             groups.push((findings.remove(representative.unwrap_or(0)), findings));
         }
     }

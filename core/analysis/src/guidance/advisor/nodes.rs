@@ -50,10 +50,7 @@ fn merge_by_field(weaknesses: Vec<Weakness>) -> Vec<Weakness> {
             let has_same_field = |other: &Weakness| {
                 topic_field(other).is_some_and(|(_, known_field)| known_field == field)
             };
-            Some((
-                groups.iter().position(|(known, _)| has_same_field(known))?,
-                name,
-            ))
+            Some((groups.iter().position(|(known, _)| has_same_field(known))?, name))
         });
         match matching_group {
             Some((index, name)) => {
@@ -85,29 +82,23 @@ pub(super) fn describe_fix(fix: &[(String, Value)]) -> String {
     let describe_edit = |(path, value): &(String, Value)| {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
         let value = value.get("mode").unwrap_or(value);
-        let value = value
-            .as_str()
-            .map_or_else(|| value.to_string(), str::to_owned);
+        let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
         format!("{name} {value}")
     };
     let mut settings: Vec<(String, Vec<&str>)> = Vec::new();
     for edit in fix {
-        let (setting, topic) = (
-            describe_edit(edit),
-            split_topic_path(&edit.0).map(|(topic, _)| topic),
-        );
+        let (setting, topic) =
+            (describe_edit(edit), split_topic_path(&edit.0).map(|(topic, _)| topic));
         match settings.iter_mut().find(|(known, _)| *known == setting) {
             Some((_, topics)) => topics.extend(topic),
             None => settings.push((setting, topic.into_iter().collect())),
         }
     }
-    let changes = settings
-        .iter()
-        .map(|(setting, topics)| match topics.as_slice() {
-            [] => setting.clone(),
-            [topic] => format!("{setting} for topic {topic}"),
-            topics => format!("{setting} for topics {}", topics.join(", ")),
-        });
+    let changes = settings.iter().map(|(setting, topics)| match topics.as_slice() {
+        [] => setting.clone(),
+        [topic] => format!("{setting} for topic {topic}"),
+        topics => format!("{setting} for topics {}", topics.join(", ")),
+    });
     let changes: Vec<_> = changes.collect();
     format!("Set {}", changes.join(", "))
 }
@@ -129,30 +120,17 @@ fn first_process(node: &NodeShape) -> String {
 /// Describes an SLO that strictly requires this guarantee, if there is one.
 fn slo_requiring(system: &System<'_>, promise: Promise) -> Option<String> {
     let names: &[&str] = match promise {
-        Promise::Fresh => &[
-            "linearizable",
-            "read-your-writes",
-            "monotonic-reads",
-            "stale_reads",
-            "stale_cost",
-        ],
+        Promise::Fresh => {
+            &["linearizable", "read-your-writes", "monotonic-reads", "stale_reads", "stale_cost"]
+        }
         Promise::InOrder => &["linearizable"],
-        Promise::Kept => &[
-            "nothing-lost",
-            "no-event-lost",
-            "writes_lost",
-            "events_lost",
-        ],
+        Promise::Kept => &["nothing-lost", "no-event-lost", "writes_lost", "events_lost"],
         Promise::Spare => &[],
     };
     let mut goals = system.plan.goals.iter();
     let requires_guarantee = |goal: &Goal| match goal {
         Goal::Verdict(id) => names.contains(&id.as_str()),
-        Goal::Metric {
-            id,
-            comparison,
-            bound,
-        } => {
+        Goal::Metric { id, comparison, bound } => {
             let is_strict = *comparison == Comparison::AtMost && *bound <= 0.0;
             is_strict && names.contains(&id.as_str())
         }
@@ -193,9 +171,8 @@ fn critical_data_evidence(system: &System<'_>, node: &NodeShape) -> Option<Strin
     let nodes = system.plan.shape.topology.nodes.iter();
     let index = nodes.take_while(|other| other.name != node.name).count() as u16;
     let stale_costs = system.inbound_flows(index).map(|((_, kind, ..), _)| {
-        let cost = (kind.0 as usize)
-            .checked_sub(1)
-            .and_then(|kind| system.plan.stale_costs.get(kind));
+        let cost =
+            (kind.0 as usize).checked_sub(1).and_then(|kind| system.plan.stale_costs.get(kind));
         cost.copied().unwrap_or(0.0)
     });
     let cost = stale_costs.fold(0.0, f64::max);
@@ -206,13 +183,10 @@ pub(super) fn find_unsafe_critical_stores(system: &System<'_>) -> Vec<Finding> {
     let mut findings = Vec::new();
     for (index, node, kind) in system.nodes() {
         let weaknesses = kind.weaknesses();
-        let weakness = weaknesses
-            .iter()
-            .find(|weakness| weakness.promise != Promise::Spare);
+        let weakness = weaknesses.iter().find(|weakness| weakness.promise != Promise::Spare);
         let is_store = system.traits(index).is_store;
-        let Some((weakness, reason)) = weakness
-            .filter(|_| is_store)
-            .zip(critical_data_evidence(system, node))
+        let Some((weakness, reason)) =
+            weakness.filter(|_| is_store).zip(critical_data_evidence(system, node))
         else {
             continue;
         };
@@ -291,12 +265,8 @@ pub(super) fn find_shared_databases(system: &System<'_>) -> Vec<Finding> {
             || !kind.transactions().is_empty()
             || words::is_database(&node.name)
             || words::is_database(&node.label);
-        let has_callees = system
-            .plan
-            .shape
-            .routes
-            .iter()
-            .any(|route| route.from == index && route.to != index);
+        let has_callees =
+            system.plan.shape.routes.iter().any(|route| route.from == index && route.to != index);
         if !is_database || has_callees {
             continue;
         }
@@ -310,20 +280,14 @@ pub(super) fn find_shared_databases(system: &System<'_>) -> Vec<Finding> {
         };
         let are_independent = callers.iter().enumerate().all(|(position, call)| {
             is_service(call.from)
-                && callers[..position]
-                    .iter()
-                    .all(|earlier| !are_connected(call.from, earlier.from))
+                && callers[..position].iter().all(|earlier| !are_connected(call.from, earlier.from))
         });
-        let Some(last_call) = callers
-            .last()
-            .filter(|_| callers.len() > 1 && are_independent)
+        let Some(last_call) = callers.last().filter(|_| callers.len() > 1 && are_independent)
         else {
             continue;
         };
-        let names: Vec<_> = callers
-            .iter()
-            .map(|call| system.node(call.from).name.as_str())
-            .collect();
+        let names: Vec<_> =
+            callers.iter().map(|call| system.node(call.from).name.as_str()).collect();
         let caller = &system.node(last_call.from).name;
         findings.push(Finding {
             path: parameter_path("nodes", &node.name, ""),
@@ -353,21 +317,14 @@ fn dedicated_node_fix(system: &System<'_>, caller: &str, node: &str) -> Vec<(Str
             "label".to_owned(),
             json!(format!(
                 "{} of {caller}",
-                system.scenario.nodes[node]
-                    .common
-                    .label
-                    .as_deref()
-                    .unwrap_or(node)
+                system.scenario.nodes[node].common.label.as_deref().unwrap_or(node)
             )),
         );
     }
     let handlers_path = parameter_path("nodes", caller, "handlers");
     let mut fix = vec![
         (parameter_path("nodes", &copy_name, ""), copy),
-        (
-            handlers_path.clone(),
-            replace_name(&value(&handlers_path), node, &copy_name),
-        ),
+        (handlers_path.clone(), replace_name(&value(&handlers_path), node, &copy_name)),
         (
             parameter_path("calls", &format!("{caller}->{copy_name}"), ""),
             value(&parameter_path("calls", &old_call, "")),
@@ -400,10 +357,7 @@ fn with_copied_set_faults(faults: &Value, node: &str, copy_name: &str) -> Option
 fn replace_name(value: &Value, node: &str, other: &str) -> Value {
     match value {
         Value::String(text) if text == node => json!(other),
-        Value::Array(items) => items
-            .iter()
-            .map(|item| replace_name(item, node, other))
-            .collect(),
+        Value::Array(items) => items.iter().map(|item| replace_name(item, node, other)).collect(),
         Value::Object(fields) => {
             let fields = fields.iter();
             let fields =

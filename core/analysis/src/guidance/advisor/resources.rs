@@ -69,11 +69,7 @@ impl Resource {
             .forward_calls()
             .filter(|call| call.from == caller && system.is_waited_for(call.route));
         caller != callee
-            && calls.any(|call| {
-                system
-                    .call_tree(&call)
-                    .any(|downstream| downstream.to == callee)
-            })
+            && calls.any(|call| system.call_tree(&call).any(|downstream| downstream.to == callee))
     }
 
     pub(super) fn description(self, system: &System<'_>) -> String {
@@ -111,10 +107,7 @@ impl Resource {
             Self::Bulkhead(_) => parameter_path("calls", target, "bulkhead.permits"),
             Self::Deliveries(route) => {
                 let call = system.call(route);
-                let field = format!(
-                    "topics.{}.parallel",
-                    delivered_topics(system, &call).next()?
-                );
+                let field = format!("topics.{}.parallel", delivered_topics(system, &call).next()?);
                 parameter_path("nodes", &system.node(call.from).name, &field)
             }
         };
@@ -129,16 +122,9 @@ fn delivered_topics<'a>(
 ) -> impl Iterator<Item = &'a String> {
     let callee = &system.node(call.to).name;
     let topics = system.parameters(call.from)["topics"].as_object();
-    topics
-        .into_iter()
-        .flatten()
-        .filter_map(move |(name, topic)| {
-            topic["to"]
-                .as_array()?
-                .iter()
-                .any(|to| to == callee)
-                .then_some(name)
-        })
+    topics.into_iter().flatten().filter_map(move |(name, topic)| {
+        topic["to"].as_array()?.iter().any(|to| to == callee).then_some(name)
+    })
 }
 
 /// Returns the utilisation of every resource that has a limit.
@@ -157,11 +143,7 @@ pub(super) fn resource_usages(system: &System<'_>, run: &Run) -> Vec<ResourceUsa
             })
         }));
     }
-    usages.extend(
-        system
-            .calls()
-            .flat_map(|call| call_usages(system, run, &call)),
-    );
+    usages.extend(system.calls().flat_map(|call| call_usages(system, run, &call)));
     usages
 }
 
@@ -172,22 +154,12 @@ fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<ResourceU
     let outcomes = &run.routes[route].outcomes;
     let count = |outcome: Outcome| outcomes.get(outcome as usize).map_or(0.0, |n| *n as f64);
     let completed_count = outcomes.iter().sum::<u64>() as f64;
-    let unsent_outcomes = [
-        Outcome::NoConnection,
-        Outcome::BulkheadFull,
-        Outcome::BreakerOpen,
-    ];
+    let unsent_outcomes = [Outcome::NoConnection, Outcome::BulkheadFull, Outcome::BreakerOpen];
     let callee_summary = &run.nodes[usize::from(call.to)];
     let rate = (completed_count - unsent_outcomes.map(count).iter().sum::<f64>()) / run.duration;
-    let profile = plan
-        .shape
-        .link_profiles
-        .get(plan.shape.routes[route].first_link as usize);
-    let latency = profile.and_then(|profile| {
-        plan.settings[0].profiles[usize::from(*profile)]
-            .latency
-            .mean()
-    });
+    let profile = plan.shape.link_profiles.get(plan.shape.routes[route].first_link as usize);
+    let latency =
+        profile.and_then(|profile| plan.settings[0].profiles[usize::from(*profile)].latency.mean());
     let hold_time = callee_summary.time_in_node.unwrap_or(0.0) + 2.0 * latency.unwrap_or(0.0);
     let in_flight = rate.min(callee_summary.throughput) * hold_time;
 
@@ -198,42 +170,22 @@ fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<ResourceU
     let is_spread = pool["per_instance"] == true && system.handlers(call.to).is_some();
     let pool_count = callers * if is_spread { callees } else { 1.0 };
     let streams = pool["streams"].as_f64().unwrap_or(1.0);
-    let connection_capacity = pool["size"]
-        .as_f64()
-        .map(|size| size * streams * pool_count);
-    let permits = policies["bulkhead"]["permits"]
-        .as_f64()
-        .map(|permits| permits * callers);
+    let connection_capacity = pool["size"].as_f64().map(|size| size * streams * pool_count);
+    let permits = policies["bulkhead"]["permits"].as_f64().map(|permits| permits * callers);
     let parallelism =
         |topic: &String| system.parameters(call.from)["topics"][topic]["parallel"].as_f64();
     let delivery_capacity = delivered_topics(system, call)
         .filter_map(parallelism)
         .reduce(|sum, partitions| sum + partitions);
     let limits = [
-        (
-            Resource::Connections(call.route),
-            connection_capacity,
-            count(Outcome::NoConnection),
-        ),
-        (
-            Resource::Bulkhead(call.route),
-            permits,
-            count(Outcome::BulkheadFull),
-        ),
+        (Resource::Connections(call.route), connection_capacity, count(Outcome::NoConnection)),
+        (Resource::Bulkhead(call.route), permits, count(Outcome::BulkheadFull)),
         (Resource::Deliveries(call.route), delivery_capacity, 0.0),
     ];
     let usage = |(resource, limit, rejections): (Resource, Option<f64>, f64)| {
         let mean = (in_flight / limit?).min(1.0);
-        let peak = if rejections > 0.001 * completed_count {
-            1.0
-        } else {
-            mean
-        };
-        Some(ResourceUsage {
-            resource,
-            mean,
-            peak,
-        })
+        let peak = if rejections > 0.001 * completed_count { 1.0 } else { mean };
+        Some(ResourceUsage { resource, mean, peak })
     };
     limits.into_iter().filter_map(usage).collect()
 }
@@ -252,16 +204,12 @@ pub(in crate::guidance) fn bottleneck(
         [loaded, light].map(|sample| resource_usages(&system, &sample.runs[0]));
     let pairs = loaded_usages.iter().zip(&light_usages);
     let pairs = pairs.filter(|(_, light)| light.mean * ratio >= MIN_DEMAND);
-    let max_peak = pairs
-        .clone()
-        .map(|(usage, _)| usage.peak)
-        .fold(0.0, f64::max);
+    let max_peak = pairs.clone().map(|(usage, _)| usage.peak).fold(0.0, f64::max);
     let saturated =
         pairs.filter(|(usage, _)| usage.peak >= BUSY_THRESHOLD.max(TIE_RATIO * max_peak));
     let is_blocked = |usage: &ResourceUsage| {
-        let mut full_resources = saturated
-            .clone()
-            .filter(|(other, _)| other.peak >= FULL_THRESHOLD);
+        let mut full_resources =
+            saturated.clone().filter(|(other, _)| other.peak >= FULL_THRESHOLD);
         full_resources.any(|(other, _)| usage.resource.waits_for(other.resource, &system))
     };
     let root_causes = saturated.clone().filter(|(usage, _)| !is_blocked(usage));

@@ -22,15 +22,8 @@ impl System<'_> {
         let shape = &self.plan.shape;
         self.saga_steps(node).iter().filter_map(move |step| {
             let callee = step["call"].as_str().or_else(|| step["at"].as_str())?;
-            let endpoint = step["endpoint"]
-                .as_str()
-                .and_then(|name| shape.endpoint(name));
-            Some((
-                shape.node(callee)?,
-                kind,
-                endpoint.unwrap_or(0),
-                Verb::Write,
-            ))
+            let endpoint = step["endpoint"].as_str().and_then(|name| shape.endpoint(name));
+            Some((shape.node(callee)?, kind, endpoint.unwrap_or(0), Verb::Write))
         })
     }
 
@@ -38,9 +31,7 @@ impl System<'_> {
     pub(super) fn saga_repeats_effects(&self, node: u16, callee: &str) -> Option<bool> {
         let steps = self.saga_steps(node);
         let is_unsafe = |step: &Value| {
-            let is_called = ["call", "at", "compensate"]
-                .iter()
-                .any(|key| step[*key] == callee);
+            let is_called = ["call", "at", "compensate"].iter().any(|key| step[*key] == callee);
             is_called && step["idempotent"] == false
         };
         (!steps.is_empty()).then(|| steps.iter().any(is_unsafe))

@@ -48,28 +48,19 @@ fn direct_calls(step: &Step) -> impl Iterator<Item = (&str, Operation<'_>)> {
         Step::FanOut(fan_out) => (from_ref(&fan_out.fan_out), Operation::Forward),
         Step::Read(store) => (from_ref(store), Operation::Idempotent),
         Step::CompareAndSet(store) => (from_ref(store), Operation::Write),
-        Step::Transaction(step) => (
-            from_ref(&step.at),
-            Operation::Transaction(&step.transaction),
-        ),
+        Step::Transaction(step) => (from_ref(&step.at), Operation::Transaction(&step.transaction)),
         // A transactional event is sent with the acknowledgement, so it makes no separate call.
         Step::Publish(publish) if publish.transactional => (&[], Operation::Publish),
         Step::Publish(publish) => (from_ref(&publish.to), Operation::Publish),
         Step::Cached(step) => (from_ref(&step.cached), Operation::Idempotent),
         Step::Locked(step) => (from_ref(&step.locked), Operation::Idempotent),
     };
-    callees
-        .iter()
-        .map(move |callee| (callee.as_str(), operation))
+    callees.iter().map(move |callee| (callee.as_str(), operation))
 }
 
 /// A handler at `path` and every step list nested in it, outermost first.
 pub(super) fn step_blocks(path: String, steps: &[Step]) -> Vec<StepBlock<'_>> {
-    let mut blocks = vec![StepBlock {
-        path,
-        steps,
-        is_guarded: false,
-    }];
+    let mut blocks = vec![StepBlock { path, steps, is_guarded: false }];
     let mut next_index = 0;
     while let Some(parent) = blocks.get(next_index) {
         let mut nested = Vec::new();
@@ -89,9 +80,7 @@ pub(super) fn step_blocks(path: String, steps: &[Step]) -> Vec<StepBlock<'_>> {
 /// The calls outside `try` and `async`, whose failure fails the whole request.
 pub(super) fn awaited_calls(steps: &[Step]) -> Vec<(&str, Operation<'_>)> {
     let blocks = step_blocks(String::new(), steps).into_iter();
-    let steps = blocks
-        .filter(|block| !block.is_guarded)
-        .flat_map(|block| block.steps);
+    let steps = blocks.filter(|block| !block.is_guarded).flat_map(|block| block.steps);
     let awaited_steps = steps.filter(|step| !matches!(step, Step::Async(_)));
     awaited_steps.flat_map(direct_calls).collect()
 }

@@ -40,11 +40,7 @@ fn every_rule_has_a_case_and_a_lab() {
     let cases: Vec<_> = cases.map(|case| case["rule"].as_str().unwrap()).collect();
     assert_eq!(cases, RULES.map(|rule| rule.name));
     for rule in &RULES {
-        assert!(
-            presets::find(rule.lab).is_some(),
-            "there is no lab {}",
-            rule.lab
-        );
+        assert!(presets::find(rule.lab).is_some(), "there is no lab {}", rule.lab);
     }
 }
 
@@ -55,15 +51,11 @@ fn each_rule_detects_and_fixes_its_mistake_without_false_positives() {
     for case in cases["mistakes"].as_array().unwrap() {
         let rule = case["rule"].as_str().unwrap();
         let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
-        let fixed_design = advise(&flawed_design).unwrap()[0]
-            .mend(&flawed_design)
-            .unwrap();
+        let fixed_design = advise(&flawed_design).unwrap()[0].mend(&flawed_design).unwrap();
         let similar_design = with_changes(&flawed_design, &case["fine"]);
         let triggered = [&flawed_design, &fixed_design, &similar_design].map(triggered_rules);
         let extra_rules = case["also"].as_array().into_iter().flatten();
-        let expected = [rule]
-            .into_iter()
-            .chain(extra_rules.filter_map(Value::as_str));
+        let expected = [rule].into_iter().chain(extra_rules.filter_map(Value::as_str));
         if triggered != [expected.collect(), Vec::new(), Vec::new()] {
             mismatches.push((rule, triggered));
         }
@@ -83,13 +75,9 @@ fn each_fix_improves_the_metrics_of_its_rule() {
         })
         .unwrap();
         let expected = case["better"].as_str().unwrap();
-        let mut improvements = differences
-            .iter()
-            .flat_map(|(_, difference)| &difference.better);
-        let sentences: Vec<_> = differences
-            .iter()
-            .map(|(_, difference)| difference.to_string())
-            .collect();
+        let mut improvements = differences.iter().flat_map(|(_, difference)| &difference.better);
+        let sentences: Vec<_> =
+            differences.iter().map(|(_, difference)| difference.to_string()).collect();
         if !improvements.any(|text| text.starts_with(expected)) {
             ineffective_fixes.push((advice.rule, sentences));
         }
@@ -103,16 +91,9 @@ fn a_disabled_circuit_breaker_is_proposed() {
     assert!(!triggered_rules(&lab).contains(&"no-breaker"));
     let without_breaker = with_changes(&lab, &json!({ "calls.a->b.breaker.enabled": false }));
     let advice = advise(&without_breaker).unwrap();
-    let breaker = advice
-        .iter()
-        .find(|advice| advice.rule == "no-breaker")
-        .unwrap();
+    let breaker = advice.iter().find(|advice| advice.rule == "no-breaker").unwrap();
     // 20 % of 60 requests/s call B, so the 20 threads run out in 1.67 s.
-    assert!(
-        breaker.problem.contains("within 1.67 s"),
-        "{}",
-        breaker.problem
-    );
+    assert!(breaker.problem.contains("within 1.67 s"), "{}", breaker.problem);
     assert_eq!(breaker.mend(&without_breaker).unwrap().value(), lab.value());
 }
 
@@ -131,18 +112,12 @@ fn an_outbox_relay_needs_a_timeout() {
 fn retrying_a_conflict_is_flagged_unless_the_retry_can_succeed() {
     let problem = |lab: &str| {
         let advice = advise(&presets::find(lab).unwrap().document()).unwrap();
-        let mut findings = advice
-            .into_iter()
-            .filter(|advice| advice.rule == "retry-client-errors");
+        let mut findings = advice.into_iter().filter(|advice| advice.rule == "retry-client-errors");
         findings.next().map(|advice| advice.problem)
     };
     let statuses = "HTTP 400, 401, 403, 404, 409";
     assert!(problem("retry-rules").unwrap().contains(statuses));
-    for lab in [
-        "event-sourcing",
-        "backoff-contention",
-        "serializable-transfer",
-    ] {
+    for lab in ["event-sourcing", "backoff-contention", "serializable-transfer"] {
         assert_eq!(problem(lab), None, "{lab}");
     }
 }
@@ -157,9 +132,7 @@ fn every_fix_proposed_for_a_lab_applies() {
             let fix_result = advice.mend(&document);
             let plan_result = fix_result.and_then(|design| crate::experiment::plan(&design));
             failures.extend(
-                plan_result
-                    .err()
-                    .map(|issues| format!("{} {}: {issues}", preset.id, advice.rule)),
+                plan_result.err().map(|issues| format!("{} {}: {issues}", preset.id, advice.rule)),
             );
         }
         let remaining_rules = mend(&document).map(|design| triggered_rules(&design));

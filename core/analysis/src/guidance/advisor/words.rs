@@ -45,9 +45,7 @@ const SUBSCRIBER_WORDS: [&str; 12] = [
 ];
 
 /// Words that suggest a database, regardless of the node kind.
-const DATABASE_WORDS: [&str; 7] = [
-    "db", "database", "sql", "postgres", "mysql", "oracle", "mongo",
-];
+const DATABASE_WORDS: [&str; 7] = ["db", "database", "sql", "postgres", "mysql", "oracle", "mongo"];
 
 /// Returns the first word in `text` that suggests money or stock.
 pub(super) fn critical_data_word(text: &str) -> Option<String> {
@@ -64,19 +62,14 @@ pub(super) fn suggests_read_only(name: &str) -> bool {
     const READ_VERBS: [&str; 6] = ["get", "head", "list", "select", "find", "search"];
     const WRITE_VERBS: [&str; 7] = ["post", "put", "patch", "add", "set", "save", "new"];
     // These write verbs also match inside a word, as in `findandmodify` or `getorcreatecart`.
-    const WRITE_STEMS: [&str; 7] = [
-        "create", "insert", "update", "modify", "replace", "remove", "delete",
-    ];
-    let words: Vec<_> = lowercase_words(name)
-        .filter(|word| !word.is_empty())
-        .collect();
+    const WRITE_STEMS: [&str; 7] =
+        ["create", "insert", "update", "modify", "replace", "remove", "delete"];
+    let words: Vec<_> = lowercase_words(name).filter(|word| !word.is_empty()).collect();
     // Check both ends of the name: an HTTP method precedes its route, and an RPC method follows its service.
     let is_http_get = words.iter().take(2).any(|word| word == "get");
     let is_read = |word: &String| READ_VERBS.iter().any(|verb| word.starts_with(verb));
     (is_http_get || words.last().is_some_and(is_read))
-        && !words
-            .iter()
-            .any(|word| WRITE_VERBS.contains(&word.as_str()))
+        && !words.iter().any(|word| WRITE_VERBS.contains(&word.as_str()))
         && !WRITE_STEMS.iter().any(|stem| name.contains(stem))
 }
 

@@ -7,17 +7,9 @@ use super::{CRASH_TIMES, Cell, DesignBuilder, node_label, outlier_detection};
 impl DesignBuilder<'_> {
     /// Adds the database, or several shards behind a router.
     pub(super) fn add_database(&mut self, cell: &Cell) {
-        let caller = if self.has_inline_cache() {
-            "cache"
-        } else {
-            "app"
-        };
+        let caller = if self.has_inline_cache() { "cache" } else { "app" };
         let (caller, db) = (cell.node_name(caller), cell.node_name("db"));
-        let kind = if self.has_leader() {
-            "database"
-        } else {
-            "store"
-        };
+        let kind = if self.has_leader() { "database" } else { "store" };
         let mut store = json!({
             "kind": kind, "zones": cell.zones, "queue": 160,
             "read": "exp(1ms)", "write": "exp(1ms)", "fsync": "exp(2ms)",
@@ -27,11 +19,7 @@ impl DesignBuilder<'_> {
             // Failure detection must outlast several round trips between regions.
             store["replication"]["timeout"] = json!("400ms");
         }
-        let balance = if cell.is_multi_region() {
-            "nearest"
-        } else {
-            "least-outstanding"
-        };
+        let balance = if cell.is_multi_region() { "nearest" } else { "least-outstanding" };
         // Only this layer retries, to avoid amplification. The retries outlast a failover and skip a replica that is down.
         let mut db_policies = json!({
             "timeout": if cell.is_multi_region() { "800ms" } else { "150ms" }, "deadline": "2500ms", "propagate": true, "balance": balance,
@@ -73,11 +61,7 @@ impl DesignBuilder<'_> {
     /// Adds a crash of the first database's leader, or of a replica if it is leaderless.
     fn add_database_crash(&mut self, db: &str) {
         if self.faults.is_empty() {
-            let target = if self.has_leader() {
-                format!("leader:{db}")
-            } else {
-                format!("{db}/1")
-            };
+            let target = if self.has_leader() { format!("leader:{db}") } else { format!("{db}/1") };
             self.add_crash("database", CRASH_TIMES[1], &target);
         }
     }
@@ -114,11 +98,7 @@ impl DesignBuilder<'_> {
             "steps": [{ "transaction": "debit", "at": buyer, "compensate": "credit" }, { "transaction": "credit", "at": seller }],
             "timeout": "300ms", "longest": "2s", "queue": 500
         });
-        self.add_node(
-            checkout.clone(),
-            orchestrator,
-            &node_label("Checkout", &cell.suffix),
-        );
+        self.add_node(checkout.clone(), orchestrator, &node_label("Checkout", &cell.suffix));
         for (name, title) in [(buyer, "Buyer's wallet"), (seller, "Seller's wallet")] {
             let mut wallet = raft_database(cell);
             wallet["rows"] = json!(300);
@@ -168,11 +148,7 @@ impl DesignBuilder<'_> {
         let outbox = json!({ "publish": topic, "to": events, "poll": "50ms" });
         let mut database = raft_database(cell);
         database["outbox"] = outbox;
-        self.add_node(
-            orders.clone(),
-            database,
-            &node_label("Orders", &cell.suffix),
-        );
+        self.add_node(orders.clone(), database, &node_label("Orders", &cell.suffix));
         self.add_call(&cell.node_name("app"), &orders, leader_call_policies());
         // Without a timeout, the outbox relay would wait forever for a broker whose host is lost.
         self.add_call(
@@ -180,11 +156,7 @@ impl DesignBuilder<'_> {
             &events,
             json!({ "timeout": "500ms", "eject": outlier_detection(2) }),
         );
-        let subscribers = [
-            ("shipping", "Shipping"),
-            ("mail", "Mail"),
-            ("analytics", "Analytics"),
-        ];
+        let subscribers = [("shipping", "Shipping"), ("mail", "Mail"), ("analytics", "Analytics")];
         let consumer_names = subscribers.map(|(name, _)| cell.node_name(name));
         // A failed event is redelivered, and finally moved to the dead-letter queue.
         let topics = json!({ topic: { "to": consumer_names, "parallel": 16, "deliveries": 20, "pause": "200ms" } });

@@ -19,9 +19,7 @@ fn missed_slos(design: &Document, seed: u32) -> Vec<String> {
     let summary = experiment::summarise_plan(&plan, seed);
     let objectives = summary.objectives.into_iter();
     let unmet_slos = objectives.filter(|slo| slo.holds != Holds::Yes);
-    unmet_slos
-        .map(|slo| format!("{}: {}", slo.want, slo.says))
-        .collect()
+    unmet_slos.map(|slo| format!("{}: {}", slo.want, slo.says)).collect()
 }
 
 /// Returns enough answer sets to cover every pair of decisions for each `place` answer. With `NETSPLIT_FULL`, returns all answer sets.
@@ -33,11 +31,7 @@ fn covering_answers(guide: &Guide) -> Vec<Answers> {
     let mut covered_pairs = BTreeSet::new();
     combinations.retain(|answers| {
         let decisions = guide.decide(answers);
-        let ids = || {
-            decisions
-                .iter()
-                .map(|(topic, decision)| (&topic.id, &decision.id))
-        };
+        let ids = || decisions.iter().map(|(topic, decision)| (&topic.id, &decision.id));
         let previous_count = covered_pairs.len();
         let pairs = ids().flat_map(|left| ids().map(move |right| (left, right)));
         covered_pairs.extend(pairs.map(|pair| (answers["place"].clone(), pair)));

@@ -28,17 +28,10 @@ pub(super) fn skip_reason(experiment: &Experiment, baseline: &Sample) -> Option<
 
 /// True if a node that the experiment hits has any traffic in the baseline.
 fn has_traffic(experiment: &Experiment, baseline: &Sample) -> bool {
-    let mut routes = baseline
-        .plan
-        .shape
-        .routes
-        .iter()
-        .zip(&baseline.runs[0].routes);
+    let mut routes = baseline.plan.shape.routes.iter().zip(&baseline.runs[0].routes);
     routes.any(|(route, totals)| {
         (totals.attempts > 0 || totals.messages > Some(0))
-            && [route.from, route.to]
-                .iter()
-                .any(|end| experiment.target_nodes.contains(end))
+            && [route.from, route.to].iter().any(|end| experiment.target_nodes.contains(end))
     })
 }
 
@@ -49,11 +42,7 @@ pub(super) fn inconclusive_reason(
     sample: &Sample,
 ) -> Option<String> {
     let loads = &baseline.runs[0].measurements.node_loads;
-    let is_reached = |node: &u16| {
-        loads
-            .get(usize::from(*node))
-            .is_some_and(|load| load.is_reached)
-    };
+    let is_reached = |node: &u16| loads.get(usize::from(*node)).is_some_and(|load| load.is_reached);
     let is_traced_cache = |node: &u16| {
         baseline.plan.shape.traits[usize::from(*node)].is_aside
             && node_provenance(baseline, *node) == Some(Provenance::Measured)
@@ -72,9 +61,7 @@ pub(super) fn inconclusive_reason(
     };
     let capacity_caveat = || Assumptions::of(&sample.plan).capacity.clone();
     let reason = reason.map(str::to_owned);
-    reason
-        .or_else(|| slow_probe_caveat(experiment, baseline))
-        .or_else(capacity_caveat)
+    reason.or_else(|| slow_probe_caveat(experiment, baseline)).or_else(capacity_caveat)
 }
 
 /// Describes a health probe that calls the target but cannot reach its failure threshold before the fault ends.
@@ -83,11 +70,8 @@ fn slow_probe_caveat(experiment: &Experiment, baseline: &Sample) -> Option<Strin
         return None;
     }
     let [_, middle, _] = window_thirds(&baseline.plan);
-    let (probe, time) = find_slow_probe(
-        &baseline.document,
-        &experiment.target_nodes,
-        middle.end - middle.start,
-    )?;
+    let (probe, time) =
+        find_slow_probe(&baseline.document, &experiment.target_nodes, middle.end - middle.start)?;
     Some(format!(
         "The {probe} calls the target, and needs an outage of {time} to reach its failure threshold. Raise the duration to at least {}.",
         time * 4
@@ -158,9 +142,7 @@ pub(super) fn describe_side_effect(
     let [before, after] = [baseline, sample].map(|sample| &sample.runs[0]);
     let failure_count = |sample: &Sample| {
         let endpoints = sample.runs[0].measurements.middle_third.endpoints.iter();
-        endpoints
-            .map(|endpoint| endpoint.failure_count)
-            .sum::<u32>()
+        endpoints.map(|endpoint| endpoint.failure_count).sum::<u32>()
     };
     let effect = if experiment.weakness == Weakness::Bottleneck {
         return None;
@@ -173,10 +155,7 @@ pub(super) fn describe_side_effect(
         (extra_failures > 0)
             .then(|| format!("the number of failed requests rises by {extra_failures}"))?
     };
-    Some(format!(
-        "\"{}\" counts as no harm, but {effect}.",
-        experiment.title
-    ))
+    Some(format!("\"{}\" counts as no harm, but {effect}.", experiment.title))
 }
 
 /// The assumptions and gaps of the whole stress test, as sentences.

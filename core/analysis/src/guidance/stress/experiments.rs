@@ -45,11 +45,7 @@ pub fn without_incidents(document: &Document) -> Result<(Document, usize), Issue
         fault.occasion.at.0 == 0
             && matches!(&fault.kind, FaultKind::Errors(errors) if errors.lasts.is_none())
     };
-    let background_faults: Vec<_> = faults
-        .iter()
-        .filter(is_background)
-        .map(Field::write)
-        .collect();
+    let background_faults: Vec<_> = faults.iter().filter(is_background).map(Field::write).collect();
     let removed_count = total - background_faults.len();
     fault_free.set("faults", background_faults.into())?;
     fault_free.set("story", json!({}))?;
@@ -72,10 +68,8 @@ pub(super) fn fault_experiments(baseline: &Sample) -> Vec<Experiment> {
             ComparisonMode::Fault
         };
         (fault["at"], fault["lasts"]) = (json!(start), json!(duration));
-        let mut faults = baseline.document.value()["faults"]
-            .as_array()
-            .cloned()
-            .unwrap_or_default();
+        let mut faults =
+            baseline.document.value()["faults"].as_array().cloned().unwrap_or_default();
         faults.push(fault);
         let mut document = baseline.document.clone();
         if document.set("faults", faults.into()).is_ok() {
@@ -100,13 +94,7 @@ pub(super) fn fault_experiments(baseline: &Sample) -> Vec<Experiment> {
     for (zone, nodes) in servers_by_zone(&baseline.plan) {
         // Crash the hosts, so that callers get no response instead of a refused connection.
         let fault = json!({ "fault": "crash", "scope": "host", "target": format!("zone:{zone}") });
-        add_experiment(
-            Weakness::Zone,
-            zone,
-            nodes,
-            format!("Zone {zone} fails"),
-            fault,
-        );
+        add_experiment(Weakness::Zone, zone, nodes, format!("Zone {zone} fails"), fault);
     }
     experiments
 }
@@ -136,11 +124,7 @@ fn node_faults(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Val
     } else {
         let (leader, first_instance) = (format!("leader:{name}"), format!("{name}/1"));
         vec![
-            (
-                single_point,
-                format!("The leader of {label} crashes"),
-                crash_fault(&leader),
-            ),
+            (single_point, format!("The leader of {label} crashes"), crash_fault(&leader)),
             (
                 single_point,
                 format!("One instance of {label} crashes"),
@@ -161,10 +145,7 @@ fn node_faults(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Val
 
 /// True if neither the load nor the number of replicas changes during a run.
 fn is_steady(plan: &Plan) -> bool {
-    let mut workloads = plan.settings[0]
-        .nodes
-        .iter()
-        .filter_map(|node| node.workload.as_ref());
+    let mut workloads = plan.settings[0].nodes.iter().filter_map(|node| node.workload.as_ref());
     let is_constant = workloads.all(|workload| match &workload.load {
         Load::Open { curve, .. } => {
             let projected_total =
@@ -175,23 +156,14 @@ fn is_steady(plan: &Plan) -> bool {
         }
         Load::Closed { .. } => false,
     });
-    is_constant
-        && plan
-            .deployments
-            .iter()
-            .all(|deployment| deployment.autoscale.is_none())
+    is_constant && plan.deployments.iter().all(|deployment| deployment.autoscale.is_none())
 }
 
 /// Creates an experiment with `factor` times the load. A run with constant load is shortened, but keeps at least as many requests as the baseline.
 pub(super) fn load_experiment(baseline: &Sample, factor: f64) -> Option<Experiment> {
     let mut document = baseline.document.clone();
-    let current_load = document
-        .get("global.load")
-        .and_then(Value::as_f64)
-        .unwrap_or(1.0);
-    document
-        .set("global.load", json!(current_load * factor))
-        .ok()?;
+    let current_load = document.get("global.load").and_then(Value::as_f64).unwrap_or(1.0);
+    document.set("global.load", json!(current_load * factor)).ok()?;
     let (plan, run) = (&baseline.plan, &baseline.runs[0]);
     let window = run.window.1 - run.window.0;
     let min_window = (window / factor)
@@ -199,9 +171,7 @@ pub(super) fn load_experiment(baseline: &Sample, factor: f64) -> Option<Experime
         .max(MIN_WINDOW_P99_MULTIPLE * run.metric_or_zero("p99"));
     if window - min_window >= 1.0 && is_steady(plan) {
         let duration = (run.duration - window + min_window).ceil();
-        document
-            .set("duration", json!(format!("{duration}s")))
-            .ok()?;
+        document.set("duration", json!(format!("{duration}s"))).ok()?;
         drop_dangling_items(&mut document);
     }
     Some(Experiment {

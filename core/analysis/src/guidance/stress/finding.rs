@@ -113,17 +113,11 @@ impl IncidentCost {
         // An overload lasts until the end of the run.
         let is_lower_bound = comparison == ComparisonMode::Load || after.measurements.may_cost_more;
         let cost = |(slo, goal): &(String, Goal)| match goal {
-            Goal::Metric {
-                id,
-                comparison: plan::Comparison::AtLeast,
-                bound,
-            } if id.split(' ').next() == Some("availability") => {
+            Goal::Metric { id, comparison: plan::Comparison::AtLeast, bound }
+                if id.split(' ').next() == Some("availability") =>
+            {
                 let error_rate = |run: &Run| Some(1.0 - run.metric(id)?.value?);
-                let ratios = [
-                    error_rate(&baseline.runs[0])?,
-                    error_rate(after)?,
-                    1.0 - bound,
-                ];
+                let ratios = [error_rate(&baseline.runs[0])?, error_rate(after)?, 1.0 - bound];
                 let seconds = after.window.1 - after.window.0;
                 Some(Self {
                     slo: slo.clone(),
@@ -134,10 +128,7 @@ impl IncidentCost {
         };
         let costs = baseline.plan.goals.iter().filter_map(cost);
         costs.min_by_key(|incident| {
-            incident
-                .cost
-                .incidents_per_year
-                .map_or(u64::MAX, |count| count as u64)
+            incident.cost.incidents_per_year.map_or(u64::MAX, |count| count as u64)
         })
     }
 }
@@ -155,10 +146,8 @@ impl Finding {
         let doublings = libm::log2((p99[1] / p99[0].max(1e-9)).max(1.0));
         let mut evidence = harm.evidence;
         if evidence.is_empty() {
-            let broken_slos = after
-                .objectives
-                .iter()
-                .filter(|slo| harm.violated_slos.contains(&slo.want));
+            let broken_slos =
+                after.objectives.iter().filter(|slo| harm.violated_slos.contains(&slo.want));
             evidence.extend(broken_slos.map(|slo| slo.says.clone()));
         }
         // Omit these figures for a total outage, in which latency shows only how long the simulated clients wait.
@@ -179,12 +168,7 @@ impl Finding {
             weakness: experiment.weakness,
             target: experiment.target,
             title: experiment.title,
-            assumed_slos: harm
-                .violated_slos
-                .iter()
-                .filter(is_assumed)
-                .cloned()
-                .collect(),
+            assumed_slos: harm.violated_slos.iter().filter(is_assumed).cloned().collect(),
             broken: harm.violated_slos,
             harm: (availability[0] - availability[1]).max(0.0) + 0.01 * doublings,
             evidence,
@@ -210,18 +194,13 @@ impl Finding {
             .zip(&baseline.routes)
             .filter(|(route, before)| ratio(route) > 1.1 * ratio(before))
             .map(|(route, _)| route)
-            .filter(|route| {
-                !self
-                    .baseline
-                    .is_assumed(&format!("calls.{}.retry", route.route))
-            })
+            .filter(|route| !self.baseline.is_assumed(&format!("calls.{}.retry", route.route)))
             .max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
         if let Some(route) = worst_route.filter(|route| ratio(route) >= AMPLIFICATION_THRESHOLD) {
             let (name, ratio) = (&route.route, ratio(route));
             self.amplification = Some(ratio);
-            self.evidence.push(format!(
-                "Retry amplification: {name} makes {ratio:.1} attempts per call."
-            ));
+            self.evidence
+                .push(format!("Retry amplification: {name} makes {ratio:.1} attempts per call."));
         }
     }
 
@@ -229,11 +208,7 @@ impl Finding {
     /// cost of one such incident.
     pub fn sentences(&self) -> Vec<String> {
         let violations = self.broken.iter().map(|slo| {
-            let suffix = if self.assumed_slos.contains(slo) {
-                " (assumed)"
-            } else {
-                ""
-            };
+            let suffix = if self.assumed_slos.contains(slo) { " (assumed)" } else { "" };
             format!("Breaks the SLO {slo}{suffix}.")
         });
         let cost = self.incident.iter();
@@ -257,14 +232,9 @@ impl Finding {
                 Weakness::Bottleneck => 6,
                 Weakness::HardDependency => 7,
             };
-            (
-                rarity,
-                Reverse(((4.0 * finding.lost).round() as u8, finding.broken.len())),
-            )
+            (rarity, Reverse(((4.0 * finding.lost).round() as u8, finding.broken.len())))
         };
-        rank(self)
-            .cmp(&rank(other))
-            .then(other.harm.total_cmp(&self.harm))
+        rank(self).cmp(&rank(other)).then(other.harm.total_cmp(&self.harm))
     }
 
     /// Searches for a fix for this weakness by simulating candidate changes.
@@ -303,9 +273,8 @@ impl Finding {
         };
         let (mut fix, passes) = find_incident_fix(&sample, &incident, simulator)?;
         if !passes {
-            let fixed_sample = simulator
-                .run_all_seeds(&fix.advice.mend(&self.document).ok()?)
-                .ok()?;
+            let fixed_sample =
+                simulator.run_all_seeds(&fix.advice.mend(&self.document).ok()?).ok()?;
             let remaining_slos = fixed_sample
                 .runs
                 .iter()

@@ -105,10 +105,8 @@ impl Degradation {
         let [old, new] = [before, after].map(|run| comparison.period(run));
         degradation.add_degraded_endpoints(comparison, old, new, acceptable_latency(plan, before));
         let baseline_growth = old.backlog.as_ref().map_or(0.0, |backlog| backlog.growth);
-        if let Some(backlog) = new
-            .backlog
-            .as_ref()
-            .filter(|backlog| backlog.growth > 1.5 * baseline_growth)
+        if let Some(backlog) =
+            new.backlog.as_ref().filter(|backlog| backlog.growth > 1.5 * baseline_growth)
         {
             degradation.severity += 0.1;
             let period_text = if backlog.is_overflow() && comparison != ComparisonMode::Load {
@@ -116,9 +114,7 @@ impl Degradation {
             } else {
                 comparison.period_phrase()
             };
-            degradation
-                .evidence
-                .push(format!("{period_text}, {backlog}."));
+            degradation.evidence.push(format!("{period_text}, {backlog}."));
         }
         for metric in DATA_LOSS_METRICS.iter().filter_map(|id| after.metric(id)) {
             let value = metric.value.unwrap_or(0.0);
@@ -128,9 +124,7 @@ impl Degradation {
                 let [new, old] = [value, before.metric_or_zero(&metric.id)]
                     .map(|value| metric.unit.print(value));
                 degradation.severity += 0.1;
-                degradation
-                    .evidence
-                    .push(format!("{}: {new} (baseline: {old}).", metric.name));
+                degradation.evidence.push(format!("{}: {new} (baseline: {old}).", metric.name));
             }
         }
         if comparison != ComparisonMode::Load && degradation.max_availability_drop == 0.0 {
@@ -229,9 +223,7 @@ fn significant_slowdown(
     max_latency: f64,
 ) -> Option<(f64, String)> {
     let requests = before.request_count.min(after.request_count);
-    let index = QUANTILES
-        .iter()
-        .position(|(.., min_requests)| requests >= *min_requests)?;
+    let index = QUANTILES.iter().position(|(.., min_requests)| requests >= *min_requests)?;
     let [old, new] = [before, after].map(|endpoint| endpoint.latency_quantiles[index]);
     let excess_factor = new / max_latency.max(MIN_SLOWDOWN * old).max(1e-9);
     (excess_factor > 1.0).then(|| {
@@ -248,9 +240,7 @@ fn acceptable_latency(plan: &Plan, baseline: &Run) -> f64 {
         Goal::Metric { id, bound, .. } if is_latency(id) => Some(*bound),
         Goal::Metric { .. } | Goal::Verdict(_) => None,
     });
-    bounds
-        .reduce(f64::max)
-        .unwrap_or(MIN_SLOWDOWN * baseline.metric_or_zero("p99"))
+    bounds.reduce(f64::max).unwrap_or(MIN_SLOWDOWN * baseline.metric_or_zero("p99"))
 }
 
 #[cfg(test)]
@@ -274,19 +264,15 @@ mod tests {
         });
         let run = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
         let document = Document::from_value(scenario).unwrap();
-        Simulator::new(1, 3e5, &run)
-            .run_all_seeds(&document)
-            .unwrap()
+        Simulator::new(1, 3e5, &run).run_all_seeds(&document).unwrap()
     }
 
     #[test]
     fn lost_writes_are_found_although_a_fix_adds_a_route() {
         let log = json!({ "kind": "store" });
         let crash = json!([{ "fault": "crash", "target": "log", "at": "4s", "duration": "4s" }]);
-        let (before, after) = (
-            simulate_design(&[], &log, &json!([])),
-            simulate_design(&["cache"], &log, &crash),
-        );
+        let (before, after) =
+            (simulate_design(&[], &log, &json!([])), simulate_design(&["cache"], &log, &crash));
         let log_route_index = |sample: &Sample| {
             let mut routes = sample.runs[0].routes.iter();
             routes.position(|route| route.route == "web->log").unwrap()
@@ -295,12 +281,7 @@ mod tests {
         let evidence = Degradation::of(ComparisonMode::Fault, &before, &after.runs[0]).evidence;
         // The 200 writes of the 4 s outage are lost.
         let expected = "Only 399 calls on web->log succeed (baseline: 599)";
-        assert!(
-            evidence
-                .iter()
-                .any(|sentence| sentence.starts_with(expected)),
-            "{evidence:?}"
-        );
+        assert!(evidence.iter().any(|sentence| sentence.starts_with(expected)), "{evidence:?}");
     }
 
     #[test]
@@ -316,9 +297,7 @@ mod tests {
         )
         .evidence;
         // 30 of the 50 calls/s are rejected for 12 s, minus the 6 calls that fit in the queue and the thread.
-        let count = evidence[0]
-            .strip_prefix("Over the whole run, ")
-            .expect(&evidence[0]);
+        let count = evidence[0].strip_prefix("Over the whole run, ").expect(&evidence[0]);
         let count: u32 = count.split(' ').next().unwrap().parse().unwrap();
         assert!(count.abs_diff(354) <= 3, "{evidence:?}");
     }

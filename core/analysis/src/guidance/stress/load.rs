@@ -28,10 +28,7 @@ pub(super) fn find_breaking_load(
     baseline: &Sample,
     simulator: &Simulator<'_>,
 ) -> Option<ExperimentOutcome> {
-    let search = LoadSearch {
-        baseline,
-        simulator,
-    };
+    let search = LoadSearch { baseline, simulator };
     if let Some(outcome) = search.existing_overload() {
         return Some(outcome);
     }
@@ -114,11 +111,7 @@ impl LoadSearch<'_> {
         if factor * LIGHT_LOAD_RATIO >= 1.0 {
             bottleneck(sample, self.baseline, factor)
         } else {
-            bottleneck(
-                sample,
-                &self.run_at_load(LIGHT_LOAD_RATIO)?.1,
-                factor / LIGHT_LOAD_RATIO,
-            )
+            bottleneck(sample, &self.run_at_load(LIGHT_LOAD_RATIO)?.1, factor / LIGHT_LOAD_RATIO)
         }
     }
 

@@ -109,10 +109,8 @@ pub fn stress_test_with(
     }
     while !pending.is_empty() {
         let batch: Vec<_> = pending.drain(..BATCH_SIZE.min(pending.len())).collect();
-        let documents: Vec<_> = batch
-            .iter()
-            .map(|experiment| experiment.document.clone())
-            .collect();
+        let documents: Vec<_> =
+            batch.iter().map(|experiment| experiment.document.clone()).collect();
         for (experiment, sample) in batch.into_iter().zip(simulator.run_on_seed(&documents, 1)) {
             if let Some(sample) = sample {
                 report.add_outcome(classify(experiment, &baseline, &sample), on_finding);
@@ -128,9 +126,7 @@ pub fn stress_test_with(
         }
     }
     let has_one_zone = caveats::has_one_zone(&baseline);
-    report
-        .findings
-        .sort_by(|left, right| left.compare_priority(right, has_one_zone));
+    report.findings.sort_by(|left, right| left.compare_priority(right, has_one_zone));
     Ok(report)
 }
 
@@ -159,12 +155,7 @@ fn classify(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Exper
     let degradation = Degradation::of(experiment.comparison, baseline, after);
     let mut endpoints = before.measurements.whole_window.endpoints.iter();
     if degradation.is_degraded() {
-        ExperimentOutcome::Harmed(Box::new(Finding::new(
-            experiment,
-            degradation,
-            baseline,
-            sample,
-        )))
+        ExperimentOutcome::Harmed(Box::new(Finding::new(experiment, degradation, baseline, sample)))
     } else if endpoints.all(|endpoint| endpoint.failure_count == endpoint.request_count)
         || before.metric_or_zero("availability") == 0.0
     {
@@ -175,10 +166,7 @@ fn classify(experiment: Experiment, baseline: &Sample, sample: &Sample) -> Exper
     } else if let Some(reason) = caveats::inconclusive_reason(&experiment, baseline, sample) {
         not_tested(experiment, &reason)
     } else if let Some(slo) = degradation.inconclusive_slos.first() {
-        not_tested(
-            experiment,
-            &format!("The SLO {slo} is inconclusive in this run."),
-        )
+        not_tested(experiment, &format!("The SLO {slo} is inconclusive in this run."))
     } else {
         let note = caveats::describe_side_effect(&experiment, baseline, sample);
         ExperimentOutcome::Survived(experiment.title, note)
@@ -229,25 +217,17 @@ impl StressReport {
     pub fn not_tested_by_reason(&self) -> Vec<String> {
         let mut groups: Vec<(&str, Vec<&str>)> = Vec::new();
         for NotTested { title, reason, .. } in &self.not_tested {
-            match groups
-                .iter_mut()
-                .find(|(group_reason, _)| group_reason == reason)
-            {
+            match groups.iter_mut().find(|(group_reason, _)| group_reason == reason) {
                 Some((_, titles)) => titles.push(title),
                 None => groups.push((reason, vec![title])),
             }
         }
-        groups
-            .iter()
-            .map(|(reason, titles)| format!("{}. {reason}", titles.join("; ")))
-            .collect()
+        groups.iter().map(|(reason, titles)| format!("{}. {reason}", titles.join("; "))).collect()
     }
 }
 
 fn run_first_seed(document: &Document, simulator: &Simulator<'_>) -> Option<Sample> {
-    simulator
-        .run_on_seed(std::slice::from_ref(document), 1)
-        .pop()?
+    simulator.run_on_seed(std::slice::from_ref(document), 1).pop()?
 }
 
 fn run_baseline(
@@ -270,29 +250,19 @@ fn run_baseline(
         ));
     }
     if sample.runs[0].objectives.is_empty() {
-        let p99_limit_ms = (2000.0 * sample.runs[0].metric_or_zero("p99"))
-            .ceil()
-            .max(1.0);
-        let default_slos = [
-            "availability >= 99%".to_owned(),
-            format!("p99 <= {p99_limit_ms}ms"),
-        ];
+        let p99_limit_ms = (2000.0 * sample.runs[0].metric_or_zero("p99")).ceil().max(1.0);
+        let default_slos = ["availability >= 99%".to_owned(), format!("p99 <= {p99_limit_ms}ms")];
         notes.push(format!(
             "The scenario has no SLOs, so the stress test uses these defaults: {}.",
             default_slos.join(", ")
         ));
-        fault_free.set(
-            "objectives",
-            json!(default_slos.map(|slo| json!({ "want": slo }))),
-        )?;
+        fault_free.set("objectives", json!(default_slos.map(|slo| json!({ "want": slo }))))?;
         sample = measure(&fault_free)?;
     }
     let slos = sample.runs[0].slo_outcomes();
     let unmet_slos = listed(slos.filter_map(|(slo, holds)| (holds != Holds::Yes).then_some(slo)));
     if !unmet_slos.is_empty() {
-        notes.push(format!(
-            "These SLOs do not pass even without a fault: {unmet_slos}."
-        ));
+        notes.push(format!("These SLOs do not pass even without a fault: {unmet_slos}."));
     }
     notes.extend(idle_endpoints_note(&sample));
     Ok((sample, notes))
@@ -301,11 +271,8 @@ fn run_baseline(
 /// Returns a note that lists the request types with no requests while the faults are active.
 fn idle_endpoints_note(baseline: &Sample) -> Option<String> {
     let tested_endpoints = &baseline.runs[0].measurements.middle_third.endpoints;
-    let is_idle = |index| {
-        tested_endpoints
-            .iter()
-            .all(|endpoint| endpoint.request_type != Some(index))
-    };
+    let is_idle =
+        |index| tested_endpoints.iter().all(|endpoint| endpoint.request_type != Some(index));
     let types = baseline.plan.request_types.iter().enumerate();
     let idle_types =
         listed(types.filter_map(|(index, name)| is_idle(index).then_some(name.as_str())));

@@ -53,17 +53,13 @@ pub fn measure_causes(replay: &Replay, run: &Run) {
     set_causes(replay, &|| {
         let (recording, facts) = (&run.recording, Facts::new(&run.plan, &run.recording));
         let is_needed = HARMS.iter().any(|harm| {
-            harm.metric()
-                .is_some_and(|id| run.summary.metric(id).is_some())
+            harm.metric().is_some_and(|id| run.summary.metric(id).is_some())
                 && !harm.parts(&facts).is_empty()
         });
-        recording
-            .seed()
-            .filter(|_| is_needed)
-            .map_or_else(Vec::new, |seed| {
-                Profiler::new(&run.plan, recording, run.summary.clone(), seed.0 as u32)
-                    .finish()
-                    .request_causes()
-            })
+        recording.seed().filter(|_| is_needed).map_or_else(Vec::new, |seed| {
+            Profiler::new(&run.plan, recording, run.summary.clone(), seed.0 as u32)
+                .finish()
+                .request_causes()
+        })
     });
 }

@@ -83,14 +83,11 @@ impl<'a> RunConditions<'a> {
         to: Instant,
     ) -> impl Iterator<Item = Effect> {
         let faults = self.link_faults.get(&link).into_iter().flatten();
-        faults
-            .filter(move |fault| fault.0 <= to && from < fault.1)
-            .map(|fault| fault.2)
+        faults.filter(move |fault| fault.0 <= to && from < fault.1).map(|fault| fault.2)
     }
 
     pub(super) fn is_partitioned(&self, link: u32, from: Instant, to: Instant) -> bool {
-        self.link_fault_effects(link, from, to)
-            .any(|effect| effect == Effect::Cut)
+        self.link_fault_effects(link, from, to).any(|effect| effect == Effect::Cut)
     }
 
     /// The link that carries requests between two processes.
@@ -119,11 +116,8 @@ impl<'a> RunConditions<'a> {
         if loss == 0.0 || profile.bandwidth.is_some() {
             return Delay::Network;
         }
-        let version = self
-            .plan
-            .settings
-            .iter()
-            .position(|other| std::ptr::eq(&raw const **other, settings));
+        let version =
+            self.plan.settings.iter().position(|other| std::ptr::eq(&raw const **other, settings));
         let max_latency = self.max_latencies[version.unwrap_or(0)][index].get_or_init(|| {
             let draw = |index| {
                 Luck::new(Seed(0)).draw(
@@ -155,12 +149,10 @@ impl<'a> RunConditions<'a> {
     pub(super) fn mean_latency(&self, link: u32, at: Instant) -> f64 {
         let profile = &settings_at(self.plan, at).profiles
             [usize::from(self.plan.shape.link_profiles[link as usize])];
-        let extra = self
-            .link_fault_effects(link, at, at)
-            .map(|effect| match effect {
-                Effect::Latency(extra) => extra.as_secs(),
-                _ => 0.0,
-            });
+        let extra = self.link_fault_effects(link, at, at).map(|effect| match effect {
+            Effect::Latency(extra) => extra.as_secs(),
+            _ => 0.0,
+        });
         profile.latency.mean().unwrap_or(f64::INFINITY) + extra.sum::<f64>()
     }
 
@@ -194,9 +186,7 @@ impl<'a> RunConditions<'a> {
             return None;
         }
         let call = journey.calls.iter().rfind(|call| {
-            call.attempts
-                .iter()
-                .any(|attempt| attempt.to == Some(process) && attempt.sent <= at)
+            call.attempts.iter().any(|attempt| attempt.to == Some(process) && attempt.sent <= at)
         })?;
         let store = self.plan.shape.processes[process as usize].node;
         *self.ring_keys.get(&(store, call.from))?
@@ -226,10 +216,8 @@ impl<'a> RunConditions<'a> {
         };
         let (mut cut, mut down) = (0, 0);
         for peer in self.replicas(process, key).filter(|peer| *peer != process) {
-            let links = [
-                self.request_link(route, process, peer),
-                self.request_link(route, peer, process),
-            ];
+            let links =
+                [self.request_link(route, process, peer), self.request_link(route, peer, process)];
             if links.iter().any(|link| self.is_partitioned(*link, at, at)) {
                 cut += 1;
             } else if self.outage_at(peer, at).is_some() {
@@ -255,15 +243,12 @@ impl<'a> RunConditions<'a> {
         let shape = &self.plan.shape;
         let node = usize::from(shape.processes[process as usize].node);
         let is_coordinator = self.plan.orchestrator(process).is_some()
-            || self.plan.settings[0].nodes[node]
-                .machine_as::<CoordinatorSettings>()
-                .is_some();
+            || self.plan.settings[0].nodes[node].machine_as::<CoordinatorSettings>().is_some();
         let routes = shape.routes_of[node]
             .iter()
             .filter(|route| is_coordinator && !shape.is_between_peers(**route));
-        let participant = routes
-            .copied()
-            .find_map(|route| self.unreachable_callee(route, process, at));
+        let participant =
+            routes.copied().find_map(|route| self.unreachable_callee(route, process, at));
         let machine = self.plan.settings[0].nodes[node].machine.as_ref();
         let needs_majority =
             machine.and_then(|machine| machine.leadership()) == Some(Leadership::ByMajority);
@@ -289,9 +274,7 @@ impl<'a> RunConditions<'a> {
         callees.find_map(|callee| {
             let link = self.request_link(route, caller, callee);
             let is_cut = self.is_partitioned(link, at, at) || self.is_partitioned(link ^ 1, at, at);
-            let outage = self
-                .outage_at(callee, at)
-                .map(|delay| (delay, Place::Process(callee)));
+            let outage = self.outage_at(callee, at).map(|delay| (delay, Place::Process(callee)));
             outage.or(is_cut.then_some((Delay::Partition, Place::Call(route))))
         })
     }
@@ -301,9 +284,7 @@ fn ring_keys(plan: &Plan, recording: &Recording) -> SortedMap<(u16, Instant), Op
     let mut keys = SortedMap::new();
     for call in &recording.store_calls {
         if QuorumStore::of(plan, call.store.into()).is_some_and(|store| store.ring().is_sharded()) {
-            let known = keys
-                .entry((call.store, call.invoked))
-                .or_insert(Some(call.key));
+            let known = keys.entry((call.store, call.invoked)).or_insert(Some(call.key));
             known.take_if(|key| *key != call.key);
         }
     }
@@ -315,11 +296,7 @@ pub(super) fn node_of(plan: &Plan, process: u32) -> &NodeShape {
 }
 
 pub(super) fn outage_delay(outage: &Outage) -> Delay {
-    if outage.status == Status::Paused {
-        Delay::Pause
-    } else {
-        Delay::Downtime
-    }
+    if outage.status == Status::Paused { Delay::Pause } else { Delay::Downtime }
 }
 
 pub(super) fn paxos_parameters(
@@ -334,20 +311,13 @@ pub(super) fn paxos_parameters(
 /// The periods from the start of each process's losing ballot until its next ballot. Once it has learned the winner, it is in backoff.
 fn preemption_periods(plan: &Plan, recording: &Recording) -> Vec<Vec<DelayPeriod>> {
     let processes = &plan.shape.processes;
-    let (mut periods, mut open_ballots) = (
-        vec![Vec::new(); processes.len()],
-        vec![None; processes.len()],
-    );
+    let (mut periods, mut open_ballots) =
+        (vec![Vec::new(); processes.len()], vec![None; processes.len()]);
     let mut backoff_starts = vec![None; processes.len()];
     // Both maps are keyed by node and Paxos decree.
     let (mut promised, mut chosen) = (SortedMap::new(), SortedMap::new());
     for observation in &recording.observations {
-        let Observed::Decree {
-            decree,
-            ballot,
-            change,
-        } = observation.what
-        else {
+        let Observed::Decree { decree, ballot, change } = observation.what else {
             continue;
         };
         let process = observation.process as usize;

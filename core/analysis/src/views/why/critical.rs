@@ -132,9 +132,7 @@ impl<'a> TracedRun<'a> {
         to: Instant,
     ) -> Vec<Segment> {
         let calling_task = journey.tasks.iter().find(|task| {
-            task.calls
-                .iter()
-                .any(|index| std::ptr::eq(&raw const journey.calls[*index], call))
+            task.calls.iter().any(|index| std::ptr::eq(&raw const journey.calls[*index], call))
         });
         let caller = calling_task.map_or(self.first_caller(call.route), |task| task.process);
         let mut path = self.path_builder(journey);
@@ -159,19 +157,11 @@ impl<'a> TracedRun<'a> {
     /// The time that a process was down or paused between `from` and `to`.
     pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
         let outages = self.conditions.outages[process as usize].iter();
-        Span(
-            outages
-                .map(|outage| (outage.to.min(to) - outage.from.max(from)).0)
-                .sum(),
-        )
+        Span(outages.map(|outage| (outage.to.min(to) - outage.from.max(from)).0).sum())
     }
 
     pub(super) fn path_builder<'b>(&'b self, journey: &'b Journey) -> CriticalPathBuilder<'b> {
-        CriticalPathBuilder {
-            trace: journey,
-            run: self,
-            segments: Vec::new(),
-        }
+        CriticalPathBuilder { trace: journey, run: self, segments: Vec::new() }
     }
 }
 
@@ -186,11 +176,7 @@ impl CriticalPathBuilder<'_> {
     pub(super) fn add_segment(&mut self, delay: Delay, place: Place, from: Instant, to: Instant) {
         if from < to {
             let duration = to - from;
-            self.segments.push(Segment {
-                delay,
-                place,
-                duration,
-            });
+            self.segments.push(Segment { delay, place, duration });
         }
     }
 
@@ -221,10 +207,8 @@ impl CriticalPathBuilder<'_> {
 
     /// Adds a message's network time. The wait for a paused or throttled receiver counts at the receiver.
     fn add_transit(&mut self, link: u32, from: Instant, to: Instant) {
-        let (circumstances, ends) = (
-            &self.run.conditions,
-            &self.run.plan.shape.topology.links[link as usize],
-        );
+        let (circumstances, ends) =
+            (&self.run.conditions, &self.run.plan.shape.topology.links[link as usize]);
         let mut outages = circumstances.outages[ends.to as usize].iter();
         let pause = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
         let (receiver_delay, arrival) =
@@ -286,31 +270,20 @@ impl CriticalPathBuilder<'_> {
         let (call_place, mut until) = (Place::Call(call.route), to);
         while from < until {
             let (wait, attempt) = (call.wait_before(until), call.attempt_before(until));
-            debug_assert!(
-                wait.is_some() || attempt.is_some(),
-                "a call waits for nothing"
-            );
+            debug_assert!(wait.is_some() || attempt.is_some(), "a call waits for nothing");
             let (delay, place, since) = match (wait, attempt) {
                 (Some(wait), _) if wait.spent == Spent::Backoff => {
                     (Delay::Backoff, call_place, wait.from)
                 }
-                (Some(wait), _) => (
-                    Delay::before_attempt(self.run.plan, call.route, from),
-                    call_place,
-                    wait.from,
-                ),
-                (
-                    None,
-                    Some(&Attempt {
+                (Some(wait), _) => {
+                    (Delay::before_attempt(self.run.plan, call.route, from), call_place, wait.from)
+                }
+                (None, Some(&Attempt { sent, to: Some(callee), .. }))
+                    if circumstances.is_partitioned(
+                        circumstances.request_link(call.route, caller, callee),
                         sent,
-                        to: Some(callee),
-                        ..
-                    }),
-                ) if circumstances.is_partitioned(
-                    circumstances.request_link(call.route, caller, callee),
-                    sent,
-                    sent,
-                ) =>
+                        sent,
+                    ) =>
                 {
                     (Delay::Partition, call_place, sent)
                 }
@@ -323,11 +296,9 @@ impl CriticalPathBuilder<'_> {
                     to.map_or(call_place, Place::Process),
                     *sent,
                 ),
-                (None, None) => (
-                    Delay::before_attempt(self.run.plan, call.route, from),
-                    call_place,
-                    from,
-                ),
+                (None, None) => {
+                    (Delay::before_attempt(self.run.plan, call.route, from), call_place, from)
+                }
             };
             self.add_unless_stalled(store, (delay, place), since.max(from), until);
             until = since;
@@ -416,12 +387,7 @@ impl CriticalPathBuilder<'_> {
                 _ => begun,
             };
         }
-        self.add_wait(
-            process,
-            (Delay::Queue, Place::Process(process)),
-            task.entered,
-            begun,
-        );
+        self.add_wait(process, (Delay::Queue, Place::Process(process)), task.entered, begun);
     }
 
     /// Adds a period in which a task neither works nor calls.
@@ -429,11 +395,7 @@ impl CriticalPathBuilder<'_> {
         if from >= to {
             return;
         }
-        let next_work_start = task
-            .works
-            .iter()
-            .map(|work| work.0)
-            .find(|start| *start >= to);
+        let next_work_start = task.works.iter().map(|work| work.0).find(|start| *start >= to);
         // Between its statements, a transaction waits only for locks.
         if next_work_start.is_some()
             && task.last_work(to).is_some()
@@ -446,15 +408,9 @@ impl CriticalPathBuilder<'_> {
                 to,
             );
         }
-        let next_call_start = task
-            .calls
-            .iter()
-            .map(|call| self.trace.calls[*call].from)
-            .find(|start| *start >= to);
-        let end = next_work_start
-            .into_iter()
-            .chain(next_call_start)
-            .fold(task.left, Instant::min);
+        let next_call_start =
+            task.calls.iter().map(|call| self.trace.calls[*call].from).find(|start| *start >= to);
+        let end = next_work_start.into_iter().chain(next_call_start).fold(task.left, Instant::min);
         self.add_internal_wait(task.process, (from, to), end);
     }
 }

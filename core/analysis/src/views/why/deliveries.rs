@@ -29,13 +29,10 @@ type Deliveries = SortedMap<(u16, u32, u16), Delivery>;
 
 /// Every delivery of a run, in the order of publication.
 pub(super) fn collect_deliveries(shape: &Shape, recording: &Recording) -> Vec<Delivery> {
-    let changes = recording
-        .observations
-        .iter()
-        .filter_map(|seen| match seen.what {
-            Observed::Event { event, change } => Some((seen, event, change)),
-            _ => None,
-        });
+    let changes = recording.observations.iter().filter_map(|seen| match seen.what {
+        Observed::Event { event, change } => Some((seen, event, change)),
+        _ => None,
+    });
     let mut routes: SortedMap<RequestKind, SortedSet<u16>> = SortedMap::new();
     for (_, event, change) in changes.clone() {
         if let Some(route) = subscriber_route(change) {
@@ -94,9 +91,7 @@ fn apply_event_change(
             is_closed: false,
         });
     }
-    let Some(delivery) = deliveries
-        .get_mut(&key)
-        .filter(|delivery| delivery.handled_at.is_none())
+    let Some(delivery) = deliveries.get_mut(&key).filter(|delivery| delivery.handled_at.is_none())
     else {
         return;
     };

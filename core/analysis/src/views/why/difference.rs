@@ -105,9 +105,7 @@ impl Viewer {
             right.larger_mean().total_cmp(&left.larger_mean())
         });
         let others = parts.split_off(parts.len().min(MAX_COMPONENTS));
-        sort::by(&mut parts, |(_, left), (_, right)| {
-            right.slow.total_cmp(&left.slow)
-        });
+        sort::by(&mut parts, |(_, left), (_, right)| right.slow.total_cmp(&left.slow));
         let mut components: Vec<Part> = parts
             .into_iter()
             .map(|((delay, place), means)| Part {
@@ -180,25 +178,16 @@ fn latency_components(traced_run: &TracedRun<'_>, groups: &Groups) -> LatencyCom
     let set_slow = |means: &mut ComponentMeans, seconds| means.slow = seconds;
     let set_usual = |means: &mut ComponentMeans, seconds| means.typical = seconds;
     for (group, set) in [
-        (
-            &groups.slow_requests,
-            set_slow as fn(&mut ComponentMeans, f64),
-        ),
+        (&groups.slow_requests, set_slow as fn(&mut ComponentMeans, f64)),
         (&groups.typical_requests, set_usual),
     ] {
         let mut sums: SortedMap<(Delay, Place), u128> = SortedMap::new();
-        for segment in group
-            .iter()
-            .flat_map(|request| traced_run.critical_path(*request))
-        {
+        for segment in group.iter().flat_map(|request| traced_run.critical_path(*request)) {
             *sums.entry((segment.delay, segment.place)).or_default() +=
                 u128::from(segment.duration.0);
         }
         for (component, sum) in sums {
-            set(
-                parts.entry(component).or_default(),
-                mean_seconds(sum, group.len()),
-            );
+            set(parts.entry(component).or_default(), mean_seconds(sum, group.len()));
         }
     }
     parts
@@ -220,18 +209,10 @@ fn summarise_group(traced_run: &TracedRun<'_>, requests: &[u32]) -> Group {
         let (from, to) = traced_run.request_time_range(*request);
         to - from
     };
-    let sum = requests
-        .iter()
-        .map(|request| u128::from(latency(request).0))
-        .sum();
+    let sum = requests.iter().map(|request| u128::from(latency(request).0)).sum();
     Group {
         requests: requests.len() as u32,
-        from: requests
-            .iter()
-            .map(latency)
-            .min()
-            .unwrap_or_default()
-            .as_secs(),
+        from: requests.iter().map(latency).min().unwrap_or_default().as_secs(),
         mean: mean_seconds(sum, requests.len()),
     }
 }

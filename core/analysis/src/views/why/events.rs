@@ -89,26 +89,21 @@ enum DelayComponent {
 impl DelayComponent {
     fn describe(self, shape: &Shape) -> (EventStage, String) {
         match self {
-            Self::Publish(broker) => (
-                EventStage::Broker,
-                format!("broker: publishing to {}", broker.name(shape)),
-            ),
-            Self::BrokerDown(broker) => (
-                EventStage::Broker,
-                format!("broker: {} down or paused", broker.name(shape)),
-            ),
-            Self::Backlog(subscriber) => (
-                EventStage::Backlog,
-                format!("consumer lag of {}", subscriber.name(shape)),
-            ),
-            Self::Redelivery(subscriber) => (
-                EventStage::Redelivery,
-                format!("redelivery to {}", subscriber.name(shape)),
-            ),
-            Self::Handler(delay, place) => (
-                EventStage::Handler,
-                format!("handler: {}", breakdown::label(delay, place, shape)),
-            ),
+            Self::Publish(broker) => {
+                (EventStage::Broker, format!("broker: publishing to {}", broker.name(shape)))
+            }
+            Self::BrokerDown(broker) => {
+                (EventStage::Broker, format!("broker: {} down or paused", broker.name(shape)))
+            }
+            Self::Backlog(subscriber) => {
+                (EventStage::Backlog, format!("consumer lag of {}", subscriber.name(shape)))
+            }
+            Self::Redelivery(subscriber) => {
+                (EventStage::Redelivery, format!("redelivery to {}", subscriber.name(shape)))
+            }
+            Self::Handler(delay, place) => {
+                (EventStage::Handler, format!("handler: {}", breakdown::label(delay, place, shape)))
+            }
         }
     }
 }
@@ -133,21 +128,15 @@ impl EventSample {
         published.retain(|delivery| (from..to).contains(&delivery.published_at));
         let total = published.len();
         published.retain(|delivery| delivery.handled_at.is_some() || !delivery.is_closed);
-        let handled_count = published
-            .iter()
-            .filter(|delivery| delivery.handled_at.is_some())
-            .count();
+        let handled_count =
+            published.iter().filter(|delivery| delivery.handled_at.is_some()).count();
         let mut ranked = stratified_sample(&published, MAX_RANKED);
         let count = ranked.len();
         let (slow, typical_count) = ((count / 100 + 1).min(count), count.div_ceil(10));
         let end = |delivery: &Delivery| delivery.handled_at.unwrap_or(recording.end);
-        sort::by_key(&mut ranked, |delivery| {
-            end(delivery) - delivery.published_at
-        });
-        let typical_deliveries = stratified_sample(
-            &ranked[(count - typical_count) / 2..][..typical_count],
-            MAX_TYPICAL,
-        );
+        sort::by_key(&mut ranked, |delivery| end(delivery) - delivery.published_at);
+        let typical_deliveries =
+            stratified_sample(&ranked[(count - typical_count) / 2..][..typical_count], MAX_TYPICAL);
         let mut candidates = ranked.split_off(count - slow);
         // The age of its request bounds the time that an event took to publish.
         let arrival_time = |delivery: &Delivery| {
@@ -156,9 +145,7 @@ impl EventSample {
                 .get(delivery.request as usize)
                 .map_or(delivery.published_at, |request| request.arrived)
         };
-        sort::by_key(&mut ranked, |delivery| {
-            end(delivery) - arrival_time(delivery)
-        });
+        sort::by_key(&mut ranked, |delivery| end(delivery) - arrival_time(delivery));
         candidates.extend(ranked.iter().rev().take(slow));
         Self {
             handled_count: handled_count as u32,
@@ -185,33 +172,19 @@ impl EventSample {
             return None;
         }
         let [mut slow, usual] = [&self.slow_candidates, &self.typical_deliveries].map(|group| {
-            group
-                .iter()
-                .map(|delivery| traced_run.delivery_delays(delivery))
-                .collect::<Vec<_>>()
+            group.iter().map(|delivery| traced_run.delivery_delays(delivery)).collect::<Vec<_>>()
         });
-        sort::by_key(&mut slow, |delays| {
-            delays.iter().map(|(_, time)| time.0).sum::<u64>()
-        });
+        sort::by_key(&mut slow, |delays| delays.iter().map(|(_, time)| time.0).sum::<u64>());
         let slow = &slow[slow.len() - self.slow_count..];
         let mut means: SortedMap<DelayComponent, [f64; 2]> = SortedMap::new();
         for (column, group) in [slow, &usual].into_iter().enumerate() {
-            for (delay, time) in group
-                .iter()
-                .flatten()
-                .filter(|(_, time)| *time > Span::ZERO)
-            {
+            for (delay, time) in group.iter().flatten().filter(|(_, time)| *time > Span::ZERO) {
                 means.entry(*delay).or_default()[column] += time.as_secs() / group.len() as f64;
             }
         }
         let part = |(delay, [slow, usual]): (DelayComponent, [f64; 2])| {
             let (stage, says) = delay.describe(&traced_run.plan.shape);
-            EventPart {
-                stage,
-                says,
-                slow,
-                usual,
-            }
+            EventPart { stage, says, slow, usual }
         };
         let parts: Vec<_> = means.into_iter().map(part).collect();
         let mut delays = EventDelays {
@@ -235,10 +208,8 @@ impl EventDelays {
         let counts = format!(
             "Event deliveries: {handled} handled, {pending} still pending at the end of the run, {dropped} lost or dead-lettered."
         );
-        let Some(largest) = self
-            .parts
-            .iter()
-            .max_by(|left, right| left.slow.total_cmp(&right.slow))
+        let Some(largest) =
+            self.parts.iter().max_by(|left, right| left.slow.total_cmp(&right.slow))
         else {
             return counts;
         };
@@ -260,10 +231,8 @@ impl TracedRun<'_> {
             [route.from, route.to].map(|node| &shape.topology.nodes[node as usize]);
         let [at_broker, at_subscriber] =
             [broker, subscriber].map(|node| Place::Process(node.first));
-        let (published, end) = (
-            delivery.published_at,
-            delivery.handled_at.unwrap_or(self.recording.end),
-        );
+        let (published, end) =
+            (delivery.published_at, delivery.handled_at.unwrap_or(self.recording.end));
         let (first_sent, last_sent) = delivery.attempt_times.unwrap_or((end, end));
         let journey = self.request_trace(delivery.request);
         let publish_start =
@@ -275,9 +244,7 @@ impl TracedRun<'_> {
         let handling =
             journey.and_then(|journey| Some((journey, handling_attempt(journey, delivery)?)));
         let handler_began = if let Some((journey, (call, attempt))) = handling {
-            let segments = self
-                .attempt_segments(journey, call, attempt, end)
-                .into_iter();
+            let segments = self.attempt_segments(journey, call, attempt, end).into_iter();
             delays.extend(segments.map(|segment| {
                 (
                     DelayComponent::Handler(segment.delay, segment.place.of_node(shape)),
@@ -295,16 +262,8 @@ impl TracedRun<'_> {
             end
         };
         for (delay, from, to) in [
-            (
-                DelayComponent::Backlog(at_subscriber),
-                published,
-                first_sent,
-            ),
-            (
-                DelayComponent::Redelivery(at_subscriber),
-                first_sent,
-                handler_began,
-            ),
+            (DelayComponent::Backlog(at_subscriber), published, first_sent),
+            (DelayComponent::Redelivery(at_subscriber), first_sent, handler_began),
         ] {
             let downtime = if broker.replicas == 1 {
                 self.downtime(broker.first, from, to)
@@ -332,9 +291,7 @@ fn handling_attempt<'a>(
     let mut attempts =
         calls.flat_map(|call| call.attempts.iter().map(move |attempt| (call, attempt)));
     attempts.find(|(call, attempt)| match delivery.handled_at {
-        Some(at) => attempt
-            .task
-            .is_some_and(|task| journey.tasks[task].left == at),
+        Some(at) => attempt.task.is_some_and(|task| journey.tasks[task].left == at),
         None => call.from == last && attempt.over == Instant::NEVER,
     })
 }
@@ -351,26 +308,13 @@ fn publish_start_time(
 ) -> Option<Instant> {
     let tasks = journey.calls.iter().flat_map(|call| {
         let tasks = call.attempts.iter().filter_map(|attempt| attempt.task);
-        tasks.map(move |task| {
-            (
-                call,
-                &shape.routes[call.route as usize],
-                &journey.tasks[task],
-            )
-        })
+        tasks.map(move |task| (call, &shape.routes[call.route as usize], &journey.tasks[task]))
     });
-    let publishes = tasks
-        .clone()
-        .filter(|(_, route, task)| route.to == broker && task.entered <= stored);
+    let publishes =
+        tasks.clone().filter(|(_, route, task)| route.to == broker && task.entered <= stored);
     let acknowledged_publish = publishes.clone().find(|(.., task)| task.left == stored);
-    acknowledged_publish
-        .map(|(call, ..)| call.from)
-        .or_else(|| {
-            let handlers =
-                tasks.filter(|(_, route, task)| route.from == broker && task.left <= stored);
-            publishes
-                .map(|(call, ..)| call.from)
-                .chain(handlers.map(|(.., task)| task.left))
-                .max()
-        })
+    acknowledged_publish.map(|(call, ..)| call.from).or_else(|| {
+        let handlers = tasks.filter(|(_, route, task)| route.from == broker && task.left <= stored);
+        publishes.map(|(call, ..)| call.from).chain(handlers.map(|(.., task)| task.left)).max()
+    })
 }

@@ -109,11 +109,7 @@ impl FailureSample {
                 },
             };
             by_cause
-                .entry(RootCause {
-                    place,
-                    cause,
-                    ..root
-                })
+                .entry(RootCause { place, cause, ..root })
                 .or_default()
                 .push((*request, root.place));
         }
@@ -131,9 +127,7 @@ impl FailureSample {
             example: requests[0].0,
         };
         let mut causes: Vec<_> = by_cause.into_iter().map(cause).collect();
-        sort::by(&mut causes, |left, right| {
-            right.share.total_cmp(&left.share)
-        });
+        sort::by(&mut causes, |left, right| right.share.total_cmp(&left.share));
         Failures {
             requests: self.request_count,
             failed: self.failure_count,
@@ -145,10 +139,8 @@ impl FailureSample {
 
     fn describe(&self, main: Option<&FailureCause>) -> String {
         let format_count = |number: usize| Unit::Count.print(number as f64);
-        let (total, failed) = (
-            format_count(self.request_count as usize),
-            format_count(self.failure_count as usize),
-        );
+        let (total, failed) =
+            (format_count(self.request_count as usize), format_count(self.failure_count as usize));
         let Some(main) = main else {
             return format!("No request failed ({total} in total).");
         };
@@ -173,11 +165,7 @@ impl RootCause {
     fn from_wait(call: &Call, outcome: Option<Outcome>, (delay, place): (Delay, Place)) -> Self {
         let mechanism =
             outcome.map_or(Mechanism::Unfinished(delay), |_| Mechanism::TimedOut(delay));
-        Self {
-            place: Place::Call(call.route),
-            outcome,
-            cause: Cause { mechanism, place },
-        }
+        Self { place: Place::Call(call.route), outcome, cause: Cause { mechanism, place } }
     }
 
     fn outcome_word(self) -> &'static str {
@@ -189,10 +177,7 @@ impl RootCause {
         let (outcome, name) = (self.outcome_word(), self.place.name(shape));
         let description = match places.first() {
             Some(Place::Process(process)) if places.len() == 1 => {
-                format!(
-                    "{outcome} at {}",
-                    shape.topology.processes[*process as usize].label
-                )
+                format!("{outcome} at {}", shape.topology.processes[*process as usize].label)
             }
             Some(Place::Process(_)) | None => format!("{outcome} at {name}"),
             Some(Place::Call(_)) => format!("{outcome} on the call from {name}"),
@@ -203,17 +188,11 @@ impl RootCause {
                 Mechanism::TimedOut(Delay::FailedAttempt)
                 | Mechanism::Unfinished(Delay::FailedAttempt),
                 _,
-            ) => format!(
-                "{description}, with no usable response from {}",
-                place.name(shape)
-            ),
+            ) => format!("{description}, with no usable response from {}", place.name(shape)),
             (Mechanism::TimedOut(delay) | Mechanism::Unfinished(delay), _)
                 if matches!(self.place, Place::Call(_)) =>
             {
-                format!(
-                    "{description}, mostly {}",
-                    breakdown::label(delay, place, shape)
-                )
+                format!("{description}, mostly {}", breakdown::label(delay, place, shape))
             }
             (Mechanism::Failed(_), _) if place == self.place => description,
             (_, None) => description,
@@ -244,11 +223,7 @@ impl TracedRun<'_> {
         let operation = &self.recording.operations[request as usize];
         let cause = Mechanism::Unknown
             .at(self.plan.shape.topology.nodes[usize::from(operation.client)].first);
-        RootCause {
-            place: cause.place,
-            outcome: operation.outcome,
-            cause,
-        }
+        RootCause { place: cause.place, outcome: operation.outcome, cause }
     }
 
     /// True if a request's saga compensates throughout the second half of the request.
@@ -260,17 +235,10 @@ impl TracedRun<'_> {
 
     pub(super) fn is_compensating_at(&self, request: u32, at: Instant) -> bool {
         let progress = self.observation_index.progress.get(&request);
-        let latest = progress
-            .into_iter()
-            .flatten()
-            .rev()
-            .find_map(|seen| match seen.what {
-                Observed::Saga {
-                    change: SagaChange::Phase(phase),
-                    ..
-                } if seen.at <= at => Some(phase),
-                _ => None,
-            });
+        let latest = progress.into_iter().flatten().rev().find_map(|seen| match seen.what {
+            Observed::Saga { change: SagaChange::Phase(phase), .. } if seen.at <= at => Some(phase),
+            _ => None,
+        });
         matches!(latest, Some(Phase::Compensating { .. }))
     }
 
@@ -314,10 +282,7 @@ impl TracedRun<'_> {
         at: Instant,
     ) -> Option<RootCause> {
         let shape = &self.plan.shape;
-        let served = call
-            .attempts
-            .iter()
-            .rfind(|attempt| attempt.task.is_some())?;
+        let served = call.attempts.iter().rfind(|attempt| attempt.task.is_some())?;
         let root = self.attempt_root_cause(request, journey, call, served);
         let Cause { mechanism, place } = root.cause;
         let lacks_quorum =
@@ -347,10 +312,7 @@ impl TracedRun<'_> {
             Outcome::Refused if is_down && attempt.task.is_some() => Mechanism::Crashed,
             Outcome::Refused if is_down => Mechanism::Down,
             Outcome::Unavailable
-                if circumstances
-                    .unreachable_peer_counts(process, key, attempt.sent)
-                    .1
-                    > 0 =>
+                if circumstances.unreachable_peer_counts(process, key, attempt.sent).1 > 0 =>
             {
                 Mechanism::ReplicaDown
             }
@@ -358,9 +320,7 @@ impl TracedRun<'_> {
                 Mechanism::Fenced
             }
             Outcome::ServiceUnavailable
-                if self
-                    .observation_index
-                    .is_replaying(process, attempt.sent, attempt.over) =>
+                if self.observation_index.is_replaying(process, attempt.sent, attempt.over) =>
             {
                 Mechanism::Replaying
             }
@@ -377,22 +337,18 @@ impl TracedRun<'_> {
         attempt: &Attempt,
     ) -> RootCause {
         let place = attempt.to.map_or(Place::Call(call.route), Place::Process);
-        let Some(outcome) = attempt
-            .outcome
-            .filter(|outcome| *outcome != Outcome::Timeout || attempt.to.is_none())
+        let Some(outcome) =
+            attempt.outcome.filter(|outcome| *outcome != Outcome::Timeout || attempt.to.is_none())
         else {
             let segments =
                 self.attempt_segments(journey, call, attempt, attempt.over.min(self.recording.end));
             return RootCause::from_wait(
                 call,
                 attempt.outcome,
-                self.dominant_delay(&segments)
-                    .unwrap_or((Delay::Unknown, place)),
+                self.dominant_delay(&segments).unwrap_or((Delay::Unknown, place)),
             );
         };
-        if let Some(inner) = attempt
-            .task
-            .and_then(|task| journey.tasks[task].failed_call(journey))
+        if let Some(inner) = attempt.task.and_then(|task| journey.tasks[task].failed_call(journey))
         {
             return self.call_root_cause(request, journey, inner);
         }
@@ -402,16 +358,12 @@ impl TracedRun<'_> {
                 self.rollback_cause(request, journey, process)
             }
             Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable
-                if self
-                    .conditions
-                    .is_isolated(process, key(process), attempt.sent) =>
+                if self.conditions.is_isolated(process, key(process), attempt.sent) =>
             {
                 Some(Mechanism::Minority.at(process))
             }
             Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable | Outcome::Refused => {
-                let stalls = self
-                    .conditions
-                    .stalls_between(process, attempt.sent, attempt.over);
+                let stalls = self.conditions.stalls_between(process, attempt.sent, attempt.over);
                 match stalls.max_by_key(|(from, to, _)| *to - *from)? {
                     (.., Delay::Leaderless(reason)) => {
                         Some(Mechanism::NoLeader(reason).at(process))

@@ -58,10 +58,7 @@ impl Groups {
                 let [first, last] = [from, to].map(|bound| {
                     requests.partition_point(|number| latency(number).as_secs() < bound)
                 });
-                downsample(
-                    requests[first..last.max(first)].iter().rev(),
-                    MAX_WATERFALLS,
-                )
+                downsample(requests[first..last.max(first)].iter().rev(), MAX_WATERFALLS)
             }
             WantedRequests::At(at) => slowest_at(recording, Instant::from_secs(at)),
             WantedRequests::One(number) => {
@@ -114,11 +111,7 @@ pub(super) fn stratified_sample<T: Copy>(population: &[T], max: usize) -> Vec<T>
     let (count, random) = (population.len().min(max) as u64, Luck::new(Seed(0)));
     let pick = |range: u64| {
         let [from, to] = [range, range + 1].map(|range| range * population.len() as u64 / count);
-        let draw = random.draw(
-            Entity::named("why"),
-            Purpose::Chaos,
-            DrawKey::ordinal(range),
-        );
+        let draw = random.draw(Entity::named("why"), Purpose::Chaos, DrawKey::ordinal(range));
         population[from as usize + draw.below((to - from) as u32) as usize]
     };
     (0..count).map(pick).collect()

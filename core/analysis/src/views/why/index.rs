@@ -48,25 +48,15 @@ impl<'a> ObservationIndex<'a> {
                     index.locks.acquire(observation, lock);
                 }
             }
-            if let Observed::Commitment {
-                transaction,
-                change: CommitmentChange::Decided(_),
-            } = observation.what
+            if let Observed::Commitment { transaction, change: CommitmentChange::Decided(_) } =
+                observation.what
             {
-                index
-                    .locks
-                    .decision_times
-                    .insert(transaction as u32, observation.at);
+                index.locks.decision_times.insert(transaction as u32, observation.at);
             }
             match observation.what {
-                Observed::Saga { saga: id, .. }
-                | Observed::Commitment {
-                    transaction: id, ..
-                } => index
-                    .progress
-                    .entry(id as u32)
-                    .or_default()
-                    .push(observation),
+                Observed::Saga { saga: id, .. } | Observed::Commitment { transaction: id, .. } => {
+                    index.progress.entry(id as u32).or_default().push(observation)
+                }
                 Observed::Became { role, term } => index
                     .role_changes
                     .entry(observation.process)
@@ -76,11 +66,9 @@ impl<'a> ObservationIndex<'a> {
                     index.projections.extend([observation.process]);
                 }
                 Observed::Transaction { .. } => index.databases.extend([observation.process]),
-                Observed::Outdated {
-                    request,
-                    refused: true,
-                    ..
-                } => index.fenced_requests.extend([request]),
+                Observed::Outdated { request, refused: true, .. } => {
+                    index.fenced_requests.extend([request])
+                }
                 Observed::Source(
                     SourceChange::Replayed { took, .. } | SourceChange::Rebuilt { took },
                 ) => index
@@ -114,18 +102,10 @@ impl<'a> ObservationIndex<'a> {
 /// The account or key that an unsharded transaction locks at a participant.
 fn lock_of(plan: &Plan, recording: &Recording, participant: u32, transaction: u64) -> Option<u32> {
     let key = recording.operations.get(transaction as u32 as usize)?.key;
-    let coordinator: &CoordinatorSettings = plan.settings[0]
-        .nodes
-        .get((transaction >> 32) as usize)?
-        .machine_as()?;
-    let step = coordinator
-        .parts
-        .iter()
-        .find(|step| plan.participant(**step) == participant);
-    Some(
-        step.and_then(|step| key.checked_rem(step.accounts))
-            .unwrap_or(key),
-    )
+    let coordinator: &CoordinatorSettings =
+        plan.settings[0].nodes.get((transaction >> 32) as usize)?.machine_as()?;
+    let step = coordinator.parts.iter().find(|step| plan.participant(**step) == participant);
+    Some(step.and_then(|step| key.checked_rem(step.accounts)).unwrap_or(key))
 }
 
 /// Records the lock release before each prepare vote in two-phase commit, to distinguish a lock wait from network time.
@@ -173,9 +153,7 @@ impl LockIndex {
         sent: Instant,
         arrived: Instant,
     ) -> bool {
-        self.release_before_vote
-            .get(&vote)
-            .is_some_and(|at| arrived <= *at)
+        self.release_before_vote.get(&vote).is_some_and(|at| arrived <= *at)
             || self.decision_before_vote.get(&vote) == Some(&sent)
     }
 }

@@ -35,16 +35,13 @@ impl LogGrowth {
 
     fn last_index(&self, process: u32, at: Instant) -> u32 {
         let log = &self.0[process as usize];
-        log[..log.partition_point(|(since, _)| *since <= at)]
-            .last()
-            .map_or(0, |(_, index)| *index)
+        log[..log.partition_point(|(since, _)| *since <= at)].last().map_or(0, |(_, index)| *index)
     }
 
     /// When a process first had an entry beyond an index.
     fn first_time_beyond(&self, process: u32, index: u32) -> Option<Instant> {
         let log = &self.0[process as usize];
-        log.get(log.partition_point(|(_, last)| *last <= index))
-            .map(|(at, _)| *at)
+        log.get(log.partition_point(|(_, last)| *last <= index)).map(|(at, _)| *at)
     }
 }
 
@@ -67,14 +64,10 @@ impl TracedRun<'_> {
             .map(|follower| (self.log_growth.last_index(follower, at), follower))
             .collect();
         sort::ascending(&mut followers);
-        let (index, follower) = *followers
-            .iter()
-            .nth_back((store.members() as usize / 2).checked_sub(1)?)?;
-        let mean_fsync_secs: f64 = settings_at(plan, at).nodes[node]
-            .fsync
-            .iter()
-            .filter_map(Sampler::mean)
-            .sum();
+        let (index, follower) =
+            *followers.iter().nth_back((store.members() as usize / 2).checked_sub(1)?)?;
+        let mean_fsync_secs: f64 =
+            settings_at(plan, at).nodes[node].fsync.iter().filter_map(Sampler::mean).sum();
         let round_trip = mean_fsync_secs
             + circumstances.mean_latency(link(follower), at)
             + circumstances.mean_latency(circumstances.request_link(route, follower, leader), at);

@@ -33,9 +33,8 @@ fn time_by_activity(run: &Run) -> BTreeMap<Spent, f64> {
     let mut activity_times = BTreeMap::new();
     for request in 0..run.recording.operations.len() as u32 {
         for segment in traced_run.critical_path(request) {
-            *activity_times
-                .entry(super::breakdown::category(segment.delay))
-                .or_default() += segment.duration.as_secs();
+            *activity_times.entry(super::breakdown::category(segment.delay)).or_default() +=
+                segment.duration.as_secs();
         }
     }
     activity_times
@@ -47,19 +46,12 @@ fn critical_path_segments_sum_to_latency_in_every_lab() {
     for preset in presets::all() {
         let run = experiment::run(&preset.document(), 1).unwrap();
         let rerun = trace_all(&run);
-        assert!(
-            rerun.operations == run.recording.operations,
-            "{}",
-            preset.id
-        );
+        assert!(rerun.operations == run.recording.operations, "{}", preset.id);
         let traced_run = TracedRun::new(&run.plan, &run.recording, &rerun.steps);
         for request in 0..rerun.operations.len() as u32 {
             let (from, to) = traced_run.request_time_range(request);
-            let sum = traced_run
-                .critical_path(request)
-                .iter()
-                .map(|segment| segment.duration.0)
-                .sum();
+            let sum =
+                traced_run.critical_path(request).iter().map(|segment| segment.duration.0).sum();
             assert_eq!(Span(sum), to - from, "{}: request {request}", preset.id);
         }
     }
@@ -85,15 +77,8 @@ fn mm1_queueing_fraction_equals_utilisation() {
         let activity_times = time_by_activity(&run(mm1_scenario(load)));
         let [waiting, work] = [Spent::Queue, Spent::Work].map(|activity| activity_times[&activity]);
         let queueing_fraction = waiting / (waiting + work);
-        assert!(
-            (queueing_fraction - load).abs() < 0.03,
-            "{load}: {queueing_fraction}"
-        );
-        assert_eq!(
-            activity_times.len(),
-            3,
-            "there are links beside: {activity_times:?}"
-        );
+        assert!((queueing_fraction - load).abs() < 0.03, "{load}: {queueing_fraction}");
+        assert_eq!(activity_times.len(), 3, "there are links beside: {activity_times:?}");
     }
 }
 
@@ -120,18 +105,8 @@ fn components_sum_to_the_mean_latency_of_each_group() {
     let sum = |time: fn(&Part) -> f64| breakdown.parts.iter().map(time).sum::<f64>();
     assert!((sum(|part| part.slow) - breakdown.slow.mean).abs() < 1e-9);
     assert!((sum(|part| part.usual) - breakdown.usual.mean).abs() < 1e-9);
-    assert!(
-        breakdown.says.contains("processing at db"),
-        "{}",
-        breakdown.says
-    );
-    assert!(
-        !breakdown
-            .parts
-            .iter()
-            .any(|part| part.says.contains("mail")),
-        "nobody waits for it"
-    );
+    assert!(breakdown.says.contains("processing at db"), "{}", breakdown.says);
+    assert!(!breakdown.parts.iter().any(|part| part.says.contains("mail")), "nobody waits for it");
 }
 
 #[test]
@@ -140,11 +115,7 @@ fn latency_is_attributed_to_the_slow_replica() {
         scenario["faults"] =
             json!([{ "fault": "slow", "at": "0s", "target": "db/2", "factor": 8 }]);
     });
-    assert!(
-        breakdown.says.ends_with("at db, most of it at db/2."),
-        "{}",
-        breakdown.says
-    );
+    assert!(breakdown.says.ends_with("at db, most of it at db/2."), "{}", breakdown.says);
 }
 
 #[test]
@@ -170,23 +141,14 @@ fn retry_latency_is_failed_attempts_plus_backoff() {
         scenario["faults"] =
             json!([{ "fault": "pause", "at": "5s", "lasts": "900ms", "target": "db/3" }]);
     });
-    let slow = |spent| {
-        breakdown
-            .parts
-            .iter()
-            .find(|part| part.spent == spent)
-            .map(|part| part.slow)
-    };
+    let slow =
+        |spent| breakdown.parts.iter().find(|part| part.spent == spent).map(|part| part.slow);
     assert!(slow(Spent::InVain) > Some(0.02), "{:?}", breakdown.parts);
     assert!(slow(Spent::Backoff) > Some(0.03), "{:?}", breakdown.parts);
     let slowest = &breakdown.shown[0];
     let has_row = |says: &str| slowest.rows.iter().any(|row| row.says == says);
     assert!(has_row("retry backoff"), "{:?}", slowest.rows);
-    assert!(
-        slowest.rows.iter().any(|row| row.outcome == "timeout"),
-        "{:?}",
-        slowest.rows
-    );
+    assert!(slowest.rows.iter().any(|row| row.outcome == "timeout"), "{:?}", slowest.rows);
 }
 
 #[test]
@@ -196,9 +158,8 @@ fn waterfall_rows_nest_within_their_parents() {
         let mut ancestors: Vec<&Row> = Vec::new();
         for row in &request.rows {
             ancestors.truncate(row.depth as usize);
-            let parent_range = ancestors
-                .last()
-                .map_or((request.from, Some(request.to)), |row| (row.from, row.to));
+            let parent_range =
+                ancestors.last().map_or((request.from, Some(request.to)), |row| (row.from, row.to));
             assert!(
                 row.from >= parent_range.0 && row.to <= parent_range.1,
                 "{row:?} in {parent_range:?}"
@@ -218,20 +179,11 @@ fn waterfalls_match_the_request_query() {
         (request.completed - request.arrived).as_secs()
     };
     let shown = |wanted| Groups::of(&run.plan, &run.recording, wanted).waterfall_requests;
-    let took = WantedRequests::Took {
-        from: 0.01,
-        to: 0.02,
-    };
+    let took = WantedRequests::Took { from: 0.01, to: 0.02 };
     let took = shown(took);
     assert!(!took.is_empty() && took.len() <= 8);
-    assert!(
-        took.iter()
-            .all(|request| (0.01..0.02).contains(&latency(*request)))
-    );
-    let empty_range = WantedRequests::Took {
-        from: 0.02,
-        to: 0.01,
-    };
+    assert!(took.iter().all(|request| (0.01..0.02).contains(&latency(*request))));
+    let empty_range = WantedRequests::Took { from: 0.02, to: 0.01 };
     assert!(shown(empty_range).is_empty());
     let in_flight = shown(WantedRequests::At(12.0));
     assert!(!in_flight.is_empty());

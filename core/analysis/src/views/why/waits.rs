@@ -129,10 +129,7 @@ impl<'a> CriticalPathBuilder<'a> {
     ) -> Option<(Instant, ActivityChain<'a>)> {
         let run = self.run;
         if earlier_sync.trigger != Trigger::Sync
-            || !matches!(
-                &*node_of(run.plan, waiter).kind,
-                "orchestrator" | "participant"
-            )
+            || !matches!(&*node_of(run.plan, waiter).kind, "orchestrator" | "participant")
         {
             return None;
         }
@@ -140,23 +137,16 @@ impl<'a> CriticalPathBuilder<'a> {
         let is_of_transaction = |activity: Activity| {
             let event = (activity.process, activity.to);
             event == (Some(waiter), start)
-                || progress
-                    .iter()
-                    .any(|seen| event == (Some(seen.process), seen.at))
+                || progress.iter().any(|seen| event == (Some(seen.process), seen.at))
         };
-        let chain = run
-            .lineage
-            .chains_during(earlier_sync.process?, earlier_sync)
-            .find(|chain| {
+        let chain =
+            run.lineage.chains_during(earlier_sync.process?, earlier_sync).find(|chain| {
                 chain
                     .clone()
                     .find(|activity| activity.trigger == Trigger::Sync || activity.to <= start)
                     .is_some_and(is_of_transaction)
             })?;
-        let queued = chain
-            .clone()
-            .next()
-            .filter(|activity| activity.trigger != Trigger::Sync)?;
+        let queued = chain.clone().next().filter(|activity| activity.trigger != Trigger::Sync)?;
         Some((queued.to, chain))
     }
 
@@ -167,9 +157,7 @@ impl<'a> CriticalPathBuilder<'a> {
             return None;
         }
         let mut progress = index.progress.get(&self.trace.request)?.iter();
-        progress
-            .any(|seen| (seen.process, seen.at) == event)
-            .then_some(event)
+        progress.any(|seen| (seen.process, seen.at) == event).then_some(event)
     }
 
     /// The kind of retry that the saga of this request waits for.
@@ -208,9 +196,7 @@ impl<'a> CriticalPathBuilder<'a> {
             .filter(|_| end >= self.run.recording.end);
         self.add_wait(
             process,
-            unreachable_dependency
-                .or(lag)
-                .unwrap_or((Delay::Unknown, Place::Process(process))),
+            unreachable_dependency.or(lag).unwrap_or((Delay::Unknown, Place::Process(process))),
             from,
             to,
         );
@@ -241,10 +227,7 @@ impl<'a> CriticalPathBuilder<'a> {
     ) -> (Delay, Place) {
         let (plan, circumstances) = (self.run.plan, &self.run.conditions);
         let process = activity.process.unwrap_or(waiter);
-        let (place, middle) = (
-            Place::Process(process),
-            since + (activity.to - since).scaled(0.5),
-        );
+        let (place, middle) = (Place::Process(process), since + (activity.to - since).scaled(0.5));
         match activity.trigger {
             Trigger::Message(link) | Trigger::Retransmission(link) => {
                 let route = plan.shape.topology.links[link as usize].route as u16;
@@ -333,11 +316,7 @@ impl<'a> CriticalPathBuilder<'a> {
         for (begins, ends, stall) in run.conditions.stalls_between(process, from, to) {
             self.add_segment(delay, place, from, begins);
             // Only the lineage shows a backoff that a rejection has started.
-            let stall = if delay == Delay::BallotBackoff {
-                delay
-            } else {
-                stall
-            };
+            let stall = if delay == Delay::BallotBackoff { delay } else { stall };
             self.add_segment(stall, Place::Process(process), begins, ends);
             from = ends;
         }
@@ -347,8 +326,5 @@ impl<'a> CriticalPathBuilder<'a> {
 
 /// True for a message to a peer, or for a timer that precedes such a message.
 fn is_replication_step(delay: Delay) -> bool {
-    matches!(
-        delay,
-        Delay::Replication | Delay::FollowerLag | Delay::Heartbeat
-    )
+    matches!(delay, Delay::Replication | Delay::FollowerLag | Delay::Heartbeat)
 }

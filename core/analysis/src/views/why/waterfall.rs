@@ -31,9 +31,7 @@ impl Viewer {
             rows: Vec::new(),
         };
         rows.add_call(journey.calls.first()?, 0);
-        journey
-            .background()
-            .for_each(|call| rows.add_background_call(call));
+        journey.background().for_each(|call| rows.add_background_call(call));
         let mut rows = rows.rows;
         let omitted = rows.len().saturating_sub(MAX_ROWS) as u32;
         rows.truncate(MAX_ROWS);
@@ -84,19 +82,10 @@ impl RowBuilder<'_> {
 
     /// The attempts of a call, and the waits between them.
     fn add_call(&mut self, call: &Call, depth: u32) {
-        let waits = call
-            .waits
-            .iter()
-            .map(|wait| (wait.from, RowItem::Time(wait.spent, wait.to)));
-        let attempts = call
-            .attempts
-            .iter()
-            .map(|attempt| (attempt.sent, RowItem::Attempt(attempt)));
-        self.add_rows(
-            waits.chain(attempts).collect(),
-            depth,
-            Place::Call(call.route),
-        );
+        let waits = call.waits.iter().map(|wait| (wait.from, RowItem::Time(wait.spent, wait.to)));
+        let attempts =
+            call.attempts.iter().map(|attempt| (attempt.sent, RowItem::Attempt(attempt)));
+        self.add_rows(waits.chain(attempts).collect(), depth, Place::Call(call.route));
     }
 
     /// Waits, work and calls of a task.
@@ -154,9 +143,8 @@ impl RowBuilder<'_> {
     }
 
     fn add_attempt(&mut self, attempt: &Attempt, depth: u32) {
-        let callee_label = attempt
-            .to
-            .map(|to| self.shape.topology.processes[to as usize].label.as_str());
+        let callee_label =
+            attempt.to.map(|to| self.shape.topology.processes[to as usize].label.as_str());
         let callee_label = callee_label.unwrap_or("not sent");
         let label = match attempt.number {
             1 => callee_label.to_owned(),
@@ -168,10 +156,7 @@ impl RowBuilder<'_> {
             to: end_seconds(attempt.over),
             says: label,
             spent: None,
-            outcome: attempt
-                .outcome
-                .map_or("unfinished", |outcome| outcome.word())
-                .to_owned(),
+            outcome: attempt.outcome.map_or("unfinished", |outcome| outcome.word()).to_owned(),
             tone: match attempt.outcome {
                 None => Tone::Busy,
                 Some(outcome) if outcome.is_success() => Tone::Good,

@@ -126,8 +126,7 @@ impl Distribution {
     ///
     /// Except for mixtures, this equals the result of [`Sampler::sample`] for a random draw whose uniform value is `p`.
     pub fn quantile(&self, p: f64) -> Span {
-        self.sampler()
-            .quantile(p.clamp(PROBABILITY_RANGE.0, PROBABILITY_RANGE.1))
+        self.sampler().quantile(p.clamp(PROBABILITY_RANGE.0, PROBABILITY_RANGE.1))
     }
 
     fn check_at_depth(&self, depth: u32) -> Result<(), String> {
@@ -137,9 +136,7 @@ impl Distribution {
         match self {
             Self::Mixture(parts) => {
                 let child_depth = next_depth(depth)?;
-                parts
-                    .iter()
-                    .try_for_each(|(_, part)| part.check_at_depth(child_depth))
+                parts.iter().try_for_each(|(_, part)| part.check_at_depth(child_depth))
             }
             Self::Shifted { rest, .. } => rest.check_at_depth(depth),
             _ => Ok(()),
@@ -154,10 +151,9 @@ impl Distribution {
                 low <= high && *high <= MAX_DURATION,
                 "a minimum no greater than the maximum, both at most 1h",
             ),
-            Self::Exponential { mean } => (
-                is_positive_in_range(*mean),
-                "a mean above zero and at most 1h",
-            ),
+            Self::Exponential { mean } => {
+                (is_positive_in_range(*mean), "a mean above zero and at most 1h")
+            }
             Self::Normal { mean, sd } => (
                 is_positive_in_range(*mean) && is_positive_in_range(*sd),
                 "a mean and a standard deviation above zero and at most 1h",
@@ -170,10 +166,9 @@ impl Distribution {
                 is_positive_in_range(*minimum) && (0.1..=100.0).contains(alpha),
                 "a minimum above zero and at most 1h, and an exponent from 0.1 to 100",
             ),
-            Self::Mixture(parts) => (
-                weights_sum_to_one(parts),
-                "weights above 0% that add up to 100%",
-            ),
+            Self::Mixture(parts) => {
+                (weights_sum_to_one(parts), "weights above 0% that add up to 100%")
+            }
             Self::Shifted { offset, rest } => (
                 *offset <= MAX_DURATION
                     && !matches!(**rest, Self::Constant(_) | Self::Shifted { .. }),
@@ -213,8 +208,5 @@ fn is_valid_quantile_list(points: &[(f64, Span)]) -> bool {
         return false;
     };
     let has_valid_ends = (first.0, last.0) == (0.0, 1.0) && last.1 <= MAX_DURATION;
-    has_valid_ends
-        && points
-            .windows(2)
-            .all(|pair| pair[0].0 < pair[1].0 && pair[0].1 <= pair[1].1)
+    has_valid_ends && points.windows(2).all(|pair| pair[0].0 < pair[1].0 && pair[0].1 <= pair[1].1)
 }

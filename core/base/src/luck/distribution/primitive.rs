@@ -81,10 +81,7 @@ impl Primitive {
 /// The duration at cumulative probability `u`, by linear interpolation.
 fn interpolate(points: &[(f64, f64)], u: f64) -> f64 {
     let upper_index = points.partition_point(|(p, _)| *p <= u);
-    match (
-        points.get(upper_index.wrapping_sub(1)),
-        points.get(upper_index),
-    ) {
+    match (points.get(upper_index.wrapping_sub(1)), points.get(upper_index)) {
         (Some((p, low)), Some((next, high))) => low + (high - low) * ((u - p) / (next - p)),
         (Some((_, end)), None) | (None, Some((_, end))) => *end,
         (None, None) => 0.0,
@@ -94,10 +91,7 @@ fn interpolate(points: &[(f64, f64)], u: f64) -> f64 {
 /// The cumulative probability of the duration `x`, by linear interpolation.
 fn interpolate_cdf(points: &[(f64, f64)], x: f64) -> f64 {
     let upper_index = points.partition_point(|(_, duration)| *duration <= x);
-    match (
-        points.get(upper_index.wrapping_sub(1)),
-        points.get(upper_index),
-    ) {
+    match (points.get(upper_index.wrapping_sub(1)), points.get(upper_index)) {
         (Some((p, low)), Some((next, high))) => p + (next - p) * ((x - low) / (high - low)),
         (Some(_), None) => 1.0,
         (None, _) => 0.0,

@@ -64,18 +64,12 @@ impl Sampler {
             part.cumulative_weight = cumulative_weight;
         }
         let constant = match &components[..] {
-            [
-                only @ Component {
-                    primitive: Primitive::Constant(_),
-                    ..
-                },
-            ] => Some(only.sample_at(0.5)),
+            [only @ Component { primitive: Primitive::Constant(_), .. }] => {
+                Some(only.sample_at(0.5))
+            }
             _ => None,
         };
-        Self {
-            components: components.into(),
-            constant,
-        }
+        Self { components: components.into(), constant }
     }
 
     /// The cumulative distribution function at `span`, with samples capped at one hour.
@@ -86,11 +80,7 @@ impl Sampler {
         let weighted_cdf = |part: &Component| {
             part.weight * part.primitive.cdf(span.0 as f64 - part.offset.0 as f64)
         };
-        self.components
-            .iter()
-            .map(weighted_cdf)
-            .sum::<f64>()
-            .min(1.0)
+        self.components.iter().map(weighted_cdf).sum::<f64>().min(1.0)
     }
 
     /// Mean in seconds; `None` if it is infinite.
@@ -136,10 +126,7 @@ impl Component {
 
 /// Selects the component whose cumulative weight range contains `uniform`. Falls back to the last component if rounding left the total weight below 1.
 fn choose_component(components: &[Component], uniform: f64) -> Option<&Component> {
-    components
-        .iter()
-        .find(|part| uniform < part.cumulative_weight)
-        .or(components.last())
+    components.iter().find(|part| uniform < part.cumulative_weight).or(components.last())
 }
 
 /// Appends the components of `distribution`. The weights of nested mixtures are multiplied, so a single random number can select any component.
@@ -147,20 +134,15 @@ fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Ve
     let nanos = |span: &Span| span.0 as f64;
     let primitive = match distribution {
         Distribution::Constant(value) => Primitive::Constant(nanos(value)),
-        Distribution::Uniform { low, high } => Primitive::Uniform {
-            low: nanos(low),
-            width: nanos(high) - nanos(low),
-        },
+        Distribution::Uniform { low, high } => {
+            Primitive::Uniform { low: nanos(low), width: nanos(high) - nanos(low) }
+        }
         Distribution::Exponential { mean } => Primitive::Exponential { mean: nanos(mean) },
-        Distribution::Normal { mean, sd } => Primitive::Normal {
-            mean: nanos(mean),
-            sd: nanos(sd),
-        },
+        Distribution::Normal { mean, sd } => Primitive::Normal { mean: nanos(mean), sd: nanos(sd) },
         Distribution::Lognormal { p50, p99 } => lognormal(nanos(p50), nanos(p99)),
-        Distribution::Pareto { minimum, alpha } => Primitive::Pareto {
-            minimum: nanos(minimum),
-            alpha: *alpha,
-        },
+        Distribution::Pareto { minimum, alpha } => {
+            Primitive::Pareto { minimum: nanos(minimum), alpha: *alpha }
+        }
         Distribution::Quantiles(points) => {
             Primitive::Quantiles(points.iter().map(|(p, span)| (*p, nanos(span))).collect())
         }
@@ -174,20 +156,12 @@ fn flatten(distribution: &Distribution, share: f64, offset: Span, parts: &mut Ve
             });
         }
     };
-    parts.push(Component {
-        weight: share,
-        cumulative_weight: 0.0,
-        offset,
-        primitive,
-    });
+    parts.push(Component { weight: share, cumulative_weight: 0.0, offset, primitive });
 }
 
 /// The lognormal distribution with this median and 99th percentile.
 fn lognormal(p50: f64, p99: f64) -> Primitive {
     /// The 99th percentile of the standard normal distribution.
     const Z99: f64 = 2.326_347_874_040_841;
-    Primitive::Lognormal {
-        median: p50,
-        sigma: libm::log(p99 / p50) / Z99,
-    }
+    Primitive::Lognormal { median: p50, sigma: libm::log(p99 / p50) / Z99 }
 }

@@ -48,10 +48,7 @@ fn parse_distribution(text: &str, depth: u32) -> Result<Distribution, String> {
         return parse_duration(text).map(Distribution::Constant);
     };
     let (offset, rest) = (parse_duration(offset)?, parse_function(rest.trim(), depth)?);
-    Ok(Distribution::Shifted {
-        offset,
-        rest: Box::new(rest),
-    })
+    Ok(Distribution::Shifted { offset, rest: Box::new(rest) })
 }
 
 /// Parses a function name with arguments, as in [`FUNCTION_EXAMPLES`].
@@ -60,30 +57,23 @@ fn parse_function(text: &str, depth: u32) -> Result<Distribution, String> {
     let (name, argument_text) = call.ok_or_else(|| parse_error(text, &expected_syntax(text)))?;
     let arguments = split_arguments(argument_text);
     Ok(match (name.trim_end(), arguments.as_slice()) {
-        ("uniform", [low, high]) => Distribution::Uniform {
-            low: parse_duration(low)?,
-            high: parse_duration(high)?,
-        },
-        ("exp", [mean]) => Distribution::Exponential {
-            mean: parse_duration(mean)?,
-        },
-        ("normal", [mean, sd]) => Distribution::Normal {
-            mean: parse_duration(mean)?,
-            sd: parse_duration(sd)?,
-        },
+        ("uniform", [low, high]) => {
+            Distribution::Uniform { low: parse_duration(low)?, high: parse_duration(high)? }
+        }
+        ("exp", [mean]) => Distribution::Exponential { mean: parse_duration(mean)? },
+        ("normal", [mean, sd]) => {
+            Distribution::Normal { mean: parse_duration(mean)?, sd: parse_duration(sd)? }
+        }
         ("lognormal", [p50, p99]) => Distribution::Lognormal {
             p50: parse_named_duration("p50", p50)?,
             p99: parse_named_duration("p99", p99)?,
         },
-        ("pareto", [minimum, alpha]) => Distribution::Pareto {
-            minimum: parse_duration(minimum)?,
-            alpha: parse_number(alpha)?,
-        },
+        ("pareto", [minimum, alpha]) => {
+            Distribution::Pareto { minimum: parse_duration(minimum)?, alpha: parse_number(alpha)? }
+        }
         ("mix", parts) => {
             let child_depth = next_depth(depth)?;
-            Distribution::Mixture(parse_pairs(parts, |part| {
-                parse_distribution(part, child_depth)
-            })?)
+            Distribution::Mixture(parse_pairs(parts, |part| parse_distribution(part, child_depth))?)
         }
         ("quantiles", points) => Distribution::Quantiles(parse_pairs(points, parse_duration)?),
         _ => return Err(parse_error(text, &expected_syntax(text))),
@@ -92,14 +82,9 @@ fn parse_function(text: &str, depth: u32) -> Result<Distribution, String> {
 
 /// The expected syntax for an error message: an example of the function that `text` names, or examples of all functions if it names none.
 fn expected_syntax(text: &str) -> String {
-    let starts_with_call = |name: &str| {
-        text.strip_prefix(name)
-            .is_some_and(|rest| rest.trim_start().starts_with('('))
-    };
-    match FUNCTION_EXAMPLES
-        .iter()
-        .find(|(name, _)| starts_with_call(name))
-    {
+    let starts_with_call =
+        |name: &str| text.strip_prefix(name).is_some_and(|rest| rest.trim_start().starts_with('('));
+    match FUNCTION_EXAMPLES.iter().find(|(name, _)| starts_with_call(name)) {
         Some((_, form)) => (*form).to_owned(),
         None => format!(
             "a time such as 250ms, {}, or 75ms + exp(5ms)",
@@ -156,10 +141,7 @@ fn parse_named_duration(name: &str, text: &str) -> Result<Span, String> {
 fn parse_number(text: &str) -> Result<f64, String> {
     let parse_error = || parse_error(text, "a number such as 1.5");
     let is_unsigned_decimal = text.trim().chars().all(|c| c.is_ascii_digit() || c == '.');
-    is_unsigned_decimal
-        .then(|| text.trim().parse().ok())
-        .flatten()
-        .ok_or_else(parse_error)
+    is_unsigned_decimal.then(|| text.trim().parse().ok()).flatten().ok_or_else(parse_error)
 }
 
 /// Parses a percentage into a fraction.
@@ -168,9 +150,7 @@ fn parse_percentage(text: &str) -> Result<f64, String> {
     let number = text.trim().strip_suffix('%').ok_or_else(parse_error)?;
     parse_number(number).map_err(|_| parse_error())?;
     // The exponent shifts the decimal point before rounding; dividing by 100 would not always give the nearest number.
-    format!("{}e-2", number.trim())
-        .parse()
-        .map_err(|_| parse_error())
+    format!("{}e-2", number.trim()).parse().map_err(|_| parse_error())
 }
 
 /// A ratio as a percentage, printed by shifting its decimal point: multiplying by 100 would print 7.000000000000001%.
@@ -185,11 +165,7 @@ impl fmt::Display for Percentage {
         let units = format!("{integer_part}{units}");
         let units = units.trim_start_matches('0');
         let decimal_point = if decimals.is_empty() { "" } else { "." };
-        write!(
-            f,
-            "{}{decimal_point}{decimals}%",
-            if units.is_empty() { "0" } else { units }
-        )
+        write!(f, "{}{decimal_point}{decimals}%", if units.is_empty() { "0" } else { units })
     }
 }
 

@@ -61,9 +61,9 @@ fn parse_general_number(word: &str) -> Option<Form> {
     let canonical_text = |digits| Decimal::parse(digits).map(|number| number.to_string());
     let is_integer = |digits: &str| !digits.contains(['.', 'e', 'E']);
     match (word.strip_suffix('N'), word.strip_suffix('M')) {
-        (Some(digits), _) => canonical_text(digits)
-            .filter(|_| is_integer(digits))
-            .map(Form::number),
+        (Some(digits), _) => {
+            canonical_text(digits).filter(|_| is_integer(digits)).map(Form::number)
+        }
         (_, Some(digits)) => canonical_text(digits).map(|text| Form::Number(text + "M")),
         _ if is_integer(word) => canonical_text(word).map(Form::number),
         _ => canonical_text(word).map(|text| Form::Number(with_decimal_point(text))),
@@ -72,11 +72,7 @@ fn parse_general_number(word: &str) -> Option<Form> {
 
 /// Adds a decimal point to an integral float, because `1.0` and `1` differ in EDN.
 fn with_decimal_point(text: String) -> String {
-    if text.contains(['.', 'e']) {
-        text
-    } else {
-        text + ".0"
-    }
+    if text.contains(['.', 'e']) { text } else { text + ".0" }
 }
 
 /// A hexadecimal number, or one in another radix, such as `0xff` or `2r101`.
@@ -98,10 +94,7 @@ fn parse_radix(word: &str) -> Option<Form> {
         return None;
     }
     let number = i128::from_str_radix(digits, radix).ok()?;
-    Some(Form::number(format!(
-        "{}{number}",
-        if number == 0 { "" } else { sign }
-    )))
+    Some(Form::number(format!("{}{number}", if number == 0 { "" } else { sign })))
 }
 
 /// Parses a ratio and reduces it. A denominator of 1 gives an integer.
@@ -148,20 +141,14 @@ pub(super) fn parse_character(word: &str) -> Result<Form, ExpectedSyntax> {
         (None, Some('o'), Some(_)) if word.len() <= 4 => parse_code_point(&word[1..], 8),
         _ => None,
     };
-    let find_name = |character| {
-        NAMED_CHARACTERS
-            .iter()
-            .find(|(candidate, _)| *candidate == character)
-    };
+    let find_name =
+        |character| NAMED_CHARACTERS.iter().find(|(candidate, _)| *candidate == character);
     let canonical_text = |character: char| match find_name(character) {
         Some((_, name)) => format!("\\{name}"),
         None if character.is_control() => format!("\\u{:04x}", u32::from(character)),
         None => format!("\\{character}"),
     };
-    parsed
-        .map(canonical_text)
-        .map(Form::Literal)
-        .ok_or(EXPECTED_CHARACTER)
+    parsed.map(canonical_text).map(Form::Literal).ok_or(EXPECTED_CHARACTER)
 }
 
 /// The character whose code point is `digits`; `None` if they are invalid.

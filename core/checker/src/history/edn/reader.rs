@@ -20,11 +20,7 @@ pub(in crate::history) struct Reader<'a> {
 impl<'a> Reader<'a> {
     /// Creates a reader for text that starts on `line` of its file.
     pub(in crate::history) fn at_line(text: &'a str, line: u32) -> Self {
-        Self {
-            rest: text,
-            line,
-            enclosing_bracket: None,
-        }
+        Self { rest: text, line, enclosing_bracket: None }
     }
 
     /// The current line.

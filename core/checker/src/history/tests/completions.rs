@@ -70,14 +70,8 @@ fn failure_reasons_are_parsed_from_json_and_logs() {
         ("", Completion::Mismatch),
         (r#","error":null"#, Completion::Mismatch),
         (r#","error":false"#, Completion::Mismatch),
-        (
-            r#","error":["precondition-failed",null]"#,
-            Completion::Mismatch,
-        ),
-        (
-            r#","error":["temporarily-unavailable",null]"#,
-            Completion::Failed,
-        ),
+        (r#","error":["precondition-failed",null]"#, Completion::Mismatch),
+        (r#","error":["temporarily-unavailable",null]"#, Completion::Failed),
         (r#","error":{"code":11}"#, Completion::Failed),
     ] {
         assert_eq!(json_outcome(error), outcome, "{error}");
@@ -91,23 +85,11 @@ fn failure_reasons_are_parsed_from_json_and_logs() {
     for (line_suffix, outcome) in [
         ("[1 2]", Completion::Mismatch),
         ("nil", Completion::Mismatch),
-        (
-            "[1 2]\t[:precondition-failed \"expected 1\"]",
-            Completion::Mismatch,
-        ),
-        (
-            "[1 2]\t[:temporarily-unavailable \"not a leader\"]",
-            Completion::Failed,
-        ),
-        (
-            "[1 2]\tclojure.lang.ExceptionInfo: throw+: {:status 500",
-            Completion::Failed,
-        ),
+        ("[1 2]\t[:precondition-failed \"expected 1\"]", Completion::Mismatch),
+        ("[1 2]\t[:temporarily-unavailable \"not a leader\"]", Completion::Failed),
+        ("[1 2]\tclojure.lang.ExceptionInfo: throw+: {:status 500", Completion::Failed),
         (":timed-out", Completion::Failed),
-        (
-            "#<ConnectException java.net.ConnectException: refused>",
-            Completion::Failed,
-        ),
+        ("#<ConnectException java.net.ConnectException: refused>", Completion::Failed),
     ] {
         assert_eq!(log_outcome(line_suffix), outcome, "{line_suffix}");
     }
@@ -206,13 +188,8 @@ const CONTRADICTIONS: [(&str, &str, &str, &str); 13] = [
 #[test]
 fn completions_that_contradict_their_invocation_are_rejected() {
     for (invocation, kind, completion, expected_error) in CONTRADICTIONS {
-        let issue = parse_pair(invocation, kind, completion)
-            .unwrap_err()
-            .to_string();
-        assert!(
-            issue.starts_with(&format!("line 2: {expected_error}")),
-            "{issue}"
-        );
+        let issue = parse_pair(invocation, kind, completion).unwrap_err().to_string();
+        assert!(issue.starts_with(&format!("line 2: {expected_error}")), "{issue}");
         assert!(issue.contains("as invoked on line 1, found"), "{issue}");
     }
 }
@@ -221,23 +198,11 @@ fn completions_that_contradict_their_invocation_are_rejected() {
 fn completions_may_omit_the_invocation_arguments() {
     for (invocation, kind, completion) in [
         (":f :write :value 1", "ok", ":f :write"),
-        (
-            ":f :write :key 1 :value 1",
-            "ok",
-            ":f :write :key nil :value nil",
-        ),
+        (":f :write :key 1 :value 1", "ok", ":f :write :key nil :value nil"),
         (":f :write :value 1", "ok", ":f :write :value 1N"),
-        (
-            ":f :write :value {:a 1 :b 2}",
-            "ok",
-            ":f :write :value {:b 2 :a 1}",
-        ),
+        (":f :write :value {:a 1 :b 2}", "ok", ":f :write :value {:b 2 :a 1}"),
         (":f :write :value 1", "info", ":f :write :value :timed-out"),
-        (
-            ":f :write :value 1",
-            "fail",
-            ":f :write :value \"not a leader\"",
-        ),
+        (":f :write :value 1", "fail", ":f :write :value \"not a leader\""),
         (":f :cas :value [1 2]", "ok", ":f :cas :value (1 2)"),
         (":f :read :value 1", "ok", ":f :read :value 2"),
     ] {

@@ -37,10 +37,7 @@ fn parse_errors_never_blame_a_supported_function() {
         ("0 :invoke :launch 1", "line 1", "found f :launch"),
     ] {
         let issue = check_history(text).unwrap_err();
-        assert!(
-            issue.path == path && issue.problem.contains(cause),
-            "{issue:?}"
-        );
+        assert!(issue.path == path && issue.problem.contains(cause), "{issue:?}");
     }
 }
 

@@ -40,10 +40,7 @@ fn describe_operations(history: &History) -> Vec<String> {
 }
 
 fn options_with(keys: Keys) -> ReadOptions {
-    ReadOptions {
-        keys,
-        ..ReadOptions::default()
-    }
+    ReadOptions { keys, ..ReadOptions::default() }
 }
 
 #[test]
@@ -64,19 +61,11 @@ fn tuples_are_detected_by_how_reads_are_invoked() {
             );
         }
         let without_keys = read_with_options(
-            &text
-                .replace("[8 [3 4]]", "[3 4]")
-                .replace("[8,[3,4]]", "[3,4]"),
+            &text.replace("[8 [3 4]]", "[3 4]").replace("[8,[3,4]]", "[3,4]"),
             &options_with(Keys::None),
         );
-        assert_eq!(
-            (without_keys.keys, without_keys.history.keys.len()),
-            (Keys::None, 1)
-        );
-        assert_eq!(
-            describe_operations(&without_keys.history)[0],
-            "nil: write of [7 3] Done"
-        );
+        assert_eq!((without_keys.keys, without_keys.history.keys.len()), (Keys::None, 1));
+        assert_eq!(describe_operations(&without_keys.history)[0], "nil: write of [7 3] Done");
     }
 }
 
@@ -102,10 +91,7 @@ fn plain_registers_are_not_taken_for_tuples() {
         }
     }
     let with_key_field = r#"{"process":0,"type":"invoke","f":"read","key":1,"value":[7,null]}"#;
-    assert_eq!(
-        read_with_options(with_key_field, &ReadOptions::default()).keys,
-        Keys::Field
-    );
+    assert_eq!(read_with_options(with_key_field, &ReadOptions::default()).keys, Keys::Field);
 }
 
 /// A failed operation may replace the tuple with its error, and an indeterminate operation may omit it.
@@ -120,11 +106,8 @@ fn failure_reasons_may_replace_key_tuples() {
         (0, "info", "write", "nil"),
     ];
     for text in render_all_formats(&events) {
-        let outcomes: Vec<_> = read_text(&text)
-            .operations
-            .into_iter()
-            .map(|operation| operation.outcome)
-            .collect();
+        let outcomes: Vec<_> =
+            read_text(&text).operations.into_iter().map(|operation| operation.outcome).collect();
         assert_eq!(
             outcomes,
             [Completion::Failed, Completion::Failed, Completion::Unknown],
@@ -163,11 +146,7 @@ fn non_tuple_values_are_rejected_with_tuple_keys() {
         ),
     ] {
         for text in render_all_formats(&[read, invalid_event]) {
-            assert!(
-                parse_error(&text).starts_with(expected_error),
-                "{}",
-                parse_error(&text)
-            );
+            assert!(parse_error(&text).starts_with(expected_error), "{}", parse_error(&text));
         }
     }
 }
@@ -178,8 +157,5 @@ fn key_locations_parse_from_their_names() {
         assert_eq!(keys.name().parse(), Ok(keys));
     }
     let error = "pairs".parse::<Keys>().unwrap_err();
-    assert_eq!(
-        error,
-        "expected detect or tuples or field or none, found \"pairs\""
-    );
+    assert_eq!(error, "expected detect or tuples or field or none, found \"pairs\"");
 }

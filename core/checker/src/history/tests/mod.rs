@@ -70,32 +70,15 @@ fn all_formats_parse_to_the_same_history() {
         let history = read_text(text);
         let descriptions: Vec<_> = history.operations[..3]
             .iter()
-            .map(|operation| {
-                (
-                    operation.process,
-                    operation.call.to_string(),
-                    &operation.outcome,
-                )
-            })
+            .map(|operation| (operation.process, operation.call.to_string(), &operation.outcome))
             .collect();
         assert_eq!(history.clock, Clock::Lines);
         assert_eq!(history.processes, ["0", "1"]);
-        assert_eq!(
-            descriptions[0],
-            (0, "write of 3".to_owned(), &Completion::Done),
-            "{text}"
-        );
-        assert_eq!(
-            descriptions[1],
-            (1, "read".to_owned(), &Completion::Returned(Value::Int(3)))
-        );
+        assert_eq!(descriptions[0], (0, "write of 3".to_owned(), &Completion::Done), "{text}");
+        assert_eq!(descriptions[1], (1, "read".to_owned(), &Completion::Returned(Value::Int(3))));
         assert_eq!(
             descriptions[2],
-            (
-                1,
-                "compare-and-set from 3 to 4".to_owned(),
-                &Completion::Unknown
-            )
+            (1, "compare-and-set from 3 to 4".to_owned(), &Completion::Unknown)
         );
         assert_eq!(history.operations[2].known(), None);
     }
@@ -115,10 +98,7 @@ const INVALID_FILES: [(&str, &str); 23] = [
         "\n\nhello",
         "line 3: expected JSON objects, EDN operation maps or lines of a jepsen.log, found \"hello\"",
     ),
-    (
-        "[]",
-        "the history has no operations; it needs at least one invocation",
-    ),
+    ("[]", "the history has no operations; it needs at least one invocation"),
     (
         "[{\"process\": 0},\n{\"process\"",
         "line 2: expected a complete JSON array, found \"{\"process\"\" (EOF while parsing an object)",
@@ -143,10 +123,7 @@ const INVALID_FILES: [(&str, &str); 23] = [
         "{\"process\": 0}",
         "line 1: this operation has no field type; every operation needs process, type and f",
     ),
-    (
-        "{\"process\": [0], \"type\": 1}",
-        "line 1: expected a number or a name, found process [0]",
-    ),
+    ("{\"process\": [0], \"type\": 1}", "line 1: expected a number or a name, found process [0]"),
     (
         "{\"process\":0,\"type\":\"start\",\"f\":\"read\"}",
         "line 1: expected invoke, ok, fail or info, found type \"start\"",
@@ -175,10 +152,7 @@ const INVALID_FILES: [(&str, &str); 23] = [
         "[{:process 0 :type :invoke :f :read}\n",
         "line 2: expected \"]\" to close the collection opened on line 1, found the end of the text",
     ),
-    (
-        "[1 2]",
-        "line 1: expected a map such as {:process 0, ...}, found 1",
-    ),
+    ("[1 2]", "line 1: expected a map such as {:process 0, ...}, found 1"),
     (
         "{:process \"a\n",
         "line 2: expected a closing quote for the string that starts on line 1, found the end of the file",
@@ -223,26 +197,14 @@ fn hostile_files_produce_an_error_message() {
     ] {
         assert!(parse_error(&text).len() < 300);
     }
-    for bytes in [
-        &b"\xff\xfe\x00"[..],
-        b"{\"process\":0}\n\xc3",
-        b"\x00\x01",
-        b"{:a \"\\u12",
-    ] {
+    for bytes in [&b"\xff\xfe\x00"[..], b"{\"process\":0}\n\xc3", b"\x00\x01", b"{:a \"\\u12"] {
         assert!(read(bytes).is_err());
     }
     let issue = read(&vec![b' '; LARGEST + 1]).unwrap_err();
-    assert_eq!(
-        issue.problem,
-        "expected a history of at most 100000000 bytes, found 100000001"
-    );
+    assert_eq!(issue.problem, "expected a history of at most 100000000 bytes, found 100000001");
     let name = "x".repeat(100_000);
     assert!(
-        parse_error(&format!(
-            "{{\"process\":0,\"type\":\"{name}\",\"f\":\"read\"}}"
-        ))
-        .len()
-            < 300
+        parse_error(&format!("{{\"process\":0,\"type\":\"{name}\",\"f\":\"read\"}}")).len() < 300
     );
 }
 
@@ -293,11 +255,7 @@ fn json_entries_may_span_lines() {
         assert_eq!(history.operations[0].source, source, "{text}");
         assert_eq!(history.operations[0].outcome, Completion::Done, "{text}");
     }
-    let invalid_text = format!(
-        "[{},\n{}]",
-        multiline(&invoke),
-        invoke.replace("write", "mix")
-    );
+    let invalid_text = format!("[{},\n{}]", multiline(&invoke), invoke.replace("write", "mix"));
     assert!(parse_error(&invalid_text).starts_with(
         "line 5: expected read, write, cas, get, put, append, acquire or release, found f \"mix\""
     ));
@@ -311,20 +269,12 @@ fn a_successful_read_requires_a_value() {
         parse_error(text),
         "line 2: a successful read must return a value or nil, but this read completed without value; if the result is in another field, pass that field's name to --read-value"
     );
-    let with_read_field = |name: &str| ReadOptions {
-        read_value: Some(name.to_owned()),
-        ..ReadOptions::default()
-    };
+    let with_read_field =
+        |name: &str| ReadOptions { read_value: Some(name.to_owned()), ..ReadOptions::default() };
     let history = read_with_options(text, &with_read_field("result")).history;
-    assert_eq!(
-        history.operations[0].outcome,
-        Completion::Returned(Value::Int(3))
-    );
+    assert_eq!(history.operations[0].outcome, Completion::Returned(Value::Int(3)));
     let issue = read_with(text.as_bytes(), &with_read_field("answer")).unwrap_err();
-    assert!(
-        issue.to_string().contains("read completed without answer"),
-        "{issue}"
-    );
+    assert!(issue.to_string().contains("read completed without answer"), "{issue}");
     let edn =
         "{:process 0 :type :invoke :f :read} {:process 0 :type :ok :f :read :result :a :value 7}";
     let history = read_with_options(edn, &with_read_field("result")).history;
@@ -336,15 +286,8 @@ fn a_successful_read_requires_a_value() {
     ));
     let issue = read_with(log.as_bytes(), &with_read_field("result")).unwrap_err();
     assert!(
-        issue
-            .to_string()
-            .starts_with("line 1: --read-value needs a JSON or EDN history"),
+        issue.to_string().starts_with("line 1: --read-value needs a JSON or EDN history"),
         "{issue}"
     );
-    assert_eq!(
-        read_text("0 :invoke :read nil\n0 :ok :read nil")
-            .operations
-            .len(),
-        1
-    );
+    assert_eq!(read_text("0 :invoke :read nil\n0 :ok :read nil").operations.len(), 1);
 }

@@ -20,10 +20,7 @@ fn events_are_ordered_by_time_if_all_have_timestamps() {
     let times: Vec<_> = history.operations.iter().map(invocation_time).collect();
     assert_eq!(times, [10, 50]);
     // Both operations complete at time 60, so their completions are unordered.
-    assert_eq!(
-        history.operations[1].completed,
-        history.operations[0].completed
-    );
+    assert_eq!(history.operations[1].completed, history.operations[0].completed);
 }
 
 #[test]
@@ -53,17 +50,8 @@ fn line_order_is_ignored_for_equal_timestamps() {
         descriptions
     };
     let expected = describe(&[0, 1, 2, 3, 4, 5, 6, 7]);
-    assert!(
-        expected
-            .iter()
-            .all(|description| !description.contains("Unknown")),
-        "{expected:?}"
-    );
-    for order in [
-        [7, 6, 5, 4, 3, 2, 1, 0],
-        [6, 7, 0, 2, 3, 1, 4, 5],
-        [4, 2, 0, 6, 3, 1, 7, 5],
-    ] {
+    assert!(expected.iter().all(|description| !description.contains("Unknown")), "{expected:?}");
+    for order in [[7, 6, 5, 4, 3, 2, 1, 0], [6, 7, 0, 2, 3, 1, 4, 5], [4, 2, 0, 6, 3, 1, 7, 5]] {
         assert_eq!(describe(&order), expected, "{order:?}");
     }
 }
@@ -76,47 +64,23 @@ fn an_operation_that_begins_as_another_ends_overlaps_with_it() {
         + &edn_event("ok", "1", "read", ":value nil :time 7");
     for text in [write.clone() + &read, read.clone() + &write] {
         let history = read_text(&text);
-        assert_eq!(
-            history.operations[0].completed,
-            Some(history.operations[1].invoked),
-            "{text}"
-        );
+        assert_eq!(history.operations[0].completed, Some(history.operations[1].invoked), "{text}");
     }
 }
 
 #[test]
 fn events_are_ordered_by_index_if_all_have_an_index() {
     let text = |times: [u64; 4]| {
-        edn_event(
-            "invoke",
-            "5",
-            "read",
-            &format!(":index 2 :time {}", times[2]),
-        ) + &edn_event(
-            "invoke",
-            "3",
-            "write",
-            &format!(":value 4 :index 0 :time {}", times[0]),
-        ) + &edn_event(
-            "ok",
-            "3",
-            "write",
-            &format!(":value 4 :index 1 :time {}", times[1]),
-        ) + "{:process :nemesis :type :info :f :cut :time 7}\n"
-            + &edn_event(
-                "ok",
-                "5",
-                "read",
-                &format!(":value nil :index 7 :time {}", times[3]),
-            )
+        edn_event("invoke", "5", "read", &format!(":index 2 :time {}", times[2]))
+            + &edn_event("invoke", "3", "write", &format!(":value 4 :index 0 :time {}", times[0]))
+            + &edn_event("ok", "3", "write", &format!(":value 4 :index 1 :time {}", times[1]))
+            + "{:process :nemesis :type :info :f :cut :time 7}\n"
+            + &edn_event("ok", "5", "read", &format!(":value nil :index 7 :time {}", times[3]))
     };
     let skewed_history = read_text(&text([900, 1500, 1480, 1600]));
     assert_eq!(skewed_history.clock, Clock::Index);
     assert!(skewed_history.operations[0].completed < Some(skewed_history.operations[1].invoked));
-    assert_eq!(
-        skewed_history.operations[1].completed.map(|at| at.at),
-        Some(7)
-    );
+    assert_eq!(skewed_history.operations[1].completed.map(|at| at.at), Some(7));
     // Timestamps that agree with the index are kept, and the index breaks ties.
     let consistent_history = read_text(&text([900, 1500, 1500, 1600]));
     assert_eq!(consistent_history.clock, Clock::Nanoseconds);
@@ -170,8 +134,5 @@ fn timestamps_are_printed_exactly() {
     let decimals_for = |moments: &[u64]| decimals(moments.iter().map(|at| Moment::nanos(*at)));
     assert_eq!(decimals_for(&[0, 1_000_000, 1_000_000]), 3);
     assert_eq!(decimals_for(&[0, 1_000]), 6);
-    assert_eq!(
-        decimals_for(&[1_764_409_315_123_456_789, 1_764_409_315_123_456_788]),
-        9
-    );
+    assert_eq!(decimals_for(&[1_764_409_315_123_456_789, 1_764_409_315_123_456_788]), 9);
 }

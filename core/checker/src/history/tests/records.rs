@@ -52,52 +52,20 @@ fn record_outputs_determine_outcomes() {
         (r#"{"op":"get"}"#, r#"{"value":3}"#, returned(Value::Int(3))),
         (r#"{"op":"read"}"#, "3", returned(Value::Int(3))),
         (r#"{"op":true}"#, "null", returned(Value::Nil)),
-        (
-            r#"{"op":0}"#,
-            r#"{"exists":false,"value":0}"#,
-            returned(Value::Nil),
-        ),
-        (
-            r#"{"op":0}"#,
-            r#"{"exists":true,"ok":false,"value":7}"#,
-            returned(Value::Int(7)),
-        ),
+        (r#"{"op":0}"#, r#"{"exists":false,"value":0}"#, returned(Value::Nil)),
+        (r#"{"op":0}"#, r#"{"exists":true,"ok":false,"value":7}"#, returned(Value::Int(7))),
         (r#"{"op":0}"#, r#"{"unknown":true}"#, Completion::Unknown),
         (r#"{"op":0}"#, r#"{"err":"timeout"}"#, Completion::Unknown),
-        (
-            r#"{"op":0}"#,
-            r#"{"err":"OK","value":1}"#,
-            returned(Value::Int(1)),
-        ),
-        (
-            r#"{"op":false,"value":1}"#,
-            r#"{"ok":false}"#,
-            Completion::Done,
-        ),
-        (
-            r#"{"op":1,"arg1":1}"#,
-            r#"{"unknown":true}"#,
-            Completion::Unknown,
-        ),
+        (r#"{"op":0}"#, r#"{"err":"OK","value":1}"#, returned(Value::Int(1))),
+        (r#"{"op":false,"value":1}"#, r#"{"ok":false}"#, Completion::Done),
+        (r#"{"op":1,"arg1":1}"#, r#"{"unknown":true}"#, Completion::Unknown),
         (cas, r#"{"ok":true}"#, Completion::Done),
         (cas, r#"{"ok":false}"#, Completion::Mismatch),
         (cas, "false", Completion::Mismatch),
-        (
-            cas,
-            r#"{"error":"precondition failed"}"#,
-            Completion::Mismatch,
-        ),
+        (cas, r#"{"error":"precondition failed"}"#, Completion::Mismatch),
         (cas, r#"{"error":"refused"}"#, Completion::Unknown),
-        (
-            r#"{"op":"cas","expected":1,"new":2}"#,
-            "true",
-            Completion::Done,
-        ),
-        (
-            r#"{"op":"CompareAndSwap","value":[1,2]}"#,
-            "{}",
-            Completion::Done,
-        ),
+        (r#"{"op":"cas","expected":1,"new":2}"#, "true", Completion::Done),
+        (r#"{"op":"CompareAndSwap","value":[1,2]}"#, "{}", Completion::Done),
     ] {
         assert_eq!(record_outcome(input, output), expected, "{input} {output}");
     }
@@ -154,52 +122,32 @@ fn invalid_records_are_rejected() {
             read.replace("{\"op\":\"get\"}", "3"),
             "line 1: expected an object with op, key and value, found input 3",
         ),
-        (
-            format!("{event}\n{read}"),
-            "line 2: the history mixes two formats",
-        ),
-        (
-            format!("{read}\n{event}"),
-            "line 2: the history mixes two formats",
-        ),
+        (format!("{event}\n{read}"), "line 2: the history mixes two formats"),
+        (format!("{read}\n{event}"), "line 2: the history mixes two formats"),
         (
             read.replace("\"get\"", "\"cas\""),
             "line 1: expected a pair [expected new], found cas value nil",
         ),
     ] {
-        assert!(
-            parse_error(&text).starts_with(expected_error),
-            "{}",
-            parse_error(&text)
-        );
+        assert!(parse_error(&text).starts_with(expected_error), "{}", parse_error(&text));
     }
 }
 
 #[test]
 fn records_refuse_tuple_keys_and_take_a_named_read_value() {
     let read = r#"{"client":0,"input":{"op":"get"},"call":1,"output":3,"return":2}"#;
-    let tuple_options = ReadOptions {
-        keys: Keys::Tuples,
-        ..ReadOptions::default()
-    };
-    let issue = read_with(read.as_bytes(), &tuple_options)
-        .unwrap_err()
-        .to_string();
+    let tuple_options = ReadOptions { keys: Keys::Tuples, ..ReadOptions::default() };
+    let issue = read_with(read.as_bytes(), &tuple_options).unwrap_err().to_string();
     assert!(
         issue.starts_with("line 1: --keys tuples does not apply to Porcupine-style records"),
         "{issue}"
     );
-    let read_field_options = ReadOptions {
-        read_value: Some("Data".to_owned()),
-        ..ReadOptions::default()
-    };
+    let read_field_options =
+        ReadOptions { read_value: Some("Data".to_owned()), ..ReadOptions::default() };
     let history = read_with_options(
         &read.replace("\"output\":3", "\"output\":{\"data\":3}"),
         &read_field_options,
     )
     .history;
-    assert_eq!(
-        history.operations[0].outcome,
-        Completion::Returned(Value::Int(3))
-    );
+    assert_eq!(history.operations[0].outcome, Completion::Returned(Value::Int(3)));
 }

@@ -4,16 +4,12 @@ use super::*;
 
 /// Parses an EDN value as the argument of a write.
 fn edn_value(value: &str) -> Value {
-    written_value(&format!(
-        "{{:process 0 :type :invoke :f :write :value {value}}}"
-    ))
+    written_value(&format!("{{:process 0 :type :invoke :f :write :value {value}}}"))
 }
 
 /// Parses a JSON value as the argument of a write.
 fn json_value(value: &str) -> Value {
-    written_value(&format!(
-        r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#
-    ))
+    written_value(&format!(r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#))
 }
 
 fn written_value(text: &str) -> Value {
@@ -27,39 +23,19 @@ fn written_value(text: &str) -> Value {
 fn equivalent_edn_spellings_compare_equal() {
     for (values, expected_display) in [
         (
-            &[
-                "{:qty 2, :sku \"a\"}",
-                "{:sku \"a\" :qty 2}",
-                "^:m {:qty 2 #_x :sku \"a\"}",
-            ][..],
+            &["{:qty 2, :sku \"a\"}", "{:sku \"a\" :qty 2}", "^:m {:qty 2 #_x :sku \"a\"}"][..],
             "{:qty 2, :sku \"a\"}",
         ),
         (&["#{1 2 3}", "#{3 1 2}", "#{3,#_4 1 2N}"], "#{1 2 3}"),
         (
-            &[
-                "[{:a #{1 2}} {:b {:c 1 :d 2}}]",
-                "({:a #{2 1}} {:b {:d 2 :c 1}})",
-            ],
+            &["[{:a #{1 2}} {:b {:c 1 :d 2}}]", "({:a #{2 1}} {:b {:d 2 :c 1}})"],
             "[{:a #{1 2}} {:b {:c 1, :d 2}}]",
         ),
-        (
-            &[
-                "[1 2]",
-                "(1 2)",
-                "[1, ; one\n 2]",
-                "^{:a 1} [^:b 1 2]",
-                "#^{:a 1} [1 2]",
-            ],
-            "[1 2]",
-        ),
+        (&["[1 2]", "(1 2)", "[1, ; one\n 2]", "^{:a 1} [^:b 1 2]", "#^{:a 1} [1 2]"], "[1 2]"),
         (&["3", "+3", "3N", "0x3", "2r11", "6/2"], "3"),
         (&["-0", "0", "0N"], "0"),
         (
-            &[
-                "18446744073709551616",
-                "18446744073709551616N",
-                "0x10000000000000000",
-            ],
+            &["18446744073709551616", "18446744073709551616N", "0x10000000000000000"],
             "18446744073709551616",
         ),
         (&["1.0", "1e0", "10E-1"], "1.0"),
@@ -75,10 +51,7 @@ fn equivalent_edn_spellings_compare_equal() {
             &["#:a{:b 1 :_/c 2 :d/e 3 4 5}", "{:a/b 1 :c 2 :d/e 3 4 5}"],
             "{4 5, :a/b 1, :c 2, :d/e 3}",
         ),
-        (
-            &["#inst \"2020-01-01\"", "#inst #_#inst nil \"2020-01-01\""],
-            "#inst \"2020-01-01\"",
-        ),
+        (&["#inst \"2020-01-01\"", "#inst #_#inst nil \"2020-01-01\""], "#inst \"2020-01-01\""),
         (&["#_ #_ 1 2 3", "#_[1 #_2 {:a}] 3"][..1], "3"),
         (&["##Inf"], "##Inf"),
         (&["##-Inf"], "##-Inf"),
@@ -142,11 +115,7 @@ fn distinct_edn_values_compare_unequal() {
     ];
     for (index, value) in values.iter().enumerate() {
         for other_value in &values[index + 1..] {
-            assert_ne!(
-                edn_value(value),
-                edn_value(other_value),
-                "{value} {other_value}"
-            );
+            assert_ne!(edn_value(value), edn_value(other_value), "{value} {other_value}");
         }
     }
 }
@@ -159,10 +128,7 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
         ("-0", "0"),
         ("0.50", "5e-1"),
         ("18446744073709551616", "18446744073709551616.0"),
-        (
-            r#"{"a":1,"b":[{"c":2,"d":3}]}"#,
-            r#"{"b":[{"d":3,"c":2}],"a":1}"#,
-        ),
+        (r#"{"a":1,"b":[{"c":2,"d":3}]}"#, r#"{"b":[{"d":3,"c":2}],"a":1}"#),
         (r#""\u0061""#, r#""a""#),
     ] {
         assert_eq!(json_value(left), json_value(right), "{left} {right}");
@@ -187,16 +153,10 @@ fn json_compares_numbers_exactly_and_objects_by_content() {
     ] {
         assert_eq!(json_value(json_text), edn_value(edn_text), "{json_text}");
     }
-    assert_eq!(
-        json_value("18446744073709551616"),
-        edn_value("18446744073709551616")
-    );
+    assert_eq!(json_value("18446744073709551616"), edn_value("18446744073709551616"));
     assert_eq!(json_value("9223372036854775807"), Value::Int(i64::MAX));
     let long_number = "9".repeat(5000);
-    assert_ne!(
-        json_value(&long_number),
-        json_value(&long_number.replace("99", "98"))
-    );
+    assert_ne!(json_value(&long_number), json_value(&long_number.replace("99", "98")));
 }
 
 /// Asserts that parsing each EDN value fails with the paired error message.
@@ -204,10 +164,7 @@ fn assert_edn_is_refused(cases: &[(&str, &str)]) {
     for (value, expected_error) in cases {
         let text = format!("{{:process 0 :type :invoke :f :write :value {value}}}");
         let issue = parse_error(&text);
-        assert!(
-            issue.starts_with(&format!("line 1: {expected_error}")),
-            "{value}: {issue}"
-        );
+        assert!(issue.starts_with(&format!("line 1: {expected_error}")), "{value}: {issue}");
     }
 }
 
@@ -215,30 +172,12 @@ fn assert_edn_is_refused(cases: &[(&str, &str)]) {
 fn invalid_edn_values_are_rejected() {
     assert_edn_is_refused(&[
         ("##Foo", "expected ##Inf, ##-Inf or ##NaN, found \"##Foo\""),
-        (
-            "^{:a 1}",
-            "expected a value after the metadata, found metadata",
-        ),
-        (
-            "^3 4",
-            "expected metadata such as ^{:a 1} or ^:a, found \"^3\"",
-        ),
-        (
-            "{:a 1 :a 2}",
-            "expected unique map keys and set elements, found :a twice",
-        ),
-        (
-            "#{1 1N}",
-            "expected unique map keys and set elements, found 1 twice",
-        ),
-        (
-            "#:a[1]",
-            "expected a namespaced map such as #:a{:b 1}, found \"#:a\"",
-        ),
-        (
-            "#:a{:b 1 :a/b 2}",
-            "expected unique map keys and set elements, found :a/b twice",
-        ),
+        ("^{:a 1}", "expected a value after the metadata, found metadata"),
+        ("^3 4", "expected metadata such as ^{:a 1} or ^:a, found \"^3\""),
+        ("{:a 1 :a 2}", "expected unique map keys and set elements, found :a twice"),
+        ("#{1 1N}", "expected unique map keys and set elements, found 1 twice"),
+        ("#:a[1]", "expected a namespaced map such as #:a{:b 1}, found \"#:a\""),
+        ("#:a{:b 1 :a/b 2}", "expected unique map keys and set elements, found :a/b twice"),
         ("{:a}", "expected a value, found \"}\""),
     ]);
 }
@@ -246,36 +185,15 @@ fn invalid_edn_values_are_rejected() {
 #[test]
 fn malformed_edn_tokens_are_refused() {
     assert_edn_is_refused(&[
-        (
-            "12abc",
-            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"12abc\"",
-        ),
-        (
-            "010",
-            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"010\"",
-        ),
-        (
-            "1/0",
-            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"1/0\"",
-        ),
-        (
-            "1.5N",
-            "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"1.5N\"",
-        ),
+        ("12abc", "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"12abc\""),
+        ("010", "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"010\""),
+        ("1/0", "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"1/0\""),
+        ("1.5N", "expected a number such as 3, -7N, 2.5, 1e9, 0.1M, 2/3 or 0xff, found \"1.5N\""),
         (":", "expected a keyword such as :a or :b/c, found \":\""),
-        (
-            "::a",
-            "expected a keyword such as :a or :b/c, found \"::a\"",
-        ),
+        ("::a", "expected a keyword such as :a or :b/c, found \"::a\""),
         ("@a", "expected a value, found \"@a\""),
-        (
-            "\\abc",
-            "expected a character such as \\a, \\newline or \\u03bb, found \"\\abc\"",
-        ),
-        (
-            "\\ud800",
-            "expected a character such as \\a, \\newline or \\u03bb, found \"\\ud800\"",
-        ),
+        ("\\abc", "expected a character such as \\a, \\newline or \\u03bb, found \"\\abc\""),
+        ("\\ud800", "expected a character such as \\a, \\newline or \\u03bb, found \"\\ud800\""),
         (
             "\"\\q\"",
             "expected an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb), found \"\\q\"",
@@ -288,42 +206,24 @@ fn malformed_edn_tokens_are_refused() {
             "\"\\u12\"",
             "expected an escape sequence (\\n, \\t, \\r, \\b, \\f, \\\\, \\\" or \\u03bb), found \"\\u\"",
         ),
-        (
-            "#<Foo>",
-            "expected a set #{...}, a tag such as #inst, #_ or ##Inf, found \"#<\"",
-        ),
+        ("#<Foo>", "expected a set #{...}, a tag such as #inst, #_ or ##Inf, found \"#<\""),
     ]);
 }
 
 #[test]
 fn malformed_json_values_are_refused() {
     for (value, expected_error) in [
-        (
-            r#"{"a":1,"a":2}"#,
-            "the key \"a\" appears twice in one JSON object; remove one",
-        ),
-        (
-            "1e9999999999999999999",
-            "the exponent of the number 1e9999999999999999999 is too large",
-        ),
-        (
-            r#""\ud800""#,
-            "expected a JSON value, found \"\"\\ud800\"\"",
-        ),
+        (r#"{"a":1,"a":2}"#, "the key \"a\" appears twice in one JSON object; remove one"),
+        ("1e9999999999999999999", "the exponent of the number 1e9999999999999999999 is too large"),
+        (r#""\ud800""#, "expected a JSON value, found \"\"\\ud800\"\""),
     ] {
         let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{value}}}"#);
         let issue = parse_error(&text);
-        assert!(
-            issue.starts_with(&format!("line 1: {expected_error}")),
-            "{value}: {issue}"
-        );
+        assert!(issue.starts_with(&format!("line 1: {expected_error}")), "{value}: {issue}");
     }
     let deep_array = format!("{}{}", "[".repeat(70), "]".repeat(70));
     let text = format!(r#"{{"process":0,"type":"invoke","f":"write","value":{deep_array}}}"#);
-    assert_eq!(
-        parse_error(&text),
-        "line 1: the JSON is nested more than 64 levels deep"
-    );
+    assert_eq!(parse_error(&text), "line 1: the JSON is nested more than 64 levels deep");
 }
 
 #[test]
@@ -332,10 +232,7 @@ fn keys_and_processes_may_be_long_numbers() {
         format!("{{\"process\":{process},\"type\":\"invoke\",\"f\":\"read\",\"key\":{process}}}\n")
     };
     let history = read_text(&(line("18446744073709551616") + &line("18446744073709551617")));
-    assert_eq!(
-        history.processes,
-        ["18446744073709551616", "18446744073709551617"]
-    );
+    assert_eq!(history.processes, ["18446744073709551616", "18446744073709551617"]);
     assert_eq!(history.keys.len(), 2);
     assert!(
         parse_error(&line("1.5"))
@@ -349,10 +246,7 @@ fn unknown_fields_are_skipped_exactly() {
     for (extra_fields, is_valid) in [
         (":lo ##Inf", true),
         (":at #inst \"2020-01-01T00:00:00.000-00:00\"", true),
-        (
-            ":via [#object[java.lang.Foo 0x5d2a \"java.lang.Foo@5d2a\"]]",
-            true,
-        ),
+        (":via [#object[java.lang.Foo 0x5d2a \"java.lang.Foo@5d2a\"]]", true),
         (":letter \\( :other \\)", true),
         (":none #_ #_ :a :b nil", true),
         (":pattern #\"[\"", true),
@@ -361,11 +255,9 @@ fn unknown_fields_are_skipped_exactly() {
     ] {
         let text = format!("{{:process 0 :type :invoke :f :write {extra_fields} :value 3}}");
         match read(text.as_bytes()) {
-            Ok(history) if is_valid => assert_eq!(
-                history.operations[0].call,
-                Call::Write(Value::Int(3)),
-                "{extra_fields}"
-            ),
+            Ok(history) if is_valid => {
+                assert_eq!(history.operations[0].call, Call::Write(Value::Int(3)), "{extra_fields}")
+            }
             Err(_) if !is_valid => {}
             other => panic!("{extra_fields}: {other:?}"),
         }
@@ -395,15 +287,10 @@ fn command_line_values_parse_as_edn_json_or_text() {
     assert_eq!(value("\"3\""), Value::Text("3".to_owned()));
     assert_eq!(value("abc"), Value::Text("abc".to_owned()));
     assert_eq!(value("two words"), Value::Text("two words".to_owned()));
-    assert_eq!(
-        value("what's [this"),
-        Value::Text("what's [this".to_owned())
-    );
+    assert_eq!(value("what's [this"), Value::Text("what's [this".to_owned()));
     assert_eq!(value(""), Value::Text(String::new()));
     assert_eq!(value("null"), Value::Nil);
-    for text in [
-        ":a", "true", "3.5", "[1 2]", "{:a 1}", "#{2 1}", "##Inf", "1N",
-    ] {
+    for text in [":a", "true", "3.5", "[1 2]", "{:a 1}", "#{2 1}", "##Inf", "1N"] {
         assert_eq!(value(text), edn_value(text), "{text}");
     }
     for text in ["18446744073709551617", r#"{"a": [1, 2.5], "b": null}"#] {
@@ -430,9 +317,6 @@ fn broken_values_on_a_command_line_are_refused() {
         "{\"a\": 1",
     ] {
         let error = text.parse::<Value>().unwrap_err();
-        assert!(
-            error.contains("quote a string that looks like EDN"),
-            "{text}: {error}"
-        );
+        assert!(error.contains("quote a string that looks like EDN"), "{text}: {error}");
     }
 }

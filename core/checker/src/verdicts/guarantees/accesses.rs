@@ -63,9 +63,7 @@ impl ValueInterner<'_> {
             Model::KeyValue => Value::Text(value_text(value).into_owned()),
             Model::Register | Model::CasRegister | Model::Mutex => value.clone(),
         };
-        let value_id = *self.ids_by_key[key as usize]
-            .entry(value)
-            .or_insert(self.count);
+        let value_id = *self.ids_by_key[key as usize].entry(value).or_insert(self.count);
         self.count = self.count.max(value_id + 1);
         value_id
     }
@@ -88,9 +86,7 @@ impl Accesses {
             count: 0,
         };
         let keys = 0..history.keys.len() as u32;
-        let initial = keys
-            .map(|key| interner.intern(key, &options.initial))
-            .collect();
+        let initial = keys.map(|key| interner.intern(key, &options.initial)).collect();
         let mut accesses = Vec::with_capacity(history.operations.len());
         for (operation, index) in history.operations.iter().zip(0..) {
             if let Call::Append(_) | Call::Acquire | Call::Release = operation.call {
@@ -167,10 +163,9 @@ impl Accesses {
             &history.operations[index as usize]
         };
         let repeat_clause = match first_source {
-            ReadSource::Access(position) => format!(
-                "which repeats the write on line {}",
-                operation(position).source
-            ),
+            ReadSource::Access(position) => {
+                format!("which repeats the write on line {}", operation(position).source)
+            }
             ReadSource::Start | ReadSource::Unwritten => {
                 "which repeats the initial value".to_owned()
             }
@@ -205,24 +200,19 @@ impl ValueInterner<'_> {
             (Call::Read, Completion::Returned(Value::Nil)) if self.options.nil == Nil::Unknown => {
                 None
             }
-            (Call::Read, Completion::Returned(value)) => Some(Access {
-                read_value: Some(self.intern(key, value)),
-                ..access
-            }),
+            (Call::Read, Completion::Returned(value)) => {
+                Some(Access { read_value: Some(self.intern(key, value)), ..access })
+            }
             (Call::CompareAndSet { expected, .. }, Completion::Mismatch)
                 if self.options.failed_cas == FailedCas::Observed =>
             {
-                Some(Access {
-                    mismatched_value: Some(self.intern(key, expected)),
-                    ..access
-                })
+                Some(Access { mismatched_value: Some(self.intern(key, expected)), ..access })
             }
             (_, Completion::Failed | Completion::Mismatch)
             | (Call::Read | Call::Append(_) | Call::Acquire | Call::Release, _) => None,
-            (Call::Write(value), _) => Some(Access {
-                written_value: Some(self.intern(key, value)),
-                ..access
-            }),
+            (Call::Write(value), _) => {
+                Some(Access { written_value: Some(self.intern(key, value)), ..access })
+            }
             (Call::CompareAndSet { expected, new }, _) => {
                 let (read_value, written) = (self.intern(key, expected), self.intern(key, new));
                 // A compare-and-set that leaves the value unchanged is a read.
@@ -241,20 +231,16 @@ impl ValueInterner<'_> {
 fn assign_sessions(history: &History, accesses: &mut [Access]) -> Vec<Vec<u32>> {
     let mut session_by_name = SortedMap::new();
     let processes = history.processes.iter().zip(0..);
-    let session_by_process: Vec<u32> = processes
-        .map(|(name, process)| *session_by_name.entry(name).or_insert(process))
-        .collect();
+    let session_by_process: Vec<u32> =
+        processes.map(|(name, process)| *session_by_name.entry(name).or_insert(process)).collect();
     let operation = |access: &Access| &history.operations[access.operation as usize];
-    let invocation_times: Vec<_> = accesses
-        .iter()
-        .map(|access| operation(access).invoked)
-        .collect();
+    let invocation_times: Vec<_> =
+        accesses.iter().map(|access| operation(access).invoked).collect();
     let mut sessions: Vec<Vec<u32>> = Vec::new();
     for (position, access) in accesses.iter_mut().enumerate() {
         let current = operation(access);
-        access.session = *session_by_process
-            .get(current.process as usize)
-            .unwrap_or(&current.process);
+        access.session =
+            *session_by_process.get(current.process as usize).unwrap_or(&current.process);
         if let Some(completed) = current.known() {
             let successor =
                 minimal::first_index_where(position + 1, invocation_times.len(), |next| {
@@ -277,9 +263,6 @@ fn unsupported_error(
 ) -> Issue {
     Issue {
         path: format!("line {}", operation.source),
-        problem: format!(
-            "expected {expected} for the {} check, {found}",
-            guarantee.name()
-        ),
+        problem: format!("expected {expected} for the {} check, {found}", guarantee.name()),
     }
 }

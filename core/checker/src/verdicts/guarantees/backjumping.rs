@@ -96,15 +96,10 @@ fn build_nodes(graph: &CausalGraph<'_>, end: usize) -> Vec<Node> {
         reads: Vec::new(),
     };
     let mut nodes: Vec<_> = (0..).zip(&graph.causal_predecessors).map(node).collect();
-    nodes.resize(
-        nodes.len() + graph.accesses.initial_values.len(),
-        Node::default(),
-    );
+    nodes.resize(nodes.len() + graph.accesses.initial_values.len(), Node::default());
     for &read in &graph.completed {
         if (read as usize) < end && !graph.is_write(read) {
-            let value = graph
-                .source_write(read)
-                .map_or(initial_node(read), |write| write as usize);
+            let value = graph.source_write(read).map_or(initial_node(read), |write| write as usize);
             nodes[read as usize].predecessors[1] = Some(value);
             nodes[value].reads.push(read as usize);
         }
@@ -146,10 +141,8 @@ pub(super) fn find_total_order(
 
 impl Search<'_> {
     fn spend_steps(&mut self, steps: usize) -> Result<(), SearchFailure> {
-        *self.steps_left = self
-            .steps_left
-            .checked_sub(steps as u64)
-            .ok_or(SearchFailure::Exhausted)?;
+        *self.steps_left =
+            self.steps_left.checked_sub(steps as u64).ok_or(SearchFailure::Exhausted)?;
         Ok(())
     }
 
@@ -162,10 +155,7 @@ impl Search<'_> {
         let (mut path, mut visited) = (vec![goal], SortedSet::from([goal]));
         while let Some(&node) = path.last() {
             self.spend_steps(1 + self.learned_nogoods.get(&node).map_or(0, Vec::len))?;
-            match self
-                .wait_reason(node)
-                .map(|wait| wait.blocking_nodes(node)[0])
-            {
+            match self.wait_reason(node).map(|wait| wait.blocking_nodes(node)[0]) {
                 Some(next) if visited.insert(next) => path.push(next),
                 Some(next) => return self.resolve_cycle(next),
                 None => {
@@ -187,20 +177,10 @@ impl Search<'_> {
         if let Some(nogood) = nogoods.find(|nogood| self.would_complete_nogood(nogood, node)) {
             return Some(WaitReason::Learned(nogood));
         }
-        let last_write = self
-            .writes_by_key
-            .get(&key)
-            .and_then(|writes| writes.last().copied());
+        let last_write = self.writes_by_key.get(&key).and_then(|writes| writes.last().copied());
         let value = last_write.unwrap_or(key);
-        let read = *self.nodes[value]
-            .reads
-            .get(self.placed_read_counts[value])?;
-        Some(
-            last_write.map_or(WaitReason::Node(read), |write| WaitReason::Read {
-                read,
-                write,
-            }),
-        )
+        let read = *self.nodes[value].reads.get(self.placed_read_counts[value])?;
+        Some(last_write.map_or(WaitReason::Node(read), |write| WaitReason::Read { read, write }))
     }
 
     /// True if ordering `write` next would make all the choices of a nogood.
@@ -221,9 +201,7 @@ impl Search<'_> {
             return Ok(());
         };
         let remaining_reads = self.nodes[value].reads[self.placed_read_counts[value]..].iter();
-        let placed_count = remaining_reads
-            .take_while(|read| self.is_placed(**read))
-            .count();
+        let placed_count = remaining_reads.take_while(|read| self.is_placed(**read)).count();
         self.placed_read_counts[value] += placed_count;
         self.spend_steps(placed_count)
     }
@@ -237,9 +215,7 @@ impl Search<'_> {
                 return self.place(node);
             };
             stack.extend(
-                wait.blocking_nodes(node)
-                    .into_iter()
-                    .filter(|blocker| visited.insert(*blocker)),
+                wait.blocking_nodes(node).into_iter().filter(|blocker| visited.insert(*blocker)),
             );
             let steps = nogood.add_wait_reason(node, &wait);
             self.spend_steps(steps)?;
@@ -248,10 +224,7 @@ impl Search<'_> {
         let Some(latest_choice) = chosen_writes.max_by_key(|write| self.positions[*write]) else {
             return Err(SearchFailure::Cycle(nogood.nodes));
         };
-        self.learned_nogoods
-            .entry(latest_choice)
-            .or_default()
-            .push(nogood);
+        self.learned_nogoods.entry(latest_choice).or_default().push(nogood);
         self.backtrack_to(self.positions[latest_choice]);
         Ok(())
     }
@@ -284,10 +257,7 @@ impl Nogood {
                 1
             }
             WaitReason::Learned(nogood) => {
-                let other_choices = nogood
-                    .choices
-                    .iter()
-                    .filter(|(earlier, _)| *earlier != node);
+                let other_choices = nogood.choices.iter().filter(|(earlier, _)| *earlier != node);
                 self.choices.extend(other_choices);
                 self.nodes.extend(&nogood.nodes);
                 nogood.nodes.len()

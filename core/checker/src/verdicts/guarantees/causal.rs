@@ -25,9 +25,7 @@ pub(super) fn is_causally_convergent(graph: &CausalGraph<'_>) -> Result<bool, St
 /// True if the history satisfies causal memory.
 pub(super) fn is_causal_memory(graph: &CausalGraph<'_>) -> Result<bool, StepsExhausted> {
     for session in graph.reads_by_session.chunks(1) {
-        let has_past = session[0]
-            .iter()
-            .any(|read| graph.session_predecessor(*read).is_some());
+        let has_past = session[0].iter().any(|read| graph.session_predecessor(*read).is_some());
         if has_past && !may_serialize(graph, session)? {
             return Ok(false);
         }
@@ -76,11 +74,7 @@ fn implied_edges(
                 graph.spend_steps(1)?;
                 stack.extend(graph.predecessors(node, known_edges));
                 if graph.is_write(node) {
-                    writes_by_key
-                        .entry(graph.access(node).key)
-                        .or_default()
-                        .0
-                        .push(node);
+                    writes_by_key.entry(graph.access(node).key).or_default().0.push(node);
                 }
                 let (read_session, write_count) = past_by_read[node as usize];
                 if read_session == session {
@@ -97,9 +91,7 @@ fn implied_edges(
                 return Ok(None);
             };
             graph.spend_steps(STEPS_PER_EDGE * (writes.len() - ordered_count))?;
-            let older_writes = writes[*ordered_count..]
-                .iter()
-                .filter(|write| **write != source);
+            let older_writes = writes[*ordered_count..].iter().filter(|write| **write != source);
             edges.extend(older_writes.map(|write| (source, *write)));
             past_by_read[read as usize] = (session, writes.len());
         }

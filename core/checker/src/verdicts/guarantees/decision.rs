@@ -102,18 +102,10 @@ impl<'d> GuaranteeChecker<'d> {
     fn passing_decision(&self) -> Decision {
         let cases = self.graph.as_ref().map_or(0, |graph| {
             let reads = graph.reads_by_session.iter().flatten();
-            reads
-                .filter(|read| graph.session_predecessor(**read).is_some())
-                .count()
+            reads.filter(|read| graph.session_predecessor(**read).is_some()).count()
         });
-        let has_writes = self
-            .accesses
-            .list
-            .iter()
-            .any(|access| access.written_value.is_some());
-        Decision::Satisfied {
-            cases: if has_writes { cases } else { 0 },
-        }
+        let has_writes = self.accesses.list.iter().any(|access| access.written_value.is_some());
+        Decision::Satisfied { cases: if has_writes { cases } else { 0 } }
     }
 
     fn check_causal(&self, graph: &CausalGraph<'_>) -> Result<Decision, StepsExhausted> {
@@ -133,10 +125,7 @@ impl<'d> GuaranteeChecker<'d> {
         let decision = self.backjump(graph);
         if *decision != Decision::Exhausted {
             decision.clone()
-        } else if matches!(
-            causal::may_serialize(graph, &graph.reads_by_session),
-            Ok(false)
-        ) {
+        } else if matches!(causal::may_serialize(graph, &graph.reads_by_session), Ok(false)) {
             Decision::UNLOCATED_VIOLATION
         } else {
             self.search_total_order()
@@ -153,10 +142,7 @@ impl<'d> GuaranteeChecker<'d> {
             {
                 return Decision::Exhausted;
             }
-            let step_limit = self
-                .steps_left
-                .get()
-                .min(STEPS_PER_OPERATION * accesses.len() as u64);
+            let step_limit = self.steps_left.get().min(STEPS_PER_OPERATION * accesses.len() as u64);
             let (mut steps, mut end) = (step_limit, accesses.len());
             let mut violation = None;
             // Each round leaves out the violating read and all later reads, to find the first violation.
@@ -174,8 +160,7 @@ impl<'d> GuaranteeChecker<'d> {
                     }
                 }
             };
-            self.steps_left
-                .set(self.steps_left.get() - (step_limit - steps));
+            self.steps_left.set(self.steps_left.get() - (step_limit - steps));
             violation.unwrap_or(decision)
         })
     }

@@ -83,8 +83,7 @@ impl<'d> CausalGraph<'d> {
                 frontier = Some(if self.session_predecessor(completed_index) == frontier {
                     completed_index
                 } else {
-                    self.causal_predecessors
-                        .push([frontier, Some(completed_index)]);
+                    self.causal_predecessors.push([frontier, Some(completed_index)]);
                     self.causal_predecessors.len() as u32 - 1
                 });
             }
@@ -109,10 +108,8 @@ impl<'d> CausalGraph<'d> {
             } else if *rank == 0 {
                 *rank = IN_PROGRESS;
                 stack.push((node, true));
-                stack.extend(
-                    self.predecessors(node, edges)
-                        .map(|predecessor| (predecessor, false)),
-                );
+                stack
+                    .extend(self.predecessors(node, edges).map(|predecessor| (predecessor, false)));
             }
         }
         Some(ranks)
@@ -125,13 +122,9 @@ impl<'d> CausalGraph<'d> {
         edges: &[WriteOrderEdge],
     ) -> impl Iterator<Item = u32> {
         let remaining_edges = edges[edges.partition_point(|edge| edge.0 < node)..].iter();
-        let implied_predecessors = remaining_edges
-            .take_while(move |edge| edge.0 == node)
-            .map(|edge| edge.1);
-        self.causal_predecessors[node as usize]
-            .into_iter()
-            .flatten()
-            .chain(implied_predecessors)
+        let implied_predecessors =
+            remaining_edges.take_while(move |edge| edge.0 == node).map(|edge| edge.1);
+        self.causal_predecessors[node as usize].into_iter().flatten().chain(implied_predecessors)
     }
 
     pub(super) fn access(&self, operation: u32) -> &'d Access {
@@ -158,8 +151,7 @@ impl<'d> CausalGraph<'d> {
 
     /// Starts a check with a full step budget.
     pub(super) fn reset_steps(&self) {
-        self.steps_left
-            .set(MAX_STEPS.0 + MAX_STEPS.1 * self.causal_predecessors.len() as u64);
+        self.steps_left.set(MAX_STEPS.0 + MAX_STEPS.1 * self.causal_predecessors.len() as u64);
     }
 
     pub(super) fn spend_steps(&self, steps: usize) -> Result<(), StepsExhausted> {

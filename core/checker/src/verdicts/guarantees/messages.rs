@@ -35,10 +35,7 @@ pub(super) fn pass_message(
     } else {
         ""
     };
-    format!(
-        "{}: in {count}, {explanation}.{caveat}",
-        guarantee.verdict(true)
-    )
+    format!("{}: in {count}, {explanation}.{caveat}", guarantee.verdict(true))
 }
 
 /// Maximum number of operations named in a message.
@@ -56,12 +53,9 @@ pub(super) fn violation_message(history: &History, operations: &[usize], last: u
     }
     sort::by_key(&mut clients, |client| *client == process(&last));
     let clauses = clients.iter().map(|client_id| {
-        let accesses = listed_operations
-            .iter()
-            .filter(|index| process(index) == *client_id);
-        let descriptions: Vec<String> = accesses
-            .map(|index| describe_access(history, &history.operations[*index]))
-            .collect();
+        let accesses = listed_operations.iter().filter(|index| process(index) == *client_id);
+        let descriptions: Vec<String> =
+            accesses.map(|index| describe_access(history, &history.operations[*index])).collect();
         let name = client(client_id);
         format!("{name} {}", descriptions.join(", then "))
     });
@@ -101,10 +95,7 @@ fn describe_access(history: &History, operation: &Operation) -> String {
         }
         (call @ (Call::Acquire | Call::Release), _) => format!("{call}{}", key_phrase("of")),
         (Call::CompareAndSet { expected, .. }, Completion::Mismatch) => {
-            format!(
-                "failed a compare-and-set expecting value {expected}{}",
-                key_phrase("in")
-            )
+            format!("failed a compare-and-set expecting value {expected}{}", key_phrase("in"))
         }
         (Call::CompareAndSet { expected, new }, _) => {
             format!("replaced value {expected} with {new}{}", key_phrase("in"))

@@ -96,10 +96,9 @@ impl Guarantee {
             Self::ReadYourWrites => ("Read-your-writes satisfied", "Read-your-writes violated"),
             Self::MonotonicReads => ("Monotonic reads satisfied", "Monotonic reads violated"),
             Self::MonotonicWrites => ("Monotonic writes satisfied", "Monotonic writes violated"),
-            Self::WritesFollowReads => (
-                "Writes-follow-reads satisfied",
-                "Writes-follow-reads violated",
-            ),
+            Self::WritesFollowReads => {
+                ("Writes-follow-reads satisfied", "Writes-follow-reads violated")
+            }
         };
         if holds { pass_message } else { fail_message }
     }
@@ -126,11 +125,7 @@ pub(super) fn check_with_write_order(
     linearizability::reject_unsupported(history, options)?;
     let accesses = Accesses::new(history, options, guarantee, order)?;
     let sources = accesses.read_sources(history, guarantee);
-    let sources = if guarantee == Guarantee::Sequential {
-        sources.ok()
-    } else {
-        Some(sources?)
-    };
+    let sources = if guarantee == Guarantee::Sequential { sources.ok() } else { Some(sources?) };
     let mut checker = SubsetChecker {
         guarantee,
         accesses: &accesses,
@@ -140,10 +135,7 @@ pub(super) fn check_with_write_order(
         is_minimal: true,
     };
     let verdict = checker.check_subset(&vec![true; accesses.list.len()]);
-    let has_failed_cas = accesses
-        .list
-        .iter()
-        .any(|access| access.mismatched_value.is_some());
+    let has_failed_cas = accesses.list.iter().any(|access| access.mismatched_value.is_some());
     Ok(match verdict {
         Holds::No => checker.violation_finding(history),
         Holds::Yes => Finding {
@@ -167,12 +159,8 @@ pub(super) fn check_with_write_order(
 /// If the history has an operation that registers do not support, or a read returns a value that was written more than once.
 #[doc(hidden)]
 pub fn decide(history: &History, guarantees: &[Guarantee]) -> Result<Vec<Decision>, Issue> {
-    let accesses = Accesses::new(
-        history,
-        &Options::default(),
-        Guarantee::Causal,
-        WriteOrder::RealTime,
-    )?;
+    let accesses =
+        Accesses::new(history, &Options::default(), Guarantee::Causal, WriteOrder::RealTime)?;
     let sources = accesses.read_sources(history, Guarantee::Causal)?;
     let selection = vec![true; accesses.list.len()];
     let step_limit = STEPS_PER_OPERATION * selection.len() as u64;
@@ -246,10 +234,7 @@ impl SubsetChecker<'_> {
         let violation_index = minimal::first_index_where(0, by_end_time.len() - 1, |middle| {
             self.is_violation(&by_end_time[..=middle], &[])
         });
-        (
-            by_end_time[violation_index],
-            by_end_time[..violation_index].to_vec(),
-        )
+        (by_end_time[violation_index], by_end_time[..violation_index].to_vec())
     }
 
     /// Builds the finding for a violation, with a minimal set of operations.

@@ -145,11 +145,9 @@ impl<'d> Search<'d> {
             let has_ended =
                 |last: &u32| self.accesses[*last as usize].real_time_successor <= position;
             let mut clients = session.iter();
-            if let Some(idle_client) = clients.find(|client| {
-                self.accesses_by_client[**client]
-                    .last()
-                    .is_some_and(has_ended)
-            }) {
+            if let Some(idle_client) = clients
+                .find(|client| self.accesses_by_client[**client].last().is_some_and(has_ended))
+            {
                 self.accesses_by_client[*idle_client].push(position);
             } else {
                 session.push(self.accesses_by_client.len());
@@ -157,23 +155,16 @@ impl<'d> Search<'d> {
             }
             self.unordered_count += 1;
         } else {
-            self.indeterminate_writes.push(IndeterminateWrite {
-                access: position,
-                is_in_session: is_selected,
-            });
+            self.indeterminate_writes
+                .push(IndeterminateWrite { access: position, is_in_session: is_selected });
         }
         self.update_pending(access, is_selected && access.is_known, true);
     }
 
     /// Adds an access to the pending counts if `is_pending` is true, and otherwise removes it.
     fn update_pending(&mut self, access: &Access, is_certain: bool, is_pending: bool) {
-        let adjust = |counter: &mut u32| {
-            *counter = if is_pending {
-                *counter + 1
-            } else {
-                *counter - 1
-            }
-        };
+        let adjust =
+            |counter: &mut u32| *counter = if is_pending { *counter + 1 } else { *counter - 1 };
         if let Some(value) = access.read_value {
             let pending = &mut self.pending_by_value[value as usize];
             adjust(if is_certain {
@@ -219,12 +210,8 @@ impl<'d> Search<'d> {
     /// True if the key's current value agrees with what the access observed.
     fn matches_value(&self, access: &Access) -> bool {
         let value = self.current_values[access.key as usize];
-        access
-            .read_value
-            .is_none_or(|read_value| read_value == value)
-            && access
-                .mismatched_value
-                .is_none_or(|excluded_value| excluded_value != value)
+        access.read_value.is_none_or(|read_value| read_value == value)
+            && access.mismatched_value.is_none_or(|excluded_value| excluded_value != value)
     }
 
     /// Finds the first write at or after index `from` that can be ordered now.
@@ -244,9 +231,8 @@ impl<'d> Search<'d> {
             (is_enabled && !self.loses_needed_value(access, true))
                 .then_some((Choice::Client(client as u32), position))
         });
-        let start_index = self
-            .indeterminate_writes
-            .partition_point(|indeterminate| indeterminate.access < from);
+        let start_index =
+            self.indeterminate_writes.partition_point(|indeterminate| indeterminate.access < from);
         let indeterminate = (start_index..self.indeterminate_writes.len()).find_map(|index| {
             let is_enabled = !self.indeterminate_used[index]
                 && self.is_worth_ordering(&self.indeterminate_writes[index]);
@@ -258,9 +244,7 @@ impl<'d> Search<'d> {
         *steps = steps.saturating_sub(
             (self.accesses_by_client.len() + self.indeterminate_writes.len() - start_index) as u64,
         );
-        completed_writes
-            .chain(indeterminate)
-            .min_by_key(|(_, position)| *position)
+        completed_writes.chain(indeterminate).min_by_key(|(_, position)| *position)
     }
 
     fn is_worth_ordering(&self, indeterminate: &IndeterminateWrite) -> bool {
@@ -333,20 +317,14 @@ impl<'d> Search<'d> {
     /// Memoises the current configuration. Returns false if it was already visited.
     fn mark_visited(&mut self) -> bool {
         self.memo_key.clear();
-        self.memo_key.extend(
-            self.ordered_counts
-                .iter()
-                .map(|position| u64::from(*position)),
-        );
+        self.memo_key.extend(self.ordered_counts.iter().map(|position| u64::from(*position)));
         for (key, value) in (0_u64..).zip(&self.current_values) {
             let pending = &self.pending_by_value[*value as usize];
             if pending.required_reads + pending.optional_reads > 0 {
                 self.memo_key.push(1 << 63 | key << 32 | u64::from(*value));
             }
         }
-        let used = (0_u64..)
-            .zip(&self.indeterminate_used)
-            .filter(|(_, used)| **used);
+        let used = (0_u64..).zip(&self.indeterminate_used).filter(|(_, used)| **used);
         self.memo_key.extend(used.map(|(index, _)| 1 << 62 | index));
         self.memo.insert(&self.memo_key)
     }

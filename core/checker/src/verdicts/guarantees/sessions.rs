@@ -187,21 +187,15 @@ pub(super) fn check(
                 Err(exhausted) => return violation.ok_or(exhausted),
             };
             if let Some([cause, via]) = contradiction {
-                let evidence = [
-                    graph.source_write(read),
-                    Some(cause),
-                    graph.source_write(via),
-                    Some(via),
-                ];
+                let evidence =
+                    [graph.source_write(read), Some(cause), graph.source_write(via), Some(via)];
                 violation = Some(Decision::violated(evidence.into_iter().flatten(), read));
                 end = read;
                 break;
             }
         }
     }
-    Ok(violation.unwrap_or(Decision::Satisfied {
-        cases: scan.constrained_reads,
-    }))
+    Ok(violation.unwrap_or(Decision::Satisfied { cases: scan.constrained_reads }))
 }
 
 /// Returns false if ordering writes by real time cannot add a violation to a causally consistent history.
@@ -233,10 +227,7 @@ pub(super) fn may_fail_in_real_time(
         else {
             continue;
         };
-        let (key, first_newer) = (
-            graph.access(read).key,
-            graph.access(source).real_time_successor,
-        );
+        let (key, first_newer) = (graph.access(read).key, graph.access(source).real_time_successor);
         let writes = &writes_by_key[key as usize];
         let newer_writes = &writes[..writes.partition_point(|(write, _)| *write >= first_newer)];
         let min_rank = newer_writes.last().map_or(u32::MAX, |(_, rank)| *rank);
@@ -268,22 +259,13 @@ impl SessionScan<'_> {
     /// Adds everything that the session has learned since its previous read.
     fn add_learned_writes(&mut self, read: u32) -> Result<(), StepsExhausted> {
         let previous = self.graph.session_predecessor(read);
-        self.past_traversal
-            .stack
-            .extend(previous.map(|node| (node, Role::InSession, node)));
+        self.past_traversal.stack.extend(previous.map(|node| (node, Role::InSession, node)));
         let mut writes = Vec::new();
         while let Some((node, role, via)) = self.past_traversal.advance(self.session, 0)? {
             let rank = self.graph.ranks[node as usize];
             match role {
                 Role::Required | Role::Seen => {
-                    writes.push((
-                        KnownWrite {
-                            rank,
-                            node,
-                            learned_via: via,
-                        },
-                        role == Role::Seen,
-                    ));
+                    writes.push((KnownWrite { rank, node, learned_via: via }, role == Role::Seen));
                 }
                 Role::InSession if self.past_traversal.guarantee == Guarantee::MonotonicReads => {
                     self.add_read(node);
@@ -294,22 +276,13 @@ impl SessionScan<'_> {
         writes.sort_unstable();
         for (write, is_seen) in writes {
             let state = self.key_state(write.node);
-            if !is_seen
-                && state
-                    .newest_required
-                    .is_none_or(|newest| newest.node < write.node)
-            {
+            if !is_seen && state.newest_required.is_none_or(|newest| newest.node < write.node) {
                 state.newest_required = Some(write);
             }
-            let sorted_writes = if is_seen {
-                &mut state.seen_writes
-            } else {
-                &mut state.required_writes
-            };
-            sorted_writes.insert(
-                sorted_writes.partition_point(|other| other.rank < write.rank),
-                write,
-            );
+            let sorted_writes =
+                if is_seen { &mut state.seen_writes } else { &mut state.required_writes };
+            sorted_writes
+                .insert(sorted_writes.partition_point(|other| other.rank < write.rank), write);
         }
         Ok(())
     }
@@ -349,12 +322,10 @@ impl SessionScan<'_> {
         {
             return Ok(state.newest_required.map(evidence));
         }
-        let missed_write = self
-            .cause_traversal
-            .find_dependent_write(&state.required_writes, source)?;
-        let replacing_write = self
-            .dependency_traversal
-            .find_dependent_write(&state.seen_writes, source)?;
+        let missed_write =
+            self.cause_traversal.find_dependent_write(&state.required_writes, source)?;
+        let replacing_write =
+            self.dependency_traversal.find_dependent_write(&state.seen_writes, source)?;
         // A session that reads a, then b, then a goes back in time, whichever value is newer.
         let reverted_reads = self.first_reads.get(&source).and_then(|&first_read| {
             let mut reads = state.latest_reads.into_iter().flatten();
@@ -363,9 +334,6 @@ impl SessionScan<'_> {
             (graph.access(first_read).real_time_successor <= intervening_read)
                 .then_some([first_read, intervening_read])
         });
-        Ok(missed_write
-            .or(replacing_write)
-            .map(evidence)
-            .or(reverted_reads))
+        Ok(missed_write.or(replacing_write).map(evidence).or(reverted_reads))
     }
 }

@@ -52,11 +52,8 @@ fn longer_cycle(graph: &Graph, components: &Components) -> Option<Vec<Edge>> {
     let mut shortest_cycle: Option<Vec<Edge>> = None;
     for start in (0..graph.transaction_count()).filter(|node| components.is_on_cycle(*node)) {
         let candidate = shortest_cycle_through(graph, components, start, &mut steps);
-        let is_better = |cycle: &Vec<Edge>| {
-            shortest_cycle
-                .as_ref()
-                .is_none_or(|best| cycle.len() < best.len())
-        };
+        let is_better =
+            |cycle: &Vec<Edge>| shortest_cycle.as_ref().is_none_or(|best| cycle.len() < best.len());
         if let Some(shorter) = candidate.filter(is_better) {
             shortest_cycle = Some(shorter);
         }
@@ -78,21 +75,15 @@ fn shortest_cycle_through(
     let mut parent_edges: SortedMap<u32, Edge> = SortedMap::new();
     let mut queue = VecDeque::from([start]);
     while let Some(node) = queue.pop_front() {
-        for edge in graph
-            .outgoing_edges(node)
-            .iter()
-            .filter(|edge| components.is_edge_on_cycle(edge))
+        for edge in
+            graph.outgoing_edges(node).iter().filter(|edge| components.is_edge_on_cycle(edge))
         {
             *steps = steps.saturating_sub(1);
             if parent_edges.contains_key(&edge.to) {
                 continue;
             }
             // A path through junctions (auxiliary nodes that are not transactions) counts as one edge.
-            let from = if is_junction(node) {
-                parent_edges[&node].from
-            } else {
-                node
-            };
+            let from = if is_junction(node) { parent_edges[&node].from } else { node };
             parent_edges.insert(edge.to, Edge { from, ..*edge });
             if edge.to == start {
                 return Some(trace_cycle(start, &parent_edges));

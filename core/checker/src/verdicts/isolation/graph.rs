@@ -48,20 +48,13 @@ impl Graph {
         for node in 0..nodes {
             offsets[node + 1] += offsets[node];
         }
-        Self {
-            edges,
-            edge_offsets: offsets,
-            transaction_count: nodes as u32,
-        }
+        Self { edges, edge_offsets: offsets, transaction_count: nodes as u32 }
     }
 
     /// Builds a graph in which nodes at or above index `transactions` are junctions, such as points in time. A path through junctions counts as one
     /// edge.
     pub(super) fn with_junctions(transactions: u32, nodes: u32, edges: &[Edge]) -> Self {
-        Self {
-            transaction_count: transactions,
-            ..Self::new(nodes as usize, edges, |_| true)
-        }
+        Self { transaction_count: transactions, ..Self::new(nodes as usize, edges, |_| true) }
     }
 
     /// Number of transactions.
@@ -81,10 +74,7 @@ impl Graph {
 
     /// The outgoing edges of a node, sorted by target.
     pub(super) fn outgoing_edges(&self, node: u32) -> &[Edge] {
-        let (start, end) = (
-            self.edge_offsets[node as usize],
-            self.edge_offsets[node as usize + 1],
-        );
+        let (start, end) = (self.edge_offsets[node as usize], self.edge_offsets[node as usize + 1]);
         &self.edges[start as usize..end as usize]
     }
 
@@ -96,10 +86,7 @@ impl Graph {
             low_links: vec![0; nodes],
             open: Vec::new(),
             discovered_count: 0,
-            components: Components {
-                by_node: vec![UNVISITED; nodes],
-                is_cyclic: Vec::new(),
-            },
+            components: Components { by_node: vec![UNVISITED; nodes], is_cyclic: Vec::new() },
         };
         let mut path = Vec::new();
         for node in 0..nodes as u32 {

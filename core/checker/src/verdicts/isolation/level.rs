@@ -70,15 +70,8 @@ fn find_lost_update(transactions: usize, edges: &[Edge]) -> Option<Vec<Edge>> {
     let is_rw = |dependency| dependency == Dependency::ReadBefore;
     let rw_graph = Graph::new(transactions, edges, is_rw);
     rw_graph.edges().iter().find_map(|edge| {
-        let reverse = Edge {
-            from: edge.to,
-            to: edge.from,
-            ..*edge
-        };
-        let has_reverse = rw_graph
-            .outgoing_edges(edge.to)
-            .binary_search(&reverse)
-            .is_ok();
+        let reverse = Edge { from: edge.to, to: edge.from, ..*edge };
+        let has_reverse = rw_graph.outgoing_edges(edge.to).binary_search(&reverse).is_ok();
         has_reverse.then(|| vec![*edge, reverse])
     })
 }
@@ -91,20 +84,10 @@ fn cycle_without_adjacent_rw(transactions: usize, edges: &[Edge]) -> Option<Vec<
     let rw_offset = transactions as u32;
     let split_edges = edges.iter().flat_map(|edge| {
         let copies = match edge.dependency {
-            Dependency::ReadBefore => [
-                Some(Edge {
-                    to: edge.to + rw_offset,
-                    ..*edge
-                }),
-                None,
-            ],
-            Dependency::Overwritten | Dependency::Read | Dependency::RealTime => [
-                Some(*edge),
-                Some(Edge {
-                    from: edge.from + rw_offset,
-                    ..*edge
-                }),
-            ],
+            Dependency::ReadBefore => [Some(Edge { to: edge.to + rw_offset, ..*edge }), None],
+            Dependency::Overwritten | Dependency::Read | Dependency::RealTime => {
+                [Some(*edge), Some(Edge { from: edge.from + rw_offset, ..*edge })]
+            }
         };
         copies.into_iter().flatten()
     });

@@ -233,10 +233,7 @@ pub fn check_at(history: &History, level: Level) -> Report {
         let mut edge_iter = edges.iter();
         let first_rw = edge_iter.position(|edge| edge.dependency == Dependency::ReadBefore);
         edges.rotate_left(first_rw.unwrap_or_default());
-        Finding {
-            anomaly: Anomaly::classify(&edges),
-            edges,
-        }
+        Finding { anomaly: Anomaly::classify(&edges), edges }
     };
     let finding = write_cycle
         .map(to_finding)
@@ -246,10 +243,7 @@ pub fn check_at(history: &History, level: Level) -> Report {
             let forbidden_cycle = level.forbidden_cycle(history.transactions.len(), &edges);
             forbidden_cycle.map(to_finding)
         });
-    Report {
-        entangled: cyclic_transactions.collect(),
-        finding,
-    }
+    Report { entangled: cyclic_transactions.collect(), finding }
 }
 
 /// The first aborted or intermediate read.
@@ -267,12 +261,8 @@ fn first_dirty_read(history: &History) -> Option<Finding> {
         } else {
             return None;
         };
-        let edges = vec![Edge {
-            from,
-            to: to as u32,
-            dependency: Dependency::Read,
-            item: read.item,
-        }];
+        let edges =
+            vec![Edge { from, to: to as u32, dependency: Dependency::Read, item: read.item }];
         Some(Finding { anomaly, edges })
     })
 }
@@ -285,11 +275,7 @@ fn dependency_edges(history: &History) -> Vec<Edge> {
     for (item, writers) in &history.versions {
         let item = *item;
         successors.extend(writers.first().map(|first| (item, None, *first)));
-        successors.extend(
-            writers
-                .windows(2)
-                .map(|pair| (item, Some(pair[0]), pair[1])),
-        );
+        successors.extend(writers.windows(2).map(|pair| (item, Some(pair[0]), pair[1])));
     }
     let updates = history.updates.iter();
     successors.extend(updates.map(|update| (update.item, update.before, update.by)));
@@ -315,11 +301,6 @@ fn dependency_edges(history: &History) -> Vec<Edge> {
         from != to && !history.transactions[*from as usize].aborted
     };
     let edges = edges.into_iter().filter(is_valid_edge);
-    let edges = edges.map(|(from, to, dependency, item)| Edge {
-        from,
-        to,
-        dependency,
-        item,
-    });
+    let edges = edges.map(|(from, to, dependency, item)| Edge { from, to, dependency, item });
     edges.collect()
 }

@@ -30,9 +30,7 @@ pub struct Period {
 pub fn check_real_time(history: &History, periods: &[Period]) -> Option<Finding> {
     let edges = find_cycle(history, periods).or_else(|| {
         let mut history = history.clone();
-        history
-            .updates
-            .extend(infer_version_order(&history, periods));
+        history.updates.extend(infer_version_order(&history, periods));
         find_cycle(&history, periods)
     })?;
     let anomaly = classify_cycle(&edges);
@@ -66,14 +64,9 @@ fn find_cycle(history: &History, periods: &[Period]) -> Option<Vec<Edge>> {
 fn two_edge_cycle(edges: &[Edge], periods: &[Period]) -> Option<Vec<Edge>> {
     let contradicts_real_time =
         |edge: &&Edge| periods[edge.to as usize].ended < periods[edge.from as usize].began;
-    let backward_edge = edges
-        .iter()
-        .filter(contradicts_real_time)
-        .min_by_key(|edge| edge.dependency)?;
-    Some(vec![
-        *backward_edge,
-        real_time_edge(backward_edge.to, backward_edge.from),
-    ])
+    let backward_edge =
+        edges.iter().filter(contradicts_real_time).min_by_key(|edge| edge.dependency)?;
+    Some(vec![*backward_edge, real_time_edge(backward_edge.to, backward_edge.from)])
 }
 
 /// The edges that connect transactions through the chain of start-time nodes.
@@ -92,12 +85,7 @@ fn start_chain_edges(periods: &[Period]) -> impl Iterator<Item = Edge> {
 }
 
 fn real_time_edge(from: u32, to: u32) -> Edge {
-    Edge {
-        from,
-        to,
-        dependency: Dependency::RealTime,
-        item: 0,
-    }
+    Edge { from, to, dependency: Dependency::RealTime, item: 0 }
 }
 
 /// Infers version order from real time. Among the writers that began after a version was known to exist, the earliest to finish is ordered after that
@@ -108,10 +96,7 @@ fn infer_version_order(history: &History, periods: &[Period]) -> Vec<Update> {
         let (_, &by) = writers.range((item, since)..=(item, u32::MAX)).next()?;
         Some(Update { item, before, by })
     };
-    version_known_times(history, periods)
-        .into_iter()
-        .filter_map(update)
-        .collect()
+    version_known_times(history, periods).into_iter().filter_map(update).collect()
 }
 
 /// Maps each `(item, start time)` of a writer to the item's earliest-finishing writer that began at or after that time.
@@ -136,9 +121,7 @@ fn version_known_times(
     let mut times = SortedMap::new();
     for (reader, period) in history.transactions.iter().zip(periods) {
         for read in &reader.reads {
-            let write_time = read
-                .writer
-                .map_or(0, |writer| periods[writer as usize].ended);
+            let write_time = read.writer.map_or(0, |writer| periods[writer as usize].ended);
             let since = times.entry((read.item, read.writer)).or_insert(write_time);
             *since = period.ended.min(*since);
         }

@@ -37,19 +37,11 @@ fn anomalies_are_classified() {
             Anomaly::CircularInformation,
         ),
         (
-            history(
-                &[&[initial_read(ITEM_A)], &[initial_read(ITEM_A)]],
-                &[0, 1],
-                &[],
-            ),
+            history(&[&[initial_read(ITEM_A)], &[initial_read(ITEM_A)]], &[0, 1], &[]),
             Anomaly::LostUpdate,
         ),
         (
-            history(
-                &[&[initial_read(ITEM_A), (ITEM_B, Some(1))], &[]],
-                &[1],
-                &[1],
-            ),
+            history(&[&[initial_read(ITEM_A), (ITEM_B, Some(1))], &[]], &[1], &[1]),
             Anomaly::ReadSkew,
         ),
         (
@@ -87,23 +79,11 @@ fn serializable_histories_have_no_anomaly() {
     let initial_read = |item| (item, None);
     for history in [
         History::default(),
-        history(
-            &[&[initial_read(ITEM_A)], &[(ITEM_A, Some(0))]],
-            &[0, 1],
-            &[],
-        ),
+        history(&[&[initial_read(ITEM_A)], &[(ITEM_A, Some(0))]], &[0, 1], &[]),
         // A stale read is serializable if the reader's writes conflict with nothing.
+        history(&[&[initial_read(ITEM_A)], &[initial_read(ITEM_A)]], &[0], &[1]),
         history(
-            &[&[initial_read(ITEM_A)], &[initial_read(ITEM_A)]],
-            &[0],
-            &[1],
-        ),
-        history(
-            &[
-                &[],
-                &[(ITEM_A, Some(0)), initial_read(ITEM_B)],
-                &[(ITEM_A, Some(0))],
-            ],
+            &[&[], &[(ITEM_A, Some(0)), initial_read(ITEM_B)], &[(ITEM_A, Some(0))]],
             &[0],
             &[2],
         ),
@@ -118,17 +98,10 @@ fn aborted_and_intermediate_reads_are_reported_first() {
     aborted_read.transactions[0].aborted = true;
     assert_eq!(find_anomaly(&aborted_read), Some(Anomaly::AbortedRead));
     aborted_read.transactions[1].aborted = true;
-    assert_eq!(
-        find_anomaly(&aborted_read),
-        None,
-        "no committed transaction depends on the read"
-    );
+    assert_eq!(find_anomaly(&aborted_read), None, "no committed transaction depends on the read");
     let mut intermediate_read = history(&[&[], &[(ITEM_A, Some(0))]], &[0], &[]);
     intermediate_read.transactions[1].reads[0].intermediate = true;
-    assert_eq!(
-        find_anomaly(&intermediate_read),
-        Some(Anomaly::IntermediateRead)
-    );
+    assert_eq!(find_anomaly(&intermediate_read), Some(Anomaly::IntermediateRead));
 }
 
 #[test]
@@ -136,11 +109,7 @@ fn report_has_a_short_cycle_and_all_transactions_on_cycles() {
     let initial_read = |item| (item, None);
     // A three-transaction write skew, and an unrelated lost update.
     let mut two_cycles = history(
-        &[
-            &[initial_read(ITEM_A)],
-            &[initial_read(ITEM_B)],
-            &[initial_read(2)],
-        ],
+        &[&[initial_read(ITEM_A)], &[initial_read(ITEM_B)], &[initial_read(2)]],
         &[2],
         &[0],
     );
@@ -153,15 +122,9 @@ fn report_has_a_short_cycle_and_all_transactions_on_cycles() {
     assert_eq!(report.entangled, [0, 1, 2]);
     let updater = Transaction {
         aborted: false,
-        reads: vec![Read {
-            item: 3,
-            writer: None,
-            intermediate: false,
-        }],
+        reads: vec![Read { item: 3, writer: None, intermediate: false }],
     };
-    two_cycles
-        .transactions
-        .extend([Transaction::default(), updater.clone(), updater]);
+    two_cycles.transactions.extend([Transaction::default(), updater.clone(), updater]);
     two_cycles.versions.insert(3, vec![4, 5]);
     let report = check(&two_cycles);
     assert_eq!(report.finding.unwrap().anomaly, Anomaly::LostUpdate);
@@ -173,10 +136,7 @@ struct Rng(u64);
 
 impl Rng {
     fn next_below(&mut self, bound: usize) -> usize {
-        self.0 = self
-            .0
-            .wrapping_mul(6_364_136_223_846_793_005)
-            .wrapping_add(1);
+        self.0 = self.0.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         (self.0 >> 33) as usize % bound
     }
 }
@@ -191,9 +151,7 @@ fn has_serial_order(history: &History, prefix: &mut Vec<u32>) -> bool {
         let last_writer = |item: &u32| {
             let writers = &history.versions[item];
             let mut newest_first = prefix.iter().rev();
-            newest_first
-                .find(|writer| writers.contains(writer))
-                .copied()
+            newest_first.find(|writer| writers.contains(writer)).copied()
         };
         let mut reads = history.transactions[next as usize].reads.iter();
         let mut versions = history.versions.iter();
@@ -202,9 +160,7 @@ fn has_serial_order(history: &History, prefix: &mut Vec<u32>) -> bool {
             && versions.all(|(_, writers)| {
                 let position = writers.iter().position(|writer| *writer == next);
                 position.is_none_or(|position| {
-                    writers[..position]
-                        .iter()
-                        .all(|writer| prefix.contains(writer))
+                    writers[..position].iter().all(|writer| prefix.contains(writer))
                 })
             });
         if !can_come_next {
@@ -225,9 +181,8 @@ fn serializability_matches_brute_force() {
         let count = 2 + rng.next_below(4);
         let mut versions = BTreeMap::new();
         for item in [ITEM_A, ITEM_B] {
-            let mut writers: Vec<_> = (0..count as u32)
-                .filter(|_| rng.next_below(2) == 0)
-                .collect();
+            let mut writers: Vec<_> =
+                (0..count as u32).filter(|_| rng.next_below(2) == 0).collect();
             for position in 1..writers.len() {
                 writers.swap(position, rng.next_below(position + 1));
             }
@@ -238,27 +193,16 @@ fn serializability_matches_brute_force() {
             for (item, writers) in &versions {
                 let writer = writers.get(rng.next_below(writers.len() + 1)).copied();
                 if rng.next_below(3) > 0 && writer != Some(reader as u32) {
-                    transaction.reads.push(Read {
-                        item: *item,
-                        writer,
-                        intermediate: false,
-                    });
+                    transaction.reads.push(Read { item: *item, writer, intermediate: false });
                 }
             }
         }
-        let history = History {
-            transactions,
-            versions,
-            ..History::default()
-        };
+        let history = History { transactions, versions, ..History::default() };
         let expected = has_serial_order(&history, &mut Vec::new());
         assert_eq!(find_anomaly(&history).is_none(), expected, "{history:?}");
         serializable_count += usize::from(expected);
     }
-    assert!(
-        (500..4_500).contains(&serializable_count),
-        "{serializable_count} of 5,000"
-    );
+    assert!((500..4_500).contains(&serializable_count), "{serializable_count} of 5,000");
 }
 
 #[test]
@@ -266,9 +210,8 @@ fn serializability_matches_brute_force() {
 fn long_histories_are_checked_in_linear_time() {
     // Each transaction reads its predecessor's write, but the last reads an initial version.
     let count = 100_000;
-    let mut reads: Vec<_> = (0..count)
-        .map(|transaction: u32| vec![(ITEM_A, transaction.checked_sub(1))])
-        .collect();
+    let mut reads: Vec<_> =
+        (0..count).map(|transaction: u32| vec![(ITEM_A, transaction.checked_sub(1))]).collect();
     reads[count as usize - 1][0].1 = None;
     let reads: Vec<_> = reads.iter().map(Vec::as_slice).collect();
     let order: Vec<_> = (0..count).collect();

@@ -64,14 +64,9 @@ struct Explanation<'a> {
 impl Explanation<'_> {
     /// Describes the last operation and its outcome.
     fn describe_result(&self) -> String {
-        let (client, at) = (
-            self.client_label(self.violating_operation),
-            self.time_phrase(self.violation_time),
-        );
-        match (
-            &self.violating_operation.call,
-            &self.violating_operation.outcome,
-        ) {
+        let (client, at) =
+            (self.client_label(self.violating_operation), self.time_phrase(self.violation_time));
+        match (&self.violating_operation.call, &self.violating_operation.outcome) {
             (Call::Read, Completion::Returned(value)) => {
                 format!("the read by {client} {at} returned {}", format_value(value))
             }
@@ -97,10 +92,8 @@ impl Explanation<'_> {
         if self.describe_unwritten(self.required_value()?).is_some() {
             return None;
         }
-        let (superseded_at, read_start) = (
-            self.conflicting_operation()?.known()?,
-            self.violating_operation.invoked,
-        );
+        let (superseded_at, read_start) =
+            (self.conflicting_operation()?.known()?, self.violating_operation.invoked);
         let is_slow = self.violation_time.at.abs_diff(read_start.at)
             > read_start.at.abs_diff(superseded_at.at);
         (self.violating_operation.call == Call::Read
@@ -158,10 +151,7 @@ impl Explanation<'_> {
         match self.key_operations.iter().find(is_later_release) {
             None => " and did not release it".to_owned(),
             Some(release) if release.invoked > self.violation_time => {
-                format!(
-                    "; its release was invoked only {}",
-                    self.time_phrase(release.invoked)
-                )
+                format!("; its release was invoked only {}", self.time_phrase(release.invoked))
             }
             Some(_) => String::new(),
         }
@@ -169,10 +159,7 @@ impl Explanation<'_> {
 
     /// The value that the last operation must have observed.
     fn required_value(&self) -> Option<&Value> {
-        match (
-            &self.violating_operation.call,
-            &self.violating_operation.outcome,
-        ) {
+        match (&self.violating_operation.call, &self.violating_operation.outcome) {
             (Call::Read, Completion::Returned(value)) => Some(value),
             (_, Completion::Mismatch) => None,
             (Call::CompareAndSet { expected, .. }, _) => Some(expected),
@@ -184,17 +171,12 @@ impl Explanation<'_> {
     fn describe_unwritten(&self, value: &Value) -> Option<String> {
         let is_append = |operation: &&&Operation| matches!(operation.call, Call::Append(_));
         if *value == self.options.initial
-            || self
-                .key_operations
-                .iter()
-                .any(|operation| is_append(&operation))
+            || self.key_operations.iter().any(|operation| is_append(&operation))
         {
             return None;
         }
-        let mut writers = self
-            .key_operations
-            .iter()
-            .filter(|operation| written_value(operation) == Some(value));
+        let mut writers =
+            self.key_operations.iter().filter(|operation| written_value(operation) == Some(value));
         let first_writer = writers.next();
         if first_writer.is_some_and(|first| first.invoked <= self.violation_time) {
             return None;
@@ -240,9 +222,7 @@ impl Explanation<'_> {
     /// The evidence operations that completed before the violating operation was invoked.
     fn earlier_evidence(&self) -> impl Iterator<Item = &&Operation> {
         self.evidence.iter().filter(|operation| {
-            operation
-                .known()
-                .is_some_and(|at| at < self.violating_operation.invoked)
+            operation.known().is_some_and(|at| at < self.violating_operation.invoked)
         })
     }
 
@@ -269,10 +249,8 @@ impl Explanation<'_> {
             }
             _ => "",
         };
-        let (client, at) = (
-            self.client_label(blocker),
-            self.time_phrase(blocker.known().unwrap_or_default()),
-        );
+        let (client, at) =
+            (self.client_label(blocker), self.time_phrase(blocker.known().unwrap_or_default()));
         match (&blocker.call, &blocker.outcome) {
             (Call::Read, Completion::Returned(value)) => {
                 format!(
@@ -288,9 +266,7 @@ impl Explanation<'_> {
     }
 
     fn is_written(&self, value: &Value) -> bool {
-        self.key_operations
-            .iter()
-            .any(|operation| written_value(operation) == Some(value))
+        self.key_operations.iter().any(|operation| written_value(operation) == Some(value))
     }
 
     /// Names the operations that contradict the violating operation in combination, though none does alone.
@@ -304,10 +280,7 @@ impl Explanation<'_> {
             .collect();
         match (others.is_empty(), expected(self.violating_operation)) {
             (true, Some(value)) if *value == self.options.initial => {
-                format!(
-                    ", but the key had held {} since the start",
-                    format_value(value)
-                )
+                format!(", but the key had held {} since the start", format_value(value))
             }
             (true, _) => ", which no ordering of the other operations explains".to_owned(),
             (false, _) => format!(", which conflicts with {}", others.join(", ")),
@@ -349,10 +322,7 @@ impl Explanation<'_> {
             Clock::Index => return format!("at index {}", moment.at),
             Clock::Nanoseconds => {}
         }
-        let ends = self
-            .evidence
-            .iter()
-            .filter_map(|operation| operation.known());
+        let ends = self.evidence.iter().filter_map(|operation| operation.known());
         let starts = self.evidence.iter().map(|operation| operation.invoked);
         let others = starts.chain(ends).map(|other| other.at);
         let before = others.clone().filter(|other| *other < moment.at).max();
@@ -377,11 +347,7 @@ fn format_call(call: &Call) -> String {
         Call::Write(value) => format!("write of {}", format_value(value)),
         Call::Append(value) => format!("append of {}", format_value(value)),
         Call::CompareAndSet { expected, new } => {
-            format!(
-                "compare-and-set from {} to {}",
-                format_value(expected),
-                format_value(new)
-            )
+            format!("compare-and-set from {} to {}", format_value(expected), format_value(new))
         }
         Call::Read | Call::Acquire | Call::Release => call.to_string(),
     }

@@ -22,12 +22,7 @@ impl VisitedSet {
     }
 
     fn with_max_words(max_words: usize) -> Self {
-        Self {
-            slots: vec![0; 64],
-            keys: Vec::new(),
-            words: Vec::new(),
-            max_words,
-        }
+        Self { slots: vec![0; 64], keys: Vec::new(), words: Vec::new(), max_words }
     }
 
     /// Inserts a key. Returns false if it was already present.
@@ -53,10 +48,7 @@ impl VisitedSet {
 
     fn key_matches(&self, index: usize, digest: u64, key: &[u64]) -> bool {
         let (start, stored_digest) = self.keys[index];
-        let end = self
-            .keys
-            .get(index + 1)
-            .map_or(self.words.len(), |(next, _)| *next as usize);
+        let end = self.keys.get(index + 1).map_or(self.words.len(), |(next, _)| *next as usize);
         stored_digest == digest && self.words[start as usize..end] == *key
     }
 
@@ -142,10 +134,7 @@ mod tests {
                 let mut flipped_key = base;
                 flipped_key[bit / 64] ^= 1 << (bit % 64);
                 let changed_bits = (digest(&base) ^ digest(&flipped_key)).count_ones();
-                assert!(
-                    (12..=52).contains(&changed_bits),
-                    "bit {bit}: {changed_bits}"
-                );
+                assert!((12..=52).contains(&changed_bits), "bit {bit}: {changed_bits}");
             }
         }
     }

@@ -70,9 +70,7 @@ impl Violation {
     pub fn with_writes(&self, history: &History) -> Vec<usize> {
         let mut shown_indices = self.operations.clone();
         let mut readers = shown_indices.clone();
-        let start = shown_indices
-            .first()
-            .map(|first| history.operations[*first].invoked);
+        let start = shown_indices.first().map(|first| history.operations[*first].invoked);
         // Limit the look-ups, because each one scans the history and a non-minimal set can be as long as the history.
         for _ in 0..MAX_TRACED_READS {
             let Some(reader) = readers.pop() else { break };
@@ -118,19 +116,14 @@ pub fn check(history: &History, options: &Options) -> Result<Finding, Issue> {
                     |(key_operations, counterexample): &(&[&Operation], Counterexample)| {
                         key_operations[counterexample.violating_operation].known()
                     };
-                let is_earlier = first_violation
-                    .as_ref()
-                    .map(violation_time)
-                    .is_none_or(|end| {
-                        operations[index].known() < end
-                            && may_be_violated_before(options, &timeline, end)
-                    });
+                let is_earlier = first_violation.as_ref().map(violation_time).is_none_or(|end| {
+                    operations[index].known() < end
+                        && may_be_violated_before(options, &timeline, end)
+                });
                 if is_earlier {
                     let violation = (operations.as_slice(), shrink(options, &timeline, index));
-                    first_violation = first_violation
-                        .into_iter()
-                        .chain([violation])
-                        .min_by_key(violation_time);
+                    first_violation =
+                        first_violation.into_iter().chain([violation]).min_by_key(violation_time);
                 }
             }
         }
@@ -170,21 +163,14 @@ fn first_completed(operations: &[&Operation]) -> usize {
 pub fn verdict(history: &History, finding: &Finding) -> Verdict {
     let evidence = finding.violation.as_ref().map(|violation| {
         let shown_indices = violation.with_writes(history);
-        let sources = shown_indices
-            .iter()
-            .map(|index| history.operations[*index].source);
-        let at = history.operations[violation.last]
-            .known()
-            .unwrap_or_default()
-            .at as f64;
+        let sources = shown_indices.iter().map(|index| history.operations[*index].source);
+        let at = history.operations[violation.last].known().unwrap_or_default().at as f64;
         Evidence {
             at: match history.clock {
                 Clock::Nanoseconds => at / 1e9,
                 Clock::Lines | Clock::Index => at,
             },
-            requests: sources
-                .filter(|source| *source != explain::NO_REQUEST)
-                .collect(),
+            requests: sources.filter(|source| *source != explain::NO_REQUEST).collect(),
             processes: Vec::new(),
             says: violation.says.clone(),
         }
@@ -231,11 +217,8 @@ fn violation_finding(
     operations: &[&Operation],
     counterexample: &Counterexample,
 ) -> Finding {
-    let evidence: Vec<&Operation> = counterexample
-        .operations
-        .iter()
-        .map(|index| operations[*index])
-        .collect();
+    let evidence: Vec<&Operation> =
+        counterexample.operations.iter().map(|index| operations[*index]).collect();
     let message = explain::violation_message(
         history,
         options,
@@ -248,11 +231,7 @@ fn violation_finding(
         holds: Holds::No,
         says: format!("Not linearizable: {message}"),
         violation: Some(Violation {
-            operations: counterexample
-                .operations
-                .iter()
-                .map(|index| indices[*index])
-                .collect(),
+            operations: counterexample.operations.iter().map(|index| indices[*index]).collect(),
             last: indices[counterexample.violating_operation],
             minimal: counterexample.is_minimal,
             says: message,
@@ -265,20 +244,12 @@ fn history_indices(history: &History, operations: &[&Operation]) -> Vec<usize> {
     let key = operations.first().map(|operation| operation.key);
     let index_if_same_key =
         |(index, operation): (usize, &Operation)| (Some(operation.key) == key).then_some(index);
-    history
-        .operations
-        .iter()
-        .enumerate()
-        .filter_map(index_if_same_key)
-        .collect()
+    history.operations.iter().enumerate().filter_map(index_if_same_key).collect()
 }
 
 fn no_violation_finding(history: &History, undecided_keys: usize, key_count: usize) -> Finding {
     let (holds, says) = match undecided_keys {
-        0 => (
-            Holds::Yes,
-            pass_message(history.operations.len(), key_count),
-        ),
+        0 => (Holds::Yes, pass_message(history.operations.len(), key_count)),
         _ => (
             Holds::Undecided,
             format!(
@@ -286,11 +257,7 @@ fn no_violation_finding(history: &History, undecided_keys: usize, key_count: usi
             ),
         ),
     };
-    Finding {
-        holds,
-        says,
-        violation: None,
-    }
+    Finding { holds, says, violation: None }
 }
 
 /// The message for a linearizable history.

@@ -107,11 +107,7 @@ impl<'h> StateSpace<'h> {
             values.dedup();
             ObservedValues::Values(values)
         };
-        Self {
-            options,
-            observed: observed_values,
-            appended_strings: pieces,
-        }
+        Self { options, observed: observed_values, appended_strings: pieces }
     }
 
     /// The state before any operation.
@@ -136,10 +132,7 @@ impl<'h> StateSpace<'h> {
             (Call::Acquire, _) => Some(Effect::Swap(self.state_of(&FREE), self.state_of(&HELD))),
             (Call::Release, _) => Some(Effect::Swap(self.state_of(&HELD), self.state_of(&FREE))),
             (Call::Append(value), _) => {
-                let append_index = self
-                    .appended_strings
-                    .binary_search(&value_text(value))
-                    .ok()?;
+                let append_index = self.appended_strings.binary_search(&value_text(value)).ok()?;
                 Some(Effect::Append(append_index as u32))
             }
         }
@@ -216,9 +209,9 @@ impl<'h> StateSpace<'h> {
 
     fn state_of(&self, value: &Value) -> State {
         match &self.observed {
-            ObservedValues::Values(values) => values
-                .binary_search(&value)
-                .map_or(State::UNOBSERVED, |index| State(index as u64)),
+            ObservedValues::Values(values) => {
+                values.binary_search(&value).map_or(State::UNOBSERVED, |index| State(index as u64))
+            }
             ObservedValues::Texts(texts) => prefix_state(texts, 0, 0, &value_text(value)),
         }
     }

@@ -89,19 +89,14 @@ impl Model {
     /// read returns `""` that no operation writes; otherwise `Register`.
     pub fn of(history: &History) -> Self {
         let has_call = |predicate: fn(&Call) -> bool| {
-            history
-                .operations
-                .iter()
-                .any(|operation| predicate(&operation.call))
+            history.operations.iter().any(|operation| predicate(&operation.call))
         };
         let reads_unwritten_empty = || {
             let empty = Value::Text(String::new());
             let mut operations = history.operations.iter();
             let writes_empty = |operation: &Operation| operation.call == Call::Write(empty.clone());
             let empty_result = Completion::Returned(empty.clone());
-            operations
-                .clone()
-                .any(|operation| operation.outcome == empty_result)
+            operations.clone().any(|operation| operation.outcome == empty_result)
                 && !operations.any(writes_empty)
         };
         if has_call(|call| matches!(call, Call::Acquire | Call::Release)) {
@@ -151,12 +146,7 @@ impl Model {
 impl FromStr for Model {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        let models = [
-            Self::Register,
-            Self::CasRegister,
-            Self::KeyValue,
-            Self::Mutex,
-        ];
+        let models = [Self::Register, Self::CasRegister, Self::KeyValue, Self::Mutex];
         choose(text, &models.map(|model| (model.name(), model)))
     }
 }
@@ -164,10 +154,7 @@ impl FromStr for Model {
 impl FromStr for Nil {
     type Err = String;
     fn from_str(text: &str) -> Result<Self, String> {
-        choose(
-            text,
-            &[("absent", Self::Absent), ("unknown", Self::Unknown)],
-        )
+        choose(text, &[("absent", Self::Absent), ("unknown", Self::Unknown)])
     }
 }
 
@@ -231,26 +218,14 @@ mod tests {
             Call::Release,
         ];
         for (model, allowed, description) in [
-            (
-                Model::Register,
-                [true, true, false, false, false, false],
-                "read or write",
-            ),
+            (Model::Register, [true, true, false, false, false, false], "read or write"),
             (
                 Model::CasRegister,
                 [true, true, true, false, false, false],
                 "read, write or compare-and-set",
             ),
-            (
-                Model::KeyValue,
-                [true, true, false, true, false, false],
-                "get, put or append",
-            ),
-            (
-                Model::Mutex,
-                [false, false, false, false, true, true],
-                "acquire or release",
-            ),
+            (Model::KeyValue, [true, true, false, true, false, false], "get, put or append"),
+            (Model::Mutex, [false, false, false, false, true, true], "acquire or release"),
         ] {
             assert_eq!(calls.each_ref().map(|call| model.allows(call)), allowed);
             assert_eq!(model.operation_names(), description);

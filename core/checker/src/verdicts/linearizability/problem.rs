@@ -102,15 +102,8 @@ impl<'h> Timeline<'h> {
         let mut simultaneous_groups = moments.chunk_by(|(at, _, _), (next_at, _, _)| at == next_at);
         let has_ties = simultaneous_groups
             .any(|events| events.len() > 1 && has_process_tie(operations, events));
-        let event = |(_, is_return, operation)| TimelineEvent {
-            operation,
-            is_return,
-        };
-        Self {
-            operations,
-            events: moments.into_iter().map(event).collect(),
-            has_ties,
-        }
+        let event = |(_, is_return, operation)| TimelineEvent { operation, is_return };
+        Self { operations, events: moments.into_iter().map(event).collect(), has_ties }
     }
 }
 
@@ -152,11 +145,7 @@ impl<'h> SearchProblem<'h> {
             initial_state: states.initial_state(),
             states,
             known_operations: Vec::new(),
-            nodes: vec![EventNode {
-                known_index: NO_INDEX,
-                is_return: false,
-                calls_before: 0,
-            }],
+            nodes: vec![EventNode { known_index: NO_INDEX, is_return: false, calls_before: 0 }],
             classes: Vec::new(),
             cas_expected_states: SortedSet::new(),
             difference_matters: effects
@@ -201,11 +190,7 @@ impl<'h> SearchProblem<'h> {
 
     fn add_call(&mut self, operation: u32, effect: Effect, after: u32) -> u32 {
         let known_index = self.known_operations.len() as u32;
-        self.nodes.push(EventNode {
-            known_index,
-            is_return: false,
-            calls_before: known_index,
-        });
+        self.nodes.push(EventNode { known_index, is_return: false, calls_before: known_index });
         self.known_operations.push(KnownOperation {
             index: operation,
             effect,
@@ -259,10 +244,7 @@ fn build_state_space<'h>(
     role: &impl Fn(usize) -> SearchRole,
     is_known: impl Fn(usize) -> bool,
 ) -> StateSpace<'h> {
-    let completed_operations = operations
-        .iter()
-        .enumerate()
-        .filter(|(index, _)| is_known(*index));
+    let completed_operations = operations.iter().enumerate().filter(|(index, _)| is_known(*index));
     let indeterminate_operations = operations
         .iter()
         .enumerate()
@@ -291,8 +273,5 @@ fn tied_predecessor(
 /// No read or compare-and-set can succeed between such a write and the next. An indeterminate write of this kind can therefore be
 /// dropped from any valid order, unless a failed compare-and-set needs the value to change.
 fn writes_unobserved_value(effect: Effect) -> bool {
-    matches!(
-        effect,
-        Effect::Write(State::UNOBSERVED) | Effect::Swap(_, State::UNOBSERVED)
-    )
+    matches!(effect, Effect::Write(State::UNOBSERVED) | Effect::Swap(_, State::UNOBSERVED))
 }

@@ -101,10 +101,7 @@ impl<'p> Search<'p> {
         Self {
             problem,
             next: (1..node_count).chain([0]).collect(),
-            previous: [node_count - 1]
-                .into_iter()
-                .chain(0..node_count - 1)
-                .collect(),
+            previous: [node_count - 1].into_iter().chain(0..node_count - 1).collect(),
             state: problem.initial_state,
             follows_indeterminate: false,
             ordered_bits: vec![0; problem.known_operations.len().div_ceil(64)],
@@ -160,9 +157,7 @@ impl<'p> Search<'p> {
             node = self.next[node as usize];
         }
         self.furthest_node = self.furthest_node.max(node);
-        self.mark_visited(node)
-            .then(|| self.next_completed_choice(self.next[0]))
-            .flatten()
+        self.mark_visited(node).then(|| self.next_completed_choice(self.next[0])).flatten()
     }
 
     fn choice_after(&mut self, choice: Choice) -> Option<(Choice, State)> {
@@ -252,13 +247,9 @@ impl<'p> Search<'p> {
         {
             return None;
         }
-        let state = self
-            .problem
-            .states
-            .state_after(self.state, operation.effect)?;
+        let state = self.problem.states.state_after(self.state, operation.effect)?;
         let loses_value =
-            self.value_counts
-                .loses_needed_value(operation.value_use, self.state, state);
+            self.value_counts.loses_needed_value(operation.value_use, self.state, state);
         (!loses_value).then_some(state)
     }
 
@@ -274,9 +265,7 @@ impl<'p> Search<'p> {
         }
         let state = self.problem.states.state_after(self.state, class.effect)?;
         let is_observable = state != State::UNOBSERVED || self.problem.difference_matters;
-        let loses_value = self
-            .value_counts
-            .loses_needed_value(class.value_use, self.state, state);
+        let loses_value = self.value_counts.loses_needed_value(class.value_use, self.state, state);
         (state != self.state && is_observable && !loses_value && self.enables_operation(state))
             .then_some(state)
     }
@@ -329,11 +318,8 @@ impl<'p> Search<'p> {
         let is_used_up = |(class, used): &(&IndeterminateClass, &u32)| {
             class.call_positions.len() == **used as usize
         };
-        self.first_open_class += open_classes
-            .iter()
-            .zip(used_counts)
-            .take_while(is_used_up)
-            .count();
+        self.first_open_class +=
+            open_classes.iter().zip(used_counts).take_while(is_used_up).count();
     }
 
     /// Backtracks to the most recent choice that has an alternative, undoes that choice too, and returns it.

@@ -71,41 +71,27 @@ pub(super) fn shrink_within(
         steps_left: steps * BUDGET_FACTOR,
         is_minimal: true,
     };
-    let mut by_completion: Vec<usize> = (0..operations.len())
-        .filter(|index| operations[*index].known().is_some())
-        .collect();
+    let mut by_completion: Vec<usize> =
+        (0..operations.len()).filter(|index| operations[*index].known().is_some()).collect();
     sort::by_key(&mut by_completion, |index| operations[*index].known());
-    let start = by_completion
-        .iter()
-        .position(|index| *index == ordered_before)
-        .unwrap_or(0);
+    let start = by_completion.iter().position(|index| *index == ordered_before).unwrap_or(0);
     let end = shrinker.first_violation(&by_completion, start);
     let violating_operation = by_completion[end];
     shrinker.base_roles = base_roles(operations, violating_operation);
     // Reads are removed first, then old writes, so that the counterexample favours writes.
     let mut candidates = by_completion[..end].to_vec();
-    sort::by_key(&mut candidates, |index| {
-        (operations[*index].call != Call::Read, *index)
-    });
+    sort::by_key(&mut candidates, |index| (operations[*index].call != Call::Read, *index));
     let mut minimal_set =
         minimal::violating_subset(&mut shrinker, violating_operation, &candidates);
     sort::ascending(&mut minimal_set);
-    Counterexample {
-        operations: minimal_set,
-        violating_operation,
-        is_minimal: shrinker.is_minimal,
-    }
+    Counterexample { operations: minimal_set, violating_operation, is_minimal: shrinker.is_minimal }
 }
 
 /// The base roles: operations invoked after `last` completed are excluded, and all others are indeterminate.
 fn base_roles(operations: &[&Operation], last: usize) -> Vec<SearchRole> {
     let end = operations[last].known();
     let role = |operation: &&Operation| {
-        if Some(operation.invoked) <= end {
-            SearchRole::Indeterminate
-        } else {
-            SearchRole::Absent
-        }
+        if Some(operation.invoked) <= end { SearchRole::Indeterminate } else { SearchRole::Absent }
     };
     operations.iter().map(role).collect()
 }
@@ -138,12 +124,7 @@ impl Oracle for Shrinker<'_> {
         }
         let mut steps = self.steps_per_search.min(self.steps_left);
         let step_limit = steps;
-        let result = check_key(
-            self.options,
-            self.timeline,
-            |index| roles[index],
-            &mut steps,
-        );
+        let result = check_key(self.options, self.timeline, |index| roles[index], &mut steps);
         self.steps_left -= step_limit - steps;
         self.is_minimal &= result != SearchResult::Undecided;
         matches!(result, SearchResult::Stuck(_))

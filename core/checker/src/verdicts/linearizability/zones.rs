@@ -103,20 +103,10 @@ pub(super) fn try_decide<'h>(
 
 /// The spans of all operations.
 fn operation_spans(timeline: &Timeline<'_>) -> Vec<EventSpan> {
-    let mut spans = vec![
-        EventSpan {
-            start: 0,
-            end: NO_INDEX,
-        };
-        timeline.operations.len()
-    ];
+    let mut spans = vec![EventSpan { start: 0, end: NO_INDEX }; timeline.operations.len()];
     for (event, position) in timeline.events.iter().zip(1..) {
         let span = &mut spans[event.operation as usize];
-        let endpoint = if event.is_return {
-            &mut span.end
-        } else {
-            &mut span.start
-        };
+        let endpoint = if event.is_return { &mut span.end } else { &mut span.start };
         *endpoint = position;
     }
     spans
@@ -138,10 +128,7 @@ impl<'h> ValueTable<'h> {
                 write_index: NO_INDEX,
                 replaced_by: NO_INDEX,
                 is_observed: false,
-                read_span: EventSpan {
-                    start: 0,
-                    end: NO_INDEX,
-                },
+                read_span: EventSpan { start: 0, end: NO_INDEX },
             });
         }
         Some(value_id)
@@ -154,14 +141,7 @@ impl<'h> ValueTable<'h> {
         span: EventSpan,
         is_known: bool,
     ) -> Option<()> {
-        let span = if is_known {
-            span
-        } else {
-            EventSpan {
-                end: NO_INDEX,
-                ..span
-            }
-        };
+        let span = if is_known { span } else { EventSpan { end: NO_INDEX, ..span } };
         match (&operation.call, &operation.outcome) {
             (Call::Read, Completion::Returned(value)) if is_known => {
                 if *value != Value::Nil || self.options.nil == Nil::Absent {
@@ -207,21 +187,15 @@ impl<'h> ValueTable<'h> {
         if took_effect && old_value != NO_INDEX {
             self.value_info[old_value as usize].is_observed = true;
         }
-        self.writes.push(Write {
-            span,
-            value,
-            replaced_value: old_value,
-            is_done: took_effect,
-        });
+        self.writes.push(Write { span, value, replaced_value: old_value, is_done: took_effect });
     }
 
     /// Infers which writes took effect and what each replaced. Returns false if an observed value has no writer or was replaced twice, and
     /// `None` if it has several possible writers.
     fn infer_writes(&mut self) -> Option<bool> {
         let value_ids = 0..self.value_info.len() as u32;
-        let mut worklist: Vec<u32> = value_ids
-            .filter(|value| self.value_info[*value as usize].is_observed)
-            .collect();
+        let mut worklist: Vec<u32> =
+            value_ids.filter(|value| self.value_info[*value as usize].is_observed).collect();
         while let Some(value) = worklist.pop() {
             let value_info = self.value_info[value as usize];
             match value_info.writer_count + u32::from(value == self.initial_id) {
@@ -257,9 +231,7 @@ impl<'h> ValueTable<'h> {
     fn check_zones(&self, timeline: &Timeline<'_>) -> Option<bool> {
         let is_root = |write: &Write| write.is_done && write.replaced_value == NO_INDEX;
         let roots = (0..self.writes.len()).filter(|index| is_root(&self.writes[*index]));
-        let roots = [NO_INDEX]
-            .into_iter()
-            .chain(roots.map(|index| index as u32));
+        let roots = [NO_INDEX].into_iter().chain(roots.map(|index| index as u32));
         let mut zones = Vec::new();
         let mut visited_writes = 0;
         for root in roots {

@@ -196,10 +196,8 @@ impl<'a> Analysis<'a> {
         if let Some(write) = write.filter(|write| !write.is_final) {
             return Err(read.anomaly_for_write(AnomalyKind::IntermediateRead, write));
         }
-        let version_read = VersionRead {
-            version: write.map(|write| write.writer),
-            reader: read.reader,
-        };
+        let version_read =
+            VersionRead { version: write.map(|write| write.writer), reader: read.reader };
         let latest_read = &mut self.latest_read[read.key as usize];
         if *latest_read == Some(version_read) {
             return Ok(());
@@ -243,17 +241,11 @@ impl<'a> Analysis<'a> {
         } else {
             polygraph::known_cycle(&observations, self.level)
         };
-        let (holds, negation) = if self.anomalies.is_empty() {
-            (Holds::Yes, "")
-        } else {
-            (Holds::No, "not ")
-        };
+        let (holds, negation) =
+            if self.anomalies.is_empty() { (Holds::Yes, "") } else { (Holds::No, "not ") };
         let judgement = Judgement {
             holds,
-            says: format!(
-                "{}: {negation}{name}.",
-                crate::verdicts::counted(count, "transaction")
-            ),
+            says: format!("{}: {negation}{name}.", crate::verdicts::counted(count, "transaction")),
             evidence: self.anomalies.evidence(self.steps, &self.keys),
         };
         (judgement, self.anomalies.elle_names())
@@ -285,10 +277,7 @@ impl<'a> Analysis<'a> {
                 acknowledged_at: (step.end == End::Done).then_some(step.turns.1),
             }
         });
-        Observations {
-            transactions: transactions.collect(),
-            keys,
-        }
+        Observations { transactions: transactions.collect(), keys }
     }
 
     /// Reports a lost update whenever two writers of `key` read the same version, and removes the second writer's read.

@@ -89,13 +89,8 @@ impl Anomalies {
 
     /// Elle's names of the anomalies, sorted.
     pub(super) fn elle_names(&self) -> Vec<String> {
-        let kinds = self
-            .by_kind
-            .keys()
-            .map(|kind| kind.common_and_elle_names().1.to_owned());
-        let mut codes: Vec<_> = kinds
-            .chain(self.cycle.iter().map(Cycle::elle_name))
-            .collect();
+        let kinds = self.by_kind.keys().map(|kind| kind.common_and_elle_names().1.to_owned());
+        let mut codes: Vec<_> = kinds.chain(self.cycle.iter().map(Cycle::elle_name)).collect();
         sort::ascending(&mut codes);
         codes.dedup();
         codes
@@ -106,25 +101,14 @@ impl Anomalies {
         let formatter = EvidenceFormatter { steps, keys };
         let mut evidence = Vec::new();
         for (kind, (count, examples)) in &self.by_kind {
-            evidence.extend(
-                examples
-                    .iter()
-                    .map(|anomaly| formatter.describe_anomaly(anomaly)),
-            );
+            evidence.extend(examples.iter().map(|anomaly| formatter.describe_anomaly(anomaly)));
             if *count > examples.len() {
-                let message = format!(
-                    "{} more ({})",
-                    count - examples.len(),
-                    kind.common_and_elle_names().1
-                );
+                let message =
+                    format!("{} more ({})", count - examples.len(), kind.common_and_elle_names().1);
                 evidence.push(Fault::involving(&[], message));
             }
         }
-        evidence.extend(
-            self.cycle
-                .iter()
-                .map(|cycle| formatter.describe_cycle(cycle)),
-        );
+        evidence.extend(self.cycle.iter().map(|cycle| formatter.describe_cycle(cycle)));
         evidence
     }
 }
@@ -137,20 +121,10 @@ struct EvidenceFormatter<'a> {
 
 impl EvidenceFormatter<'_> {
     fn describe_anomaly(&self, anomaly: &Anomaly) -> Fault {
-        let Anomaly {
-            key,
-            reader,
-            other_transaction: other,
-            ..
-        } = *anomaly;
+        let Anomaly { key, reader, other_transaction: other, .. } = *anomaly;
         let (title, code) = anomaly.kind.common_and_elle_names();
         let link = |from, to, dependency| {
-            let edge = Edge {
-                from,
-                to,
-                dependency,
-                item: key,
-            };
+            let edge = Edge { from, to, dependency, item: key };
             self.describe_edge(&edge, Precedence::None)
         };
         let links = match &anomaly.detail {
@@ -231,13 +205,7 @@ impl EvidenceFormatter<'_> {
                 ),
             ),
         };
-        Link {
-            from: earlier.turns.0,
-            to: later.turns.0,
-            key,
-            code,
-            says,
-        }
+        Link { from: earlier.turns.0, to: later.turns.0, key, code, says }
     }
 }
 

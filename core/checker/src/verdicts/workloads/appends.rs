@@ -97,8 +97,7 @@ impl<'a> ListChecker<'a> {
         let last_external_append =
             latest_first.find(|id| analysis.write_by_id(*id).writer != read.reader);
         self.check_prefix(read, appends)?;
-        self.analysis
-            .record_read_version(read, last_external_append)
+        self.analysis.record_read_version(read, last_external_append)
     }
 
     /// Maps each list element to the append that wrote it. Fails if an element was never appended, is duplicated, or should not be visible.
@@ -108,10 +107,7 @@ impl<'a> ListChecker<'a> {
         list: &'a [Tree],
         read_number: usize,
     ) -> Result<Vec<WriteId>, Anomaly> {
-        let mut expected = self.longest_reads[read.key as usize]
-            .appends
-            .iter()
-            .copied();
+        let mut expected = self.longest_reads[read.key as usize].appends.iter().copied();
         let mut appends = Vec::with_capacity(list.len());
         for element in list {
             let id = element.leaf().and_then(|value| {

@@ -47,15 +47,9 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
     // In this sort order, each read of a key group sees a superset of the previous read's writes, unless there is a fork.
     sort::by_key(&mut reads, |read| (&read.keys, read.present_keys.len()));
     let mut pairs = reads.windows(2).filter(|pair| pair[0].keys == pair[1].keys);
-    let mut anomalies: Vec<_> = pairs
-        .clone()
-        .filter_map(|pair| find_fork(pair[0], pair[1]))
-        .collect();
-    anomalies.extend(
-        reads
-            .iter()
-            .filter_map(|read| internal_inconsistency(read.step)),
-    );
+    let mut anomalies: Vec<_> =
+        pairs.clone().filter_map(|pair| find_fork(pair[0], pair[1])).collect();
+    anomalies.extend(reads.iter().filter_map(|read| internal_inconsistency(read.step)));
     anomalies.extend(aborted_reads(steps, &reads));
     if anomalies.is_empty() {
         if let Some(says) = describe_overlap(&reads) {
@@ -72,10 +66,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         }
     }
     Ok(Judgement::pass_or_fail(
-        format!(
-            "All reads agree on the order of writes ({} checked).",
-            reads.len()
-        ),
+        format!("All reads agree on the order of writes ({} checked).", reads.len()),
         "Two reads observed the same writes in conflicting orders.".to_owned(),
         anomalies,
     ))
@@ -108,9 +99,7 @@ fn aborted_reads(steps: &[Step], reads: &[&GroupRead<'_>]) -> Vec<Fault> {
 /// Describes two key groups that overlap, since a fork between them would be missed. `reads` must be sorted by group.
 fn describe_overlap(reads: &[&GroupRead<'_>]) -> Option<String> {
     let groups = reads.chunk_by(|read, next| read.keys == next.keys);
-    let groups = groups
-        .map(|group| group[0])
-        .filter(|read| read.keys.len() > 1);
+    let groups = groups.map(|group| group[0]).filter(|read| read.keys.len() > 1);
     let mut keys = groups.flat_map(|read| read.keys.iter().map(|key| (key, read.step.line)));
     let mut lines = SortedMap::new();
     let (key, first_line, line) =
@@ -142,11 +131,7 @@ impl<'a> GroupRead<'a> {
             sort::ascending(list);
             list.dedup();
         }
-        Ok(Self {
-            step,
-            keys,
-            present_keys: seen,
-        })
+        Ok(Self { step, keys, present_keys: seen })
     }
 
     /// A key whose write this read saw and `other` missed.

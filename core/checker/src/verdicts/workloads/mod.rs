@@ -85,11 +85,7 @@ impl Workload {
         let is_numeric_read = |step: &Step| {
             step.function == "read" && step.end == End::Done && step.told.number().is_some()
         };
-        if steps.iter().any(is_numeric_read) {
-            Self::Counter
-        } else {
-            Self::Set
-        }
+        if steps.iter().any(is_numeric_read) { Self::Counter } else { Self::Set }
     }
 }
 
@@ -153,11 +149,7 @@ pub struct Link {
 impl Fault {
     /// An anomaly that involves these operations.
     fn involving(steps: &[&Step], says: String) -> Self {
-        Self {
-            says,
-            turns: steps.iter().map(|step| step.turns.0).collect(),
-            circle: Vec::new(),
-        }
+        Self { says, turns: steps.iter().map(|step| step.turns.0).collect(), circle: Vec::new() }
     }
 }
 
@@ -177,20 +169,12 @@ impl Judgement {
         } else {
             (Holds::No, fail_message)
         };
-        Self {
-            holds,
-            says,
-            evidence,
-        }
+        Self { holds, says, evidence }
     }
 
     /// An inconclusive verdict.
     fn inconclusive(says: &str) -> Self {
-        Self {
-            holds: Holds::Undecided,
-            says: says.to_owned(),
-            evidence: Vec::new(),
-        }
+        Self { holds: Holds::Undecided, says: says.to_owned(), evidence: Vec::new() }
     }
 }
 
@@ -254,7 +238,5 @@ fn invalid_value_error(step: &Step, expected: &str) -> Issue {
 
 /// The items of the list that an operation returned.
 fn result_list<'a>(step: &'a Step, expected: &str) -> Result<&'a [Tree], Issue> {
-    step.told
-        .list()
-        .ok_or_else(|| invalid_value_error(step, expected))
+    step.told.list().ok_or_else(|| invalid_value_error(step, expected))
 }

@@ -56,10 +56,7 @@ struct Search<'a> {
 
 pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issue> {
     let search = Search::new(steps, options)?;
-    let mut accesses = search
-        .transactions
-        .iter()
-        .flat_map(|transaction| &transaction.accesses);
+    let mut accesses = search.transactions.iter().flat_map(|transaction| &transaction.accesses);
     if accesses.all(|access| access.is_write) {
         return Ok(Judgement::inconclusive("No read succeeded."));
     }
@@ -73,10 +70,7 @@ pub(super) fn check(steps: &[Step], options: &Options) -> Result<Judgement, Issu
     let first_unexplained = search.completions.get(explained_count);
     let transaction_count = steps.len();
     Ok(Judgement::pass_or_fail(
-        format!(
-            "{}: linearizable.",
-            crate::verdicts::counted(transaction_count, "transaction")
-        ),
+        format!("{}: linearizable.", crate::verdicts::counted(transaction_count, "transaction")),
         format!(
             "{}: not linearizable.",
             crate::verdicts::counted(transaction_count, "transaction")
@@ -110,11 +104,7 @@ impl<'a> Transaction<'a> {
                 step.end == End::Done && (nil == Nil::Absent || *value != Value::Nil);
             if is_write || has_known_result {
                 let (key, value) = (keys.intern(key) as usize, values.intern(value));
-                accesses.push(Access {
-                    is_write,
-                    key,
-                    value,
-                });
+                accesses.push(Access { is_write, key, value });
             }
         }
         Ok(Self { step, accesses })
@@ -134,10 +124,7 @@ impl<'a> Transaction<'a> {
 
     /// The transaction's write set if `writes` is true, and otherwise its read set.
     fn accessed_keys(&self, writes: bool) -> impl Iterator<Item = usize> {
-        let accesses = self
-            .accesses
-            .iter()
-            .filter(move |access| access.is_write == writes);
+        let accesses = self.accesses.iter().filter(move |access| access.is_write == writes);
         accesses.map(|access| access.key)
     }
 }
@@ -147,10 +134,7 @@ impl<'a> Search<'a> {
         let mut interners = [KeyInterner::default(), KeyInterner::default()];
         interners[1].intern(&options.initial);
         let parse_step = |step| Transaction::parse(step, &mut interners, options.nil);
-        let mut transactions = steps
-            .iter()
-            .map(parse_step)
-            .collect::<Result<Vec<_>, _>>()?;
+        let mut transactions = steps.iter().map(parse_step).collect::<Result<Vec<_>, _>>()?;
         transactions.retain(|transaction| {
             transaction.step.end != End::Failed && !transaction.accesses.is_empty()
         });
@@ -159,10 +143,7 @@ impl<'a> Search<'a> {
             (0..transactions.len() as u32).filter(|index| step(index).end == End::Done);
         let mut completions: Vec<_> = committed_indices.collect();
         sort::by_key(&mut completions, |index| step(index).turns.1);
-        Ok(Self {
-            transactions,
-            completions,
-        })
+        Ok(Self { transactions, completions })
     }
 
     /// The largest number of completions that any order explains; `None` if the step budget runs out.
@@ -186,10 +167,7 @@ impl<'a> Search<'a> {
     }
 
     fn initial_state(&self) -> SearchState {
-        let accesses = self
-            .transactions
-            .iter()
-            .flat_map(|transaction| &transaction.accesses);
+        let accesses = self.transactions.iter().flat_map(|transaction| &transaction.accesses);
         let key_count = accesses.map(|access| access.key + 1).max().unwrap_or(0);
         self.advance(SearchState {
             explained_count: 0,
@@ -203,25 +181,15 @@ impl<'a> Search<'a> {
     fn successors(&self, state: &SearchState) -> Vec<SearchState> {
         let mut successors = Vec::new();
         let mut candidates = state.unordered.clone();
-        sort::by_key(&mut candidates, |index| {
-            self.transactions[*index as usize].step.turns.1
-        });
+        sort::by_key(&mut candidates, |index| self.transactions[*index as usize].step.turns.1);
         for index in candidates.into_iter().rev() {
             let transaction = &self.transactions[index as usize];
             let Some(values) = transaction.values_after(&state.values) else {
                 continue;
             };
-            let unordered = state
-                .unordered
-                .iter()
-                .copied()
-                .filter(|other| *other != index)
-                .collect();
-            let successor = self.advance(SearchState {
-                unordered,
-                values,
-                ..*state
-            });
+            let unordered =
+                state.unordered.iter().copied().filter(|other| *other != index).collect();
+            let successor = self.advance(SearchState { unordered, values, ..*state });
             // A read-only transaction cannot block another transaction, so there is no need to try alternatives.
             if transaction.accessed_keys(true).next().is_none() {
                 return vec![successor];
@@ -238,9 +206,7 @@ impl<'a> Search<'a> {
             let invoked = self
                 .transactions
                 .partition_point(|transaction| transaction.step.turns.0 < completed_at);
-            state
-                .unordered
-                .extend(state.invoked_count as u32..invoked as u32);
+            state.unordered.extend(state.invoked_count as u32..invoked as u32);
             state.invoked_count = invoked;
             if state.unordered.binary_search(next).is_ok() {
                 break;
@@ -253,16 +219,12 @@ impl<'a> Search<'a> {
     /// Describes the first transaction that no order explains, and lists the writes that it may have read.
     fn describe_violation(&self, transaction: &Transaction<'_>) -> Fault {
         let keys: SortedSet<usize> = transaction.accessed_keys(false).collect();
-        let writers = keys
-            .into_iter()
-            .flat_map(|key| self.visible_writers(key, transaction.step));
+        let writers = keys.into_iter().flat_map(|key| self.visible_writers(key, transaction.step));
         let mut involved_steps: Vec<&Step> = writers.collect();
         sort::by_key(&mut involved_steps, |step| step.turns.0);
         involved_steps.dedup();
-        let lines: Vec<_> = involved_steps
-            .iter()
-            .map(|step| format!("line {}", step.line))
-            .collect();
+        let lines: Vec<_> =
+            involved_steps.iter().map(|step| format!("line {}", step.line)).collect();
         let writers_sentence = if lines.is_empty() {
             "No other transaction wrote the values that this transaction read".to_owned()
         } else {
@@ -285,18 +247,13 @@ impl<'a> Search<'a> {
     fn visible_writers(&self, key: usize, reader: &Step) -> Vec<&'a Step> {
         let (from, to) = reader.turns;
         let writers = self.transactions.iter().filter(|transaction| {
-            transaction
-                .accessed_keys(true)
-                .any(|written_key| written_key == key)
+            transaction.accessed_keys(true).any(|written_key| written_key == key)
         });
         let writers = writers
             .map(|transaction| transaction.step)
             .filter(|step| step.turns.0 < to && step.turns.0 != from);
         let completed_writers = writers.clone().filter(|step| step.turns.1 < from);
-        let latest_start = completed_writers
-            .map(|step| step.turns.0)
-            .max()
-            .unwrap_or(0);
+        let latest_start = completed_writers.map(|step| step.turns.0).max().unwrap_or(0);
         writers.filter(|step| step.turns.1 > latest_start).collect()
     }
 }

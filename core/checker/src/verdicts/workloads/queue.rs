@@ -44,9 +44,7 @@ fn counts_of<'c, 'a>(
     step: &'a Step,
     tree: &'a Tree,
 ) -> Result<&'c mut ElementCounts<'a>, Issue> {
-    let element = tree
-        .leaf()
-        .ok_or_else(|| invalid_value_error(step, "one element"))?;
+    let element = tree.leaf().ok_or_else(|| invalid_value_error(step, "one element"))?;
     Ok(counts.entry(element).or_insert(ElementCounts {
         first_step: step,
         acked_enqueues: 0,
@@ -90,10 +88,7 @@ fn inconclusive_reason(steps: &[Step], counts: &CountsByElement<'_>) -> Option<&
     if counts.values().any(ElementCounts::is_phantom) {
         return None;
     }
-    if counts
-        .values()
-        .all(|count| count.acked_enqueues + count.dequeues == 0)
-    {
+    if counts.values().all(|count| count.acked_enqueues + count.dequeues == 0) {
         return Some(
             "There is nothing to check, because no enqueue was acknowledged and no element was dequeued.",
         );

@@ -61,11 +61,7 @@ pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
         "Elements that were lost (added but later missing) or unexpected (read but never added): {}.",
         evidence.len()
     );
-    Ok(Judgement::pass_or_fail(
-        pass_message,
-        fail_message,
-        evidence,
-    ))
+    Ok(Judgement::pass_or_fail(pass_message, fail_message, evidence))
 }
 
 /// True if additions are tuples `[key element]`.
@@ -105,9 +101,7 @@ fn split_tuple(value: &Tree) -> Option<(&Value, &Tree)> {
 
 impl<'a> SetHistory<'a> {
     fn record_add(&mut self, step: &'a Step, element: &'a Tree) -> Result<(), Issue> {
-        let element = element
-            .leaf()
-            .ok_or_else(|| invalid_value_error(step, "one element"))?;
+        let element = element.leaf().ok_or_else(|| invalid_value_error(step, "one element"))?;
         if step.end != End::Failed {
             self.attempted_adds.entry(element).or_insert(step.turns.0);
         }
@@ -126,9 +120,7 @@ impl<'a> SetHistory<'a> {
         for element in elements {
             self.mark_present(
                 step,
-                element
-                    .leaf()
-                    .ok_or_else(|| invalid_value_error(step, EXPECTED))?,
+                element.leaf().ok_or_else(|| invalid_value_error(step, EXPECTED))?,
             );
         }
         self.final_read = Some((step, elements));
@@ -146,9 +138,7 @@ impl<'a> SetHistory<'a> {
     fn missing_elements(&self) -> impl Iterator<Item = (&&'a Value, &&'a Step)> {
         let last_read = self.final_read.iter().flat_map(|(_, elements)| *elements);
         let present: SortedSet<_> = last_read.filter_map(Tree::leaf).collect();
-        self.known_present
-            .iter()
-            .filter(move |(element, _)| !present.contains(*element))
+        self.known_present.iter().filter(move |(element, _)| !present.contains(*element))
     }
 
     fn anomalies(&self) -> impl Iterator<Item = Fault> {

@@ -6,45 +6,31 @@ use crate::verdicts::linearizability::Nil;
 
 /// A history of consecutive operations, each `(function, argument, type, result)` in EDN.
 fn sequential_history(operations: &[(&str, &str, &str, &str)]) -> Vec<Step> {
-    let events = operations
-        .iter()
-        .map(|(function, argument, outcome, result)| {
-            format!(
-                "{{:process 0, :type :invoke, :f :{function}, :value {argument}}}\n\
+    let events = operations.iter().map(|(function, argument, outcome, result)| {
+        format!(
+            "{{:process 0, :type :invoke, :f :{function}, :value {argument}}}\n\
              {{:process 0, :type :{outcome}, :f :{function}, :value {result}}}\n"
-            )
-        });
+        )
+    });
     let text: String = events.collect();
     workload::read(text.as_bytes()).unwrap()
 }
 
 fn run_checker(workload: Workload, operations: &[(&str, &str, &str, &str)]) -> Judgement {
-    check(
-        workload,
-        &sequential_history(operations),
-        Level::Serializable,
-        &Options::default(),
-    )
-    .unwrap()
+    check(workload, &sequential_history(operations), Level::Serializable, &Options::default())
+        .unwrap()
 }
 
 /// A history of committed transactions with these results.
 fn committed_history(results: &[&str]) -> Vec<Step> {
-    let operations: Vec<_> = results
-        .iter()
-        .map(|result| ("txn", *result, "ok", *result))
-        .collect();
+    let operations: Vec<_> = results.iter().map(|result| ("txn", *result, "ok", *result)).collect();
     sequential_history(&operations)
 }
 
 fn strongest_level(workload: Workload, results: &[&str]) -> Option<Level> {
     let steps = committed_history(results);
-    let holds = |level| {
-        check(workload, &steps, level, &Options::default())
-            .unwrap()
-            .holds
-            == Holds::Yes
-    };
+    let holds =
+        |level| check(workload, &steps, level, &Options::default()).unwrap().holds == Holds::Yes;
     [Level::Serializable, Level::Snapshot, Level::ReadCommitted]
         .into_iter()
         .find(|level| holds(*level))
@@ -54,26 +40,15 @@ fn strongest_level(workload: Workload, results: &[&str]) -> Option<Level> {
 fn list_append_anomalies_fail_the_expected_levels() {
     let list_level = |results| strongest_level(Workload::ListAppend, results);
     assert_eq!(
-        list_level(&[
-            "[[:append x 1]]",
-            "[[:r x [1]] [:append x 2]]",
-            "[[:r x [1 2]]]"
-        ]),
+        list_level(&["[[:append x 1]]", "[[:r x [1]] [:append x 2]]", "[[:r x [1 2]]]"]),
         Some(Level::Serializable)
     );
     // Write skew: each transaction reads the key that the other writes.
-    let write_skew = [
-        "[[:r x []] [:append y 1]]",
-        "[[:r y []] [:append x 2]]",
-        "[[:r x [2]] [:r y [1]]]",
-    ];
+    let write_skew =
+        ["[[:r x []] [:append y 1]]", "[[:r y []] [:append x 2]]", "[[:r x [2]] [:r y [1]]]"];
     assert_eq!(list_level(&write_skew), Some(Level::Snapshot));
     // Lost update: both transactions read the empty list and then append to it.
-    let lost_update = [
-        "[[:r x []] [:append x 1]]",
-        "[[:r x []] [:append x 2]]",
-        "[[:r x [1 2]]]",
-    ];
+    let lost_update = ["[[:r x []] [:append x 1]]", "[[:r x []] [:append x 2]]", "[[:r x [1 2]]]"];
     assert_eq!(list_level(&lost_update), Some(Level::ReadCommitted));
     // Dirty write: the orders of two keys contradict each other.
     let dirty_write = [
@@ -88,20 +63,11 @@ fn list_append_anomalies_fail_the_expected_levels() {
         "in the middle of a transaction"
     );
     assert_eq!(
-        list_level(&[
-            "[[:append x 1]]",
-            "[[:append x 2]]",
-            "[[:r x [1 2]]]",
-            "[[:r x [2]]]"
-        ]),
+        list_level(&["[[:append x 1]]", "[[:append x 2]]", "[[:r x [1 2]]]", "[[:r x [2]]]"]),
         None,
         "two orders"
     );
-    assert_eq!(
-        list_level(&["[[:append x 1] [:r x []]]"]),
-        None,
-        "its own append"
-    );
+    assert_eq!(list_level(&["[[:append x 1] [:r x []]]"]), None, "its own append");
     assert_eq!(list_level(&["[[:r x [7]]]"]), None, "7 was never appended");
 }
 
@@ -117,27 +83,15 @@ fn an_aborted_append_must_not_be_read() {
         "{judgement:?}"
     );
     let indeterminate_append = ("txn", "[[:append x 1]]", "info", "[[:append x 1]]");
-    assert_eq!(
-        run_checker(Workload::ListAppend, &[indeterminate_append, read]).holds,
-        Holds::Yes
-    );
+    assert_eq!(run_checker(Workload::ListAppend, &[indeterminate_append, read]).holds, Holds::Yes);
 }
 
 #[test]
 fn unobserved_appends_follow_all_reads() {
-    let write_skew = [
-        "[[:r x []] [:append y 1]]",
-        "[[:r y []] [:append x 1]]",
-        "[[:append x 2] [:append y 2]]",
-    ];
-    assert_eq!(
-        strongest_level(Workload::ListAppend, &write_skew),
-        Some(Level::Snapshot)
-    );
-    assert_eq!(
-        strongest_level(Workload::ListAppend, &write_skew[1..]),
-        Some(Level::Serializable)
-    );
+    let write_skew =
+        ["[[:r x []] [:append y 1]]", "[[:r y []] [:append x 1]]", "[[:append x 2] [:append y 2]]"];
+    assert_eq!(strongest_level(Workload::ListAppend, &write_skew), Some(Level::Snapshot));
+    assert_eq!(strongest_level(Workload::ListAppend, &write_skew[1..]), Some(Level::Serializable));
 }
 
 #[test]
@@ -145,23 +99,12 @@ fn a_long_fork_violates_snapshot_isolation() {
     let level_with = |last_transaction| {
         strongest_level(
             Workload::RwRegister,
-            &[
-                "[[:w x 1]]",
-                "[[:w y 1]]",
-                "[[:r x 1] [:r y nil]]",
-                last_transaction,
-            ],
+            &["[[:w x 1]]", "[[:w y 1]]", "[[:r x 1] [:r y nil]]", last_transaction],
         )
     };
-    assert_eq!(
-        level_with("[[:r x nil] [:r y 1]]"),
-        Some(Level::ReadCommitted)
-    );
+    assert_eq!(level_with("[[:r x nil] [:r y 1]]"), Some(Level::ReadCommitted));
     assert_eq!(level_with("[[:r x 1] [:r y 1]]"), Some(Level::Serializable));
-    assert_eq!(
-        level_with("[[:r x nil] [:w x 2]]"),
-        Some(Level::Serializable)
-    );
+    assert_eq!(level_with("[[:r x nil] [:w x 2]]"), Some(Level::Serializable));
 }
 
 #[test]
@@ -189,17 +132,10 @@ fn rw_register_anomalies_fail_the_expected_levels() {
 
 #[test]
 fn bank_reads_must_preserve_the_total() {
-    let transfer = (
-        "transfer",
-        "{:from 0, :to 1, :amount 5}",
-        "ok",
-        "{:from 0, :to 1, :amount 5}",
-    );
+    let transfer = ("transfer", "{:from 0, :to 1, :amount 5}", "ok", "{:from 0, :to 1, :amount 5}");
     let read = |result| ("read", "nil", "ok", result);
-    let judgement = run_checker(
-        Workload::Bank,
-        &[read("{0 10, 1 10}"), transfer, read("{0 5, 1 15}")],
-    );
+    let judgement =
+        run_checker(Workload::Bank, &[read("{0 10, 1 10}"), transfer, read("{0 5, 1 15}")]);
     assert_eq!(
         (judgement.holds, judgement.says.as_str()),
         (
@@ -211,14 +147,8 @@ fn bank_reads_must_preserve_the_total() {
         run_checker(Workload::Bank, &[read("{0 10, 1 10}"), read("{0 5, 1 10}")]).holds,
         Holds::No
     );
-    assert_eq!(
-        run_checker(Workload::Bank, &[read("{0 -1, 1 21}")]).holds,
-        Holds::No
-    );
-    assert_eq!(
-        run_checker(Workload::Bank, &[transfer]).holds,
-        Holds::Undecided
-    );
+    assert_eq!(run_checker(Workload::Bank, &[read("{0 -1, 1 21}")]).holds, Holds::No);
+    assert_eq!(run_checker(Workload::Bank, &[transfer]).holds, Holds::Undecided);
 }
 
 #[test]
@@ -237,47 +167,26 @@ fn lost_set_and_queue_elements_are_detected() {
     let add = |function, outcome| (function, "1", outcome, "1");
     let holds = |workload, operations: &[_]| run_checker(workload, operations).holds;
     assert_eq!(
-        holds(
-            Workload::Set,
-            &[add("add", "ok"), ("read", "nil", "ok", "#{1}")]
-        ),
+        holds(Workload::Set, &[add("add", "ok"), ("read", "nil", "ok", "#{1}")]),
         Holds::Yes
     );
+    assert_eq!(holds(Workload::Set, &[add("add", "ok"), ("read", "nil", "ok", "#{}")]), Holds::No);
     assert_eq!(
-        holds(
-            Workload::Set,
-            &[add("add", "ok"), ("read", "nil", "ok", "#{}")]
-        ),
-        Holds::No
-    );
-    assert_eq!(
-        holds(
-            Workload::Set,
-            &[add("add", "fail"), ("read", "nil", "ok", "[1]")]
-        ),
+        holds(Workload::Set, &[add("add", "fail"), ("read", "nil", "ok", "[1]")]),
         Holds::No
     );
     let dequeue = ("dequeue", "nil", "ok", "1");
-    assert_eq!(
-        holds(Workload::Queue, &[add("enqueue", "ok"), dequeue]),
-        Holds::Yes
-    );
+    assert_eq!(holds(Workload::Queue, &[add("enqueue", "ok"), dequeue]), Holds::Yes);
     assert_eq!(
         holds(Workload::Queue, &[add("enqueue", "ok"), dequeue, dequeue]),
         Holds::Yes,
         "at least once"
     );
     let empty_drain = ("drain", "nil", "ok", "[]");
-    assert_eq!(
-        holds(Workload::Queue, &[add("enqueue", "ok"), empty_drain]),
-        Holds::No
-    );
+    assert_eq!(holds(Workload::Queue, &[add("enqueue", "ok"), empty_drain]), Holds::No);
     assert_eq!(holds(Workload::Queue, &[dequeue]), Holds::No);
     assert_eq!(
-        holds(
-            Workload::Queue,
-            &[add("enqueue", "ok"), ("drain", "nil", "ok", "[1]")]
-        ),
+        holds(Workload::Queue, &[add("enqueue", "ok"), ("drain", "nil", "ok", "[1]")]),
         Holds::Yes
     );
 }
@@ -332,14 +241,9 @@ fn multi_register_writes_must_be_atomic() {
 fn multi_register_honours_initial_value_and_step_limit() {
     let steps = committed_history(&["[[:read x 0] [:read y nil]]"]);
     let holds = |options: &Options| {
-        check(Workload::MultiRegister, &steps, Level::default(), options)
-            .unwrap()
-            .holds
+        check(Workload::MultiRegister, &steps, Level::default(), options).unwrap().holds
     };
-    let mut options = Options {
-        initial: Value::Int(0),
-        ..Options::default()
-    };
+    let mut options = Options { initial: Value::Int(0), ..Options::default() };
     assert_eq!(holds(&options), Holds::No);
     options.nil = Nil::Unknown;
     assert_eq!(holds(&options), Holds::Yes);
@@ -371,38 +275,24 @@ fn final_set_read_must_contain_all_known_elements() {
     let [acked_add, indeterminate_add] = ["ok", "info"].map(|outcome| ("add", "1", outcome, "1"));
     let [full_read, empty_read] = ["#{1}", "#{}"].map(|result| ("read", "nil", "ok", result));
     assert_eq!(holds(&[indeterminate_add, empty_read]), Holds::Undecided);
-    assert_eq!(
-        holds(&[indeterminate_add, full_read, empty_read]),
-        Holds::No
-    );
+    assert_eq!(holds(&[indeterminate_add, full_read, empty_read]), Holds::No);
     assert_eq!(holds(&[acked_add, empty_read, full_read]), Holds::Yes);
     assert_eq!(holds(&[empty_read, acked_add]), Holds::Undecided);
-    assert_eq!(
-        holds(&[acked_add, full_read, ("add", "2", "ok", "2")]),
-        Holds::Yes
-    );
+    assert_eq!(holds(&[acked_add, full_read, ("add", "2", "ok", "2")]), Holds::Yes);
     assert_eq!(holds(&[full_read, empty_read]), Holds::No);
 }
 
 #[test]
 fn reads_alone_show_a_long_fork() {
     let holds = |last_transaction| {
-        let steps = committed_history(&[
-            "[[:r 0 1] [:r 1 nil]]",
-            "[[:r 0 1] [:r 1 1]]",
-            last_transaction,
-        ]);
-        long_fork::check(&steps)
-            .ok()
-            .map(|judgement| judgement.holds)
+        let steps =
+            committed_history(&["[[:r 0 1] [:r 1 nil]]", "[[:r 0 1] [:r 1 1]]", last_transaction]);
+        long_fork::check(&steps).ok().map(|judgement| judgement.holds)
     };
     assert_eq!(holds("[[:r 1 1] [:r 0 nil]]"), Some(Holds::No));
     assert_eq!(holds("[[:r 1 nil] [:r 0 nil]]"), Some(Holds::Yes));
     assert_eq!(holds("[[:r 2 1] [:r 3 nil]]"), Some(Holds::Yes));
-    assert_eq!(
-        holds("[[:r 0 nil] [:r 1 1] [:r 2 nil]]"),
-        Some(Holds::Undecided)
-    );
+    assert_eq!(holds("[[:r 0 nil] [:r 1 1] [:r 2 nil]]"), Some(Holds::Undecided));
     assert_eq!(holds("[[:w 0 2]]"), None);
 }
 
@@ -410,15 +300,8 @@ fn reads_alone_show_a_long_fork() {
 fn only_operations_that_overlap_need_a_process() {
     let (invocation, completion) = ("{:type :invoke, :f :read}\n", "{:type :ok, :f :read}\n");
     let read = |events: [&str; 4]| workload::read(events.concat().as_bytes());
-    assert_eq!(
-        read([invocation, completion, invocation, completion])
-            .unwrap()
-            .len(),
-        2
-    );
-    let error = read([invocation, invocation, completion, completion])
-        .unwrap_err()
-        .to_string();
+    assert_eq!(read([invocation, completion, invocation, completion]).unwrap().len(), 2);
+    let error = read([invocation, invocation, completion, completion]).unwrap_err().to_string();
     assert!(
         error.starts_with("line 2: this operation overlaps another, so it needs a process field"),
         "{error}"
@@ -428,11 +311,8 @@ fn only_operations_that_overlap_need_a_process() {
 #[test]
 fn internally_inconsistent_reads_are_detected() {
     let group = "[[:r 0 1] [:r 1 1]]";
-    let holds = |result| {
-        long_fork::check(&committed_history(&[group, group, result]))
-            .unwrap()
-            .holds
-    };
+    let holds =
+        |result| long_fork::check(&committed_history(&[group, group, result])).unwrap().holds;
     assert_eq!(holds("[[:r 0 nil] [:r 0 1]]"), Holds::No);
     assert_eq!(holds("[[:r 0 1] [:r 1 1] [:r 0 nil]]"), Holds::No);
     assert_eq!(holds("[[:w 0 1] [:r 0 nil]]"), Holds::No);
@@ -444,19 +324,13 @@ fn internally_inconsistent_reads_are_detected() {
 fn non_repeatable_reads_pass_only_below_snapshot_isolation() {
     let level_with =
         |last| strongest_level(Workload::RwRegister, &["[[:w a 5]]", "[[:w a 6]]", last]);
-    assert_eq!(
-        level_with("[[:r a 5] [:r a 6]]"),
-        Some(Level::ReadCommitted)
-    );
+    assert_eq!(level_with("[[:r a 5] [:r a 6]]"), Some(Level::ReadCommitted));
     assert_eq!(level_with("[[:r a 5] [:r a 5]]"), Some(Level::Serializable));
 }
 
 #[test]
 fn unwritten_values_fail_every_level() {
-    assert_eq!(
-        strongest_level(Workload::RwRegister, &["[[:w a 5]]", "[[:r a 9]]"]),
-        None
-    );
+    assert_eq!(strongest_level(Workload::RwRegister, &["[[:w a 5]]", "[[:r a 9]]"]), None);
 }
 
 #[test]

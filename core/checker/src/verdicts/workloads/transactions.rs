@@ -17,20 +17,9 @@ pub(super) fn parse_micro_ops(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
     if !["txn", "read", "write"].contains(&step.function.as_str()) {
         return Err(unsupported_error(step, "txn"));
     }
-    let micro_ops = if step.end == End::Done {
-        &step.told
-    } else {
-        &step.asked
-    };
-    let parts = micro_ops
-        .list()
-        .ok_or_else(|| invalid_value_error(step, EXPECTED))?;
-    if parts.is_empty()
-        && step
-            .asked
-            .list()
-            .is_some_and(|invoked_ops| !invoked_ops.is_empty())
-    {
+    let micro_ops = if step.end == End::Done { &step.told } else { &step.asked };
+    let parts = micro_ops.list().ok_or_else(|| invalid_value_error(step, EXPECTED))?;
+    if parts.is_empty() && step.asked.list().is_some_and(|invoked_ops| !invoked_ops.is_empty()) {
         return Err(invalid_value_error(
             step,
             "a completion with the same micro-operations as its invocation",
@@ -47,29 +36,21 @@ pub(super) fn parse_micro_ops(step: &Step) -> Result<Vec<MicroOp<'_>>, Issue> {
 
 /// Detects the workload from a transaction's micro-operations.
 pub(super) fn detect_workload(step: &Step) -> Option<Workload> {
-    parse_micro_ops(step)
-        .ok()?
-        .iter()
-        .find_map(|micro_op| match micro_op {
-            ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
-            ("w", ..) => Some(Workload::RwRegister),
-            ("read" | "write", ..) => Some(Workload::MultiRegister),
-            _ => None,
-        })
+    parse_micro_ops(step).ok()?.iter().find_map(|micro_op| match micro_op {
+        ("append", ..) | ("r", _, Tree::List(_)) => Some(Workload::ListAppend),
+        ("w", ..) => Some(Workload::RwRegister),
+        ("read" | "write", ..) => Some(Workload::MultiRegister),
+        _ => None,
+    })
 }
 
 /// Finds an internal inconsistency: a read that contradicts the transaction's own last read or write of the key.
 pub(super) fn internal_inconsistency(step: &Step) -> Option<Fault> {
     let mut last_values = SortedMap::new();
-    let (_, key, _) = parse_micro_ops(step)
-        .ok()?
-        .into_iter()
-        .find(|&(function, key, value)| {
-            last_values
-                .insert(key, value)
-                .is_some_and(|previous_value| previous_value != value)
-                && function == "r"
-        })?;
+    let (_, key, _) = parse_micro_ops(step).ok()?.into_iter().find(|&(function, key, value)| {
+        last_values.insert(key, value).is_some_and(|previous_value| previous_value != value)
+            && function == "r"
+    })?;
     let message = format!(
         "Internal inconsistency: the transaction on line {} reads a value of key {key} that differs from its own preceding read or write.",
         step.line

@@ -111,15 +111,10 @@ impl Protocol for RaftReplica {
 
     fn requested(task: TaskId, request: &Request, _: u64) -> Result<Self::Input, Outcome> {
         Ok(match command_of(request) {
-            ClientCommand::Read(query) => Input::Read {
-                request: task,
-                query,
-                seen: request.payload().session().position(),
-            },
-            command @ ClientCommand::Execute { .. } => Input::Request {
-                request: task,
-                command,
-            },
+            ClientCommand::Read(query) => {
+                Input::Read { request: task, query, seen: request.payload().session().position() }
+            }
+            command @ ClientCommand::Execute { .. } => Input::Request { request: task, command },
         })
     }
 
@@ -142,9 +137,7 @@ impl Protocol for RaftReplica {
     }
 
     fn synced(&mut self, _: u64, new_records: u64) -> Self::Input {
-        Input::Persisted {
-            records: new_records,
-        }
+        Input::Persisted { records: new_records }
     }
 
     fn setting(&mut self, timer: Timer) -> TimerKey {
@@ -211,8 +204,7 @@ impl Protocol for RaftReplica {
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        self.observer
-            .record_applied(self.raft.last_applied() as u32, run);
+        self.observer.record_applied(self.raft.last_applied() as u32, run);
         let vote = self.raft.voted_for().map_or(0, |replica| replica + 1);
         run.report(&[
             (ReportName::Role, raft::role(self.raft.role()) as u64),
@@ -278,19 +270,12 @@ impl RaftOptions {
         let store = machine.embedded().unwrap_or(machine);
         let settings_with_options = (store as &dyn Any).downcast_ref::<RaftWithLease>();
         let is_raft = store.as_any().is::<Parameters>();
-        is_raft.then(|| {
-            settings_with_options
-                .map(|settings| settings.options)
-                .unwrap_or_default()
-        })
+        is_raft.then(|| settings_with_options.map(|settings| settings.options).unwrap_or_default())
     }
 
     /// The settings of a group with these options.
     pub fn settings(self, parameters: Parameters) -> Arc<dyn MachineSettings> {
-        Arc::new(RaftWithLease {
-            parameters,
-            options: self,
-        })
+        Arc::new(RaftWithLease { parameters, options: self })
     }
 }
 
@@ -304,14 +289,8 @@ pub struct RaftWithLease {
 impl RaftWithLease {
     /// Settings with a lease of this duration; see [`Raft::with_lease`].
     pub fn new(parameters: Parameters, duration: Span) -> Self {
-        let options = RaftOptions {
-            lease: Some(duration),
-            ..RaftOptions::default()
-        };
-        Self {
-            parameters,
-            options,
-        }
+        let options = RaftOptions { lease: Some(duration), ..RaftOptions::default() };
+        Self { parameters, options }
     }
 }
 

@@ -36,8 +36,7 @@ impl RaftReplica {
     pub(super) fn observe_crash(&mut self, unchanged_len: u64, run: &mut dyn Runtime) {
         let log = self.raft.log();
         let durable_suffix = (unchanged_len + 1..).map_while(|index| log.get(index));
-        self.observer
-            .record_crash(unchanged_len as u32, durable_suffix.map(log_entry), run);
+        self.observer.record_crash(unchanged_len as u32, durable_suffix.map(log_entry), run);
     }
 
     /// Observes this replica's view of the membership.
@@ -65,9 +64,5 @@ fn log_entry(entry: &Entry<Command>) -> LogEntry {
         Content::Payload(payload) => written_key_value(payload),
         Content::Configuration(_) => (0, 0),
     };
-    LogEntry {
-        term: entry.term as u32,
-        key,
-        value,
-    }
+    LogEntry { term: entry.term as u32, key, value }
 }

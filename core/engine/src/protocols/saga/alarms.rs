@@ -31,15 +31,8 @@ impl<K: Copy + Ord> Alarms<K> {
         self.generation += 1;
         self.keys_by_generation.insert(self.generation, key);
         self.running.insert(key, self.generation);
-        debug_assert_eq!(
-            self.keys_by_generation.len(),
-            self.running.len(),
-            "a key has two timers"
-        );
-        TimerKey {
-            timer: self.timer_id,
-            setting: self.generation,
-        }
+        debug_assert_eq!(self.keys_by_generation.len(), self.running.len(), "a key has two timers");
+        TimerKey { timer: self.timer_id, setting: self.generation }
     }
 
     /// Cancels the timer for a key, if it is running.

@@ -67,21 +67,14 @@ impl StepCall {
 
     pub(crate) fn payload(&self) -> Payload {
         match self.target.transaction {
-            Some(transaction) => Payload::Transaction(Order {
-                transaction,
-                token: 0,
-            }),
+            Some(transaction) => Payload::Transaction(Order { transaction, token: 0 }),
             None => Payload::Value(written_by(self.key.saga as u32)),
         }
     }
 
     /// The report that the state machine receives if this call succeeds.
     pub(super) fn success_report(&self) -> Report {
-        if self.compensates {
-            Report::Compensated(self.key)
-        } else {
-            Report::Acted(self.key)
-        }
+        if self.compensates { Report::Compensated(self.key) } else { Report::Acted(self.key) }
     }
 }
 
@@ -134,9 +127,6 @@ impl PendingCalls {
     }
 
     pub(super) fn clear(&mut self) {
-        *self = Self {
-            started_count: self.started_count,
-            ..Self::default()
-        };
+        *self = Self { started_count: self.started_count, ..Self::default() };
     }
 }

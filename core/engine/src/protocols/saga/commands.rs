@@ -38,10 +38,7 @@ impl Sender {
 
     /// The inverse of [`Self::address`].
     pub fn at(address: u32) -> Self {
-        Self {
-            route: address as u16,
-            process: address >> u16::BITS,
-        }
+        Self { route: address as u16, process: address >> u16::BITS }
     }
 
     /// Sends a reply about a transaction to this sender.
@@ -52,11 +49,7 @@ impl Sender {
         message: M,
         run: &mut dyn Runtime,
     ) {
-        let address = Way {
-            route: self.route,
-            back: true,
-            caller: self.process,
-        };
+        let address = Way { route: self.route, back: true, caller: self.process };
         let payload_handle = run.letters().post(message);
         run.converse(transaction, address, kind, payload_handle);
     }
@@ -112,10 +105,7 @@ pub struct InService<C> {
 
 impl<C> Default for InService<C> {
     fn default() -> Self {
-        Self {
-            commands: SortedMap::new(),
-            started_count: 0,
-        }
+        Self { commands: SortedMap::new(), started_count: 0 }
     }
 }
 
@@ -128,13 +118,7 @@ impl<C> InService<C> {
         self.started_count += 1;
         let command_id = self.started_count;
         self.commands.insert(command_id, (run.now(), command));
-        run.wake_after(
-            service_time,
-            TimerKey {
-                timer: 0,
-                setting: command_id,
-            },
-        );
+        run.wake_after(service_time, TimerKey { timer: 0, setting: command_id });
         run.entered();
         run.note_load();
     }
@@ -162,10 +146,7 @@ impl<C> InService<C> {
 
     /// The arrival times of the commands being processed, for [`crate::driver::Driver::under_way`].
     pub fn arrivals(&self) -> Vec<Instant> {
-        self.commands
-            .values()
-            .map(|(arrival_time, _)| *arrival_time)
-            .collect()
+        self.commands.values().map(|(arrival_time, _)| *arrival_time).collect()
     }
 }
 

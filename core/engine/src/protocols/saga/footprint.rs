@@ -50,30 +50,17 @@ impl Footprint {
             }
             let traits = &plan.shape.traits[node as usize];
             footprint.stores.extend(traits.is_store.then_some(node));
-            let verb = if (node, endpoint) == start {
-                first_verb
-            } else {
-                Verb::Write
-            };
-            let node_versions = plan
-                .settings
-                .iter()
-                .map(|settings| &settings.nodes[node as usize]);
+            let verb = if (node, endpoint) == start { first_verb } else { Verb::Write };
+            let node_versions = plan.settings.iter().map(|settings| &settings.nodes[node as usize]);
             for op in node_versions.flat_map(|node| node.handlers.at(endpoint, verb, kind).ops()) {
                 if let Op::Transaction { route, number, .. } = *op {
-                    footprint.add_if_writing(
-                        plan,
-                        Procedure {
-                            node: callee(route),
-                            index: number,
-                        },
-                    );
+                    footprint
+                        .add_if_writing(plan, Procedure { node: callee(route), index: number });
                 } else if let Op::Publish { route, topic, .. } = *op {
                     footprint.topics.push((callee(route), topic));
                 } else if !matches!(op, Op::Read(_)) {
                     let endpoint =
-                        op.endpoint()
-                            .unwrap_or(if traits.forwards { endpoint } else { 0 });
+                        op.endpoint().unwrap_or(if traits.forwards { endpoint } else { 0 });
                     pending_endpoints
                         .extend(op.routes().iter().map(|route| (callee(*route), endpoint)));
                 }

@@ -44,10 +44,7 @@ impl<P: Clone + 'static, O> TransactionLog<P, O> {
         Self(if replicas > 1 {
             Storage::Group(Box::new(ReplicatedLog::new(number, replicas)))
         } else {
-            Storage::Disk {
-                disk: Disk::default(),
-                started: None,
-            }
+            Storage::Disk { disk: Disk::default(), started: None }
         })
     }
 
@@ -268,17 +265,10 @@ impl<P: Clone> Archive<P> {
         for record in new_records {
             let transaction = transaction_of(&record);
             self.unfinished.insert(transaction);
-            self.indices
-                .entry(transaction)
-                .or_default()
-                .push(self.records.len());
+            self.indices.entry(transaction).or_default().push(self.records.len());
             self.records.push(record);
         }
-        self.unfinished
-            .iter()
-            .filter_map(|transaction| self.get(*transaction))
-            .flatten()
-            .collect()
+        self.unfinished.iter().filter_map(|transaction| self.get(*transaction)).flatten().collect()
     }
 
     /// The records of a transaction, if it has any.

@@ -60,9 +60,7 @@ fn saga_steps(settings: &OrchestratorSettings, key: u32) -> Arc<[Step<Command>]>
     let steps = settings.steps.iter().enumerate();
     let step = |(index, step_plan): (usize, &OrderPlan)| Step {
         joined: settings.at_once && index > 0,
-        ..step_plan
-            .command(key, amount)
-            .at(u32::from(step_plan.route))
+        ..step_plan.command(key, amount).at(u32::from(step_plan.route))
     };
     steps.map(step).collect()
 }
@@ -148,10 +146,7 @@ impl OrchestratorDriver {
             self.track_phase(saga, new_state.phase);
         }
         let to_observation = |change| Observed::Saga { saga, change };
-        let phase_change = new_state
-            .phase
-            .filter(|_| has_new_phase)
-            .map(SagaChange::Phase);
+        let phase_change = new_state.phase.filter(|_| has_new_phase).map(SagaChange::Phase);
         self.execute_outputs(outputs, phase_change.map(to_observation), run);
         if !old_state.given_up && new_state.given_up {
             run.observe(to_observation(SagaChange::GivenUp));
@@ -202,16 +197,10 @@ impl OrchestratorDriver {
             Order::Act { .. } => (true, MessageKind::Act),
             Order::Compensate { .. } => (false, MessageKind::Compensate),
         };
-        let attempt = run
-            .conversation(saga)
-            .map(|saga| saga.count_order(command.key().step, is_action));
-        self.pending_commands
-            .start(key, route, attempt == Some(1), run);
-        let address = Way {
-            route,
-            back: false,
-            caller: self.replica_index,
-        };
+        let attempt =
+            run.conversation(saga).map(|saga| saga.count_order(command.key().step, is_action));
+        self.pending_commands.start(key, route, attempt == Some(1), run);
+        let address = Way { route, back: false, caller: self.replica_index };
         let payload_handle = run.letters().post(command);
         run.converse(saga, address, kind, payload_handle);
     }
@@ -240,13 +229,7 @@ impl OrchestratorDriver {
         {
             return;
         }
-        let call = StepCall {
-            key,
-            step,
-            target,
-            compensates,
-            request_key: command.change().0,
-        };
+        let call = StepCall { key, step, target, compensates, request_key: command.change().0 };
         // The saga may have moved on while this output waited for the log.
         if self.machine.awaits(call.success_report()) {
             run.call_step(self.calls.start(call), &call);
@@ -268,11 +251,7 @@ impl OrchestratorDriver {
         }
         let key = |step| Key { saga, step };
         self.pending_commands.time_out(key(0)..=key(u32::MAX), run);
-        let input = if has_failed {
-            Input::Overdue(saga)
-        } else {
-            Input::TimedOut(saga)
-        };
+        let input = if has_failed { Input::Overdue(saga) } else { Input::TimedOut(saga) };
         self.step(saga, input, run);
     }
 }
@@ -346,13 +325,8 @@ impl OrchestratorDriver {
 
 /// Records a saga's phase, unless a replica has already recorded the same phase or a later phase.
 fn observe_once(observation: Observed, run: &mut dyn Runtime) {
-    if let Observed::Saga {
-        saga,
-        change: SagaChange::Phase(phase),
-    } = observation
-        && run
-            .conversation(saga)
-            .is_some_and(|conversation| conversation.advance_phase(phase))
+    if let Observed::Saga { saga, change: SagaChange::Phase(phase) } = observation
+        && run.conversation(saga).is_some_and(|conversation| conversation.advance_phase(phase))
     {
         run.observe(observation);
     }
@@ -378,11 +352,8 @@ impl Driver for OrchestratorDriver {
         if self.machine.state(saga).phase.is_none() && self.archive.get(saga).is_none() {
             self.start_saga_timeout(saga, run);
         }
-        let begin_input = Input::Begin {
-            request: task,
-            saga,
-            steps: saga_steps(&self.settings, request.key),
-        };
+        let begin_input =
+            Input::Begin { request: task, saga, steps: saga_steps(&self.settings, request.key) };
         self.waiting_requests.insert(task);
         self.step(saga, begin_input, run);
         self.handle_log_events(run);

@@ -82,9 +82,8 @@ enum CompensationMatch {
 impl Pairing {
     fn new(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
         let actions = reachable_procedures(plan, step.action, kind);
-        let compensation_txns = step
-            .compensation
-            .map(|target| reachable_procedures(plan, target, kind));
+        let compensation_txns =
+            step.compensation.map(|target| reachable_procedures(plan, target, kind));
         let compensation_txns = compensation_txns.unwrap_or_default();
         let with_best_affinity = |action: &Procedure| {
             let best_affinity = compensation_txns
@@ -110,9 +109,7 @@ impl Pairing {
         };
         Self {
             compensations: collect_map(
-                compensation_txns
-                    .iter()
-                    .map(|procedure| (*procedure, undo_of(*procedure))),
+                compensation_txns.iter().map(|procedure| (*procedure, undo_of(*procedure))),
             ),
             actions,
         }
@@ -121,9 +118,7 @@ impl Pairing {
 
 pub(super) fn column_changes(plan: &Plan, procedure: Procedure) -> Vec<(u32, i64)> {
     let database = plan.settings[0].database_settings(&plan.shape, procedure.node);
-    database.map_or_else(Vec::new, |database| {
-        database.column_changes(procedure.index)
-    })
+    database.map_or_else(Vec::new, |database| database.column_changes(procedure.index))
 }
 
 fn compensation_match(
@@ -134,17 +129,11 @@ fn compensation_match(
     if compensation.node != action.node {
         return CompensationMatch::Unrelated;
     }
-    let (compensation_changes, action_changes) = (
-        column_changes(plan, compensation),
-        column_changes(plan, action),
-    );
-    let inverse = action_changes
-        .iter()
-        .map(|&(column, delta)| (column, delta.wrapping_neg()));
+    let (compensation_changes, action_changes) =
+        (column_changes(plan, compensation), column_changes(plan, action));
+    let inverse = action_changes.iter().map(|&(column, delta)| (column, delta.wrapping_neg()));
     let is_undone = |(column, _): &(u32, i64)| {
-        compensation_changes
-            .iter()
-            .any(|(undone_column, _)| undone_column == column)
+        compensation_changes.iter().any(|(undone_column, _)| undone_column == column)
     };
     if inverse.eq(compensation_changes.iter().copied()) {
         CompensationMatch::Inverse

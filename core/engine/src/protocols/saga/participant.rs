@@ -44,16 +44,12 @@ impl ParticipantDriver {
     }
 
     fn execute_command(&mut self, from: Sender, command: Order<Command>, run: &mut dyn Runtime) {
-        debug_assert!(
-            !self.is_recovering,
-            "a command runs before the log is replayed"
-        );
+        debug_assert!(!self.is_recovering, "a command runs before the log is replayed");
         let key = command.key();
         let is_accepted = accepts(key.saga, key.step, self.settings.refuse, run);
         let previous_effect = self.machine.effect(key);
         let mut outputs = Vec::new();
-        self.machine
-            .step(from.address(), command, is_accepted, &mut outputs);
+        self.machine.step(from.address(), command, is_accepted, &mut outputs);
         let entry = outputs.iter().find_map(|output| match output {
             Output::Persist(entry) => Some(*entry),
             Output::Send { .. }
@@ -86,13 +82,9 @@ impl ParticipantDriver {
     /// Rebuilds the account balances from the log. If the remote store has lost an entry, its change is recorded as reverted.
     fn replay(&mut self, run: &mut dyn Runtime) {
         let durable_entries = self.disk.durable();
-        let store_entries = self
-            .remote_log
-            .as_mut()
-            .map(|(log, _)| log.returned(durable_entries));
-        let (kept_entries, lost_entries) = store_entries
-            .as_ref()
-            .map_or((durable_entries, &[][..]), |(kept, lost)| (kept, lost));
+        let store_entries = self.remote_log.as_mut().map(|(log, _)| log.returned(durable_entries));
+        let (kept_entries, lost_entries) =
+            store_entries.as_ref().map_or((durable_entries, &[][..]), |(kept, lost)| (kept, lost));
         self.machine = Participant::recover(&self.settings.opened(), kept_entries);
         for entry in lost_entries {
             run.observe(to_observation(Entry {
@@ -135,10 +127,7 @@ fn send_report(output: &ParticipantOutput, run: &mut dyn Runtime) {
 
 impl Driver for ParticipantDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        self.is_recovering = self
-            .remote_log
-            .as_mut()
-            .is_some_and(|(log, _)| log.read(run));
+        self.is_recovering = self.remote_log.as_mut().is_some_and(|(log, _)| log.read(run));
         if !self.is_recovering {
             self.replay(run);
         }
@@ -156,8 +145,7 @@ impl Driver for ParticipantDriver {
             && !self.is_recovering
             && let Some(from) = Sender::of(process, packet, run)
         {
-            self.in_service
-                .start((from, command), packet, &self.settings.work, run);
+            self.in_service.start((from, command), packet, &self.settings.work, run);
         }
     }
 

@@ -103,21 +103,14 @@ impl OrchestratorSettings {
 
     /// The maximum time that all attempts of one action can take. A saga without progress for longer is stuck.
     pub fn patience_with_an_action(&self) -> Span {
-        let saga::SagaSettings {
-            timeout,
-            longest,
-            attempts,
-            ..
-        } = self.patience;
+        let saga::SagaSettings { timeout, longest, attempts, .. } = self.patience;
         let attempt_timeout =
             |attempt: u32| (timeout * (1 << attempt.min(32))).min(longest).scaled(1.5);
         let total_timeout =
             (0..attempts).fold(Span::ZERO, |sum, attempt| sum + attempt_timeout(attempt));
         let steps = self.calls.iter().flatten();
         let targets = steps.flat_map(|step| [Some(step.action), step.compensation]);
-        targets
-            .filter_map(|target| target?.limit)
-            .fold(total_timeout, Span::max)
+        targets.filter_map(|target| target?.limit).fold(total_timeout, Span::max)
     }
 }
 
@@ -149,20 +142,14 @@ impl ParticipantSettings {
     #[doc(hidden)]
     pub fn with_store(self, route: u16, pause: Span) -> impl MachineSettings {
         let base = self;
-        RemoteLogSettings {
-            base,
-            route,
-            retry_delay: pause,
-        }
+        RemoteLogSettings { base, route, retry_delay: pause }
     }
 
     /// The initial state of the participant's bank accounts, as `(account index, opening balance)` pairs.
     #[doc(hidden)]
     pub fn opened(&self) -> Vec<(u32, i64)> {
         let accounts = 0..self.accounts;
-        accounts
-            .map(|account| (account, self.balance.into()))
-            .collect()
+        accounts.map(|account| (account, self.balance.into())).collect()
     }
 }
 

@@ -65,10 +65,7 @@ pub enum Completed {
 impl StoredLog {
     /// Creates an empty log in the store that is called on this route (caller-to-callee edge).
     pub fn new(route: u16) -> Self {
-        Self {
-            route,
-            ..Self::default()
-        }
+        Self { route, ..Self::default() }
     }
 
     /// Writes the unsynced records of `disk` to the store as one segment, on behalf of the client request `request`.
@@ -148,11 +145,7 @@ impl StoredLog {
     pub fn returned<R: Copy>(&mut self, log: &[R]) -> (Vec<R>, Vec<R>) {
         let (mut kept_records, mut lost_records) = (Vec::new(), Vec::new());
         for segment in &self.segments {
-            let destination = if segment.is_lost {
-                &mut lost_records
-            } else {
-                &mut kept_records
-            };
+            let destination = if segment.is_lost { &mut lost_records } else { &mut kept_records };
             destination.extend(&log[segment.records.clone()]);
         }
         self.segments.retain(|segment| !segment.is_lost);

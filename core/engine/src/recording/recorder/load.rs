@@ -35,25 +35,14 @@ impl Recorder {
             busy,
             queued,
             busy_threads: slots,
-            last_traced: if should_trace {
-                Some(now)
-            } else {
-                old_load.last_traced
-            },
+            last_traced: if should_trace { Some(now) } else { old_load.last_traced },
         };
         self.accumulate_load(now, process, old_load);
         if old_load.queued != queued {
             self.update_queue_length(now, process, old_load.queued, queued);
         }
         if should_trace {
-            self.trace(
-                now,
-                What::Load {
-                    process,
-                    busy,
-                    queued,
-                },
-            );
+            self.trace(now, What::Load { process, busy, queued });
         }
     }
 
@@ -74,13 +63,7 @@ impl Recorder {
         let index = self.bin_cursor.seek(now);
         if self.bin_cursor.fits_current_bin(load.since) {
             let series = &mut self.recording.processes[process as usize];
-            series.add_load(
-                index,
-                now - load.since,
-                load.busy,
-                load.queued,
-                load.busy_threads,
-            );
+            series.add_load(index, now - load.since, load.busy, load.queued, load.busy_threads);
         } else {
             self.split_over_bins(now, process, load);
         }
@@ -118,9 +101,6 @@ impl Recorder {
             let window = &mut self.recording.windows[node];
             window.queue_max = window.queue_max.max(length);
         }
-        self.queues[node] = NodeQueue {
-            since: now,
-            length: length - old_len + new_len,
-        };
+        self.queues[node] = NodeQueue { since: now, length: length - old_len + new_len };
     }
 }

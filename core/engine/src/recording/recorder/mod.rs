@@ -204,9 +204,7 @@ impl Recorder {
         };
         let (operations, factor) = (&mut self.recording.operations, self.recording.sampled);
         let Some(sampled) = &mut self.sampled_requests else {
-            return operations
-                .get_mut(request as usize)
-                .map_or((), mark_completed);
+            return operations.get_mut(request as usize).map_or((), mark_completed);
         };
         if let Some(completed_request) = sampled.complete(request, mark_completed)
             && request.is_multiple_of(factor)
@@ -242,10 +240,9 @@ impl Recorder {
 
     /// The `(client node index, user index, arrival time)` of a client request; all zero if the recorder does not hold the request.
     pub fn sender_of(&self, request: u32) -> (u16, u32, Instant) {
-        self.request(request)
-            .map_or((0, 0, Instant::ZERO), |request| {
-                (request.client, request.user, request.arrived)
-            })
+        self.request(request).map_or((0, 0, Instant::ZERO), |request| {
+            (request.client, request.user, request.arrived)
+        })
     }
 
     /// Appends an event to the trace, if the recording level is [`Level::Full`].
@@ -295,11 +292,7 @@ impl Recorder {
         if !self.keeps_all() {
             return record_index;
         }
-        self.recording.guarded.push(Guarded {
-            asked: decision,
-            turn,
-            told: None,
-        });
+        self.recording.guarded.push(Guarded { asked: decision, turn, told: None });
         record_index
     }
 
@@ -307,25 +300,13 @@ impl Recorder {
     pub fn told(&mut self, record_index: u32, at: Instant, local: Instant, shows: Feedback) {
         let turn = self.next_turn();
         if let Some(breaker_call) = self.recording.guarded.get_mut(record_index as usize) {
-            breaker_call.told = Some(Told {
-                at,
-                local,
-                turn,
-                shows,
-            });
+            breaker_call.told = Some(Told { at, local, turn, shows });
         }
     }
 
     /// Records a state change of a circuit breaker.
     pub fn breaker(&mut self, now: Instant, process: u32, route: u16, state: BreakerState) {
-        self.trace(
-            now,
-            What::Breaker {
-                process,
-                route,
-                state,
-            },
-        );
+        self.trace(now, What::Breaker { process, route, state });
     }
 
     /// Records a driver's state values, skipping those that have not changed.
@@ -339,14 +320,7 @@ impl Recorder {
                 continue;
             }
             *last_report = Some((now, value));
-            self.trace(
-                now,
-                What::Report {
-                    process,
-                    name,
-                    value,
-                },
-            );
+            self.trace(now, What::Report { process, name, value });
         }
     }
 
@@ -402,8 +376,7 @@ impl Recorder {
 
     /// True if the client request has completed, or if the recorder does not hold a request with this id.
     pub fn has_ended(&self, request: u32) -> bool {
-        self.request(request)
-            .is_none_or(|request| request.outcome.is_some())
+        self.request(request).is_none_or(|request| request.outcome.is_some())
     }
 
     /// Counts the start of an attempt. `original` is true if it is neither a retry nor caused by one.
@@ -441,10 +414,8 @@ impl Recorder {
     /// The estimated bytes recorded so far. Omitted trace entries count too, so that a run is truncated at the same event with or without
     /// its trace.
     pub fn memory(&self) -> u64 {
-        let tracked_requests = self
-            .sampled_requests
-            .as_ref()
-            .map_or(0, |sampled| sampled.count() as u64);
+        let tracked_requests =
+            self.sampled_requests.as_ref().map_or(0, |sampled| sampled.count() as u64);
         self.recording.memory()
             + self.omitted_entries * ENTRY_BYTES
             + tracked_requests * OPERATION_BYTES
@@ -473,16 +444,9 @@ impl Recorder {
                 window.queue_area += u128::from(bin.queue_area);
             }
         }
-        let mut recording = Recording {
-            end,
-            truncated,
-            events,
-            in_flight,
-            ..self.recording
-        };
-        recording.unfinished.totals = self
-            .sampled_requests
-            .map(|sampled| sampled.finish(&recording));
+        let mut recording = Recording { end, truncated, events, in_flight, ..self.recording };
+        recording.unfinished.totals =
+            self.sampled_requests.map(|sampled| sampled.finish(&recording));
         recording
     }
 }

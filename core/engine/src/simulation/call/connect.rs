@@ -50,10 +50,7 @@ impl Simulation {
             traced: context.traced,
             ..Request::internal(context.stream_key)
         };
-        self.send(Packet {
-            kind: MessageKind::Connect,
-            ..request.packet()
-        });
+        self.send(Packet { kind: MessageKind::Connect, ..request.packet() });
         if let Some(timeout) = self.settings.routes[route as usize].connect_timeout {
             let attempt = call.attempt;
             self.schedule_on_local_clock(process, timeout, Event::TimedOut { call: id, attempt });
@@ -103,11 +100,7 @@ impl Simulation {
         };
         let mut call = Call::new(Caller::Gate(gate), process, route, callee, context);
         call.start_attempt(callee, Tickets::default(), self.now);
-        (
-            self.calls.insert(call),
-            call,
-            instance.is_some() || excluded.is_some(),
-        )
+        (self.calls.insert(call), call, instance.is_some() || excluded.is_some())
     }
 
     /// Handles the end of a handshake round trip. Starts the next round trip, or reports the result to the connection pool.
@@ -133,10 +126,7 @@ impl Simulation {
         let Caller::Gate(gate) = call.caller else {
             return;
         };
-        let connection = Connection {
-            call: id,
-            callee: call.callee,
-        };
+        let connection = Connection { call: id, callee: call.callee };
         let is_open = outcome.is_success();
         if !is_open && !self.settings.routes[call.route as usize].pools_per_instance {
             // With per-instance pools, outlier detection counts the failed attempts instead of the handshake.
@@ -160,10 +150,7 @@ impl Simulation {
     /// Aborts the handshake of a crashed caller, and closes the connection in case the callee accepts it.
     pub(super) fn abort_handshake(&mut self, id: CallId, call: &Call) {
         self.report_handshake_end(call, Outcome::Refused);
-        let connection = Connection {
-            call: id,
-            callee: call.callee,
-        };
+        let connection = Connection { call: id, callee: call.callee };
         self.disconnect(call.process, call.route, connection);
     }
 
@@ -186,10 +173,8 @@ impl Simulation {
         self.report_handshake_end(&call, Outcome::Success);
         let caller_replica = self.shape.processes[process as usize].replica;
         let link = self.shape.routes[route as usize].link(caller_replica, call.callee);
-        (has_endpoint && self.try_accept(id, link)).then_some(Connection {
-            call: id,
-            callee: call.callee,
-        })
+        (has_endpoint && self.try_accept(id, link))
+            .then_some(Connection { call: id, callee: call.callee })
     }
 
     /// Tells the callee that a connection is closed. Nothing is sent if the caller's host is down.

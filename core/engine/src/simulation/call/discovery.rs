@@ -54,8 +54,7 @@ impl Simulation {
         let settings = self.settings.routes[route as usize].discovery;
         if let Some(settings) = settings {
             let list_handle = (outcome == Outcome::Success).then_some(value);
-            self.policies
-                .finish_lookup(call.process, route, list_handle, now + settings.refresh);
+            self.policies.finish_lookup(call.process, route, list_handle, now + settings.refresh);
         }
     }
 

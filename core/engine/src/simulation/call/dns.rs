@@ -14,10 +14,8 @@ impl Simulation {
         let Some(ttl) = self.settings.routes[route as usize].dns_ttl else {
             return;
         };
-        let (now, cached_record) = (
-            self.local_now(process),
-            self.policies.cached_dns(process, route),
-        );
+        let (now, cached_record) =
+            (self.local_now(process), self.policies.cached_dns(process, route));
         if let Some(record) = cached_record.filter(|record| now < record.expires) {
             // A record cached before the first election has no primary, so it is refreshed as soon as a primary exists.
             if record.primary.is_some() || self.current_primary(route).is_none() {
@@ -25,9 +23,7 @@ impl Simulation {
             }
         }
         // During a failover the record still names the old primary.
-        let primary = self
-            .current_primary(route)
-            .or_else(|| cached_record?.primary);
+        let primary = self.current_primary(route).or_else(|| cached_record?.primary);
         let record = DnsRecord {
             expires: now + ttl,
             unlisted: self.listings.unlisted(&self.shape, route).to_vec(),
@@ -66,8 +62,7 @@ impl Simulation {
         let options = PlanOptions::route(&self.settings, route.into());
         options.reads_from_followers.then_some(())?;
         self.resolve_name(process, route);
-        self.resolved_primary(process, route)
-            .or_else(|| self.current_primary(route))
+        self.resolved_primary(process, route).or_else(|| self.current_primary(route))
     }
 
     /// Records a change in a caller's view of a replica of its callee.
@@ -80,17 +75,15 @@ impl Simulation {
     ) {
         let node = self.shape.routes[route as usize].to;
         let callee = self.shape.topology.nodes[node as usize].first + replica;
-        self.recorder
-            .observe(self.now, process, Observed::Endpoint(callee, change));
+        self.recorder.observe(self.now, process, Observed::Endpoint(callee, change));
     }
 }
 
 fn endpoint_changes(old: &DnsRecord, new: &DnsRecord) -> Vec<(u32, EndpointChange)> {
     let mut changes = Vec::new();
-    for (listed_in, unlisted_in, change) in [
-        (new, old, EndpointChange::Added),
-        (old, new, EndpointChange::Removed),
-    ] {
+    for (listed_in, unlisted_in, change) in
+        [(new, old, EndpointChange::Added), (old, new, EndpointChange::Removed)]
+    {
         let replicas = unlisted_in.unlisted.iter();
         let changed_replicas =
             replicas.filter(|replica| listed_in.unlisted.binary_search(replica).is_err());

@@ -8,9 +8,7 @@ impl Simulation {
     pub(super) fn record_health(&mut self, caller: (u32, u16, u32), callee: u32, outcome: Outcome) {
         let (process, route, _) = caller;
         let now = self.local_now(process);
-        let is_healthy = !self.settings.routes[route as usize]
-            .eject_on
-            .contain(outcome);
+        let is_healthy = !self.settings.routes[route as usize].eject_on.contain(outcome);
         let ejection_duration = self
             .policies
             .outlier_detector((&self.settings, &self.listings), process, route)

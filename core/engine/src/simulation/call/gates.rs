@@ -69,47 +69,31 @@ impl Caller for GateContext<'_> {
 
     fn told(&mut self, record_index: u32, feedback: Feedback) {
         let local_time = self.local_now();
-        self.simulation
-            .recorder
-            .told(record_index, self.simulation.now, local_time, feedback);
+        self.simulation.recorder.told(record_index, self.simulation.now, local_time, feedback);
     }
 
     fn connect(&mut self) {
-        self.simulation
-            .connect((self.process, self.route), self.gate, None);
+        self.simulation.connect((self.process, self.route), self.gate, None);
     }
 
     fn connected_before(&mut self) -> Option<Connection> {
-        self.simulation
-            .prewarm_connection((self.process, self.route), self.gate, None)
+        self.simulation.prewarm_connection((self.process, self.route), self.gate, None)
     }
 
     fn disconnect(&mut self, connection: Connection) {
-        self.simulation
-            .disconnect(self.process, self.route, connection);
+        self.simulation.disconnect(self.process, self.route, connection);
     }
 
     fn wake_after(&mut self, span: Span, number: u32) {
-        let event = Event::WakeGate {
-            process: self.process,
-            route: self.route,
-            gate: self.gate,
-            number,
-        };
-        self.simulation
-            .schedule_on_local_clock(self.process, span, event);
+        let event =
+            Event::WakeGate { process: self.process, route: self.route, gate: self.gate, number };
+        self.simulation.schedule_on_local_clock(self.process, span, event);
     }
 
     fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause) {
         let (now, process, route) = (self.simulation.now, self.process, self.route);
         let turn = self.simulation.recorder.next_turn();
-        let observation = Observed::Breaker {
-            route,
-            to,
-            cause,
-            local: at,
-            turn,
-        };
+        let observation = Observed::Breaker { route, to, cause, local: at, turn };
         self.simulation.recorder.observe(now, process, observation);
         self.simulation.recorder.breaker(now, process, route, to);
     }
@@ -128,31 +112,22 @@ impl Caller for GateContext<'_> {
     }
 
     fn choose(&mut self, broken: &[u32]) -> Option<u32> {
-        self.assigned_instance
-            .or_else(|| self.simulation.choose_for_pool(self.call, broken))
+        self.assigned_instance.or_else(|| self.simulation.choose_for_pool(self.call, broken))
     }
 
     fn assign(&mut self, call: CallId, saturated: &[u32], may_wait: bool) -> Assignment {
         let caller = (self.process, self.route, self.request);
-        let broken_instances = self
-            .simulation
-            .with_gate(caller, POOL_GATE, |pool, _| pool.broken());
+        let broken_instances =
+            self.simulation.with_gate(caller, POOL_GATE, |pool, _| pool.broken());
         self.simulation
-            .assign_host(
-                call,
-                saturated,
-                &broken_instances.unwrap_or_default(),
-                may_wait,
-            )
+            .assign_host(call, saturated, &broken_instances.unwrap_or_default(), may_wait)
             .unwrap_or(Assignment::Unavailable)
     }
 
     fn returning_user(&self) -> Option<(u16, u32)> {
         let request = Some(self.request).filter(|request| *request != NO_REQUEST)?;
         let (client, user, _) = self.simulation.recorder.sender_of(request);
-        let workload = self.simulation.settings.nodes[client as usize]
-            .workload
-            .as_ref()?;
+        let workload = self.simulation.settings.nodes[client as usize].workload.as_ref()?;
         (!matches!(workload.load, Load::Open { users: 0, .. })).then_some((client, user))
     }
 
@@ -162,13 +137,11 @@ impl Caller for GateContext<'_> {
     }
 
     fn connect_to(&mut self, instance: u32) -> CallId {
-        self.simulation
-            .connect((self.process, self.route), self.gate, Some(instance))
+        self.simulation.connect((self.process, self.route), self.gate, Some(instance))
     }
 
     fn connected_before_to(&mut self, instance: u32) -> Option<Connection> {
-        self.simulation
-            .prewarm_connection((self.process, self.route), self.gate, Some(instance))
+        self.simulation.prewarm_connection((self.process, self.route), self.gate, Some(instance))
     }
 
     fn primary(&mut self) -> Option<u32> {
@@ -183,17 +156,14 @@ impl Caller for GateContext<'_> {
     }
 
     fn jitter(&mut self) -> Draw {
-        let sequence = self.simulation.processes[self.process]
-            .connections
-            .next_sequence();
+        let sequence = self.simulation.processes[self.process].connections.next_sequence();
         let entity = self.simulation.shape.processes[self.process as usize].entity;
         let key = DrawKey::ordinal(u64::from(sequence));
         self.simulation.rng.draw(entity, Purpose::Jitter, key)
     }
 
     fn endpoint_changed(&mut self, instance: u32, change: EndpointChange) {
-        self.simulation
-            .record_endpoint_change(self.process, self.route, instance, change);
+        self.simulation.record_endpoint_change(self.process, self.route, instance, change);
     }
 }
 
@@ -282,11 +252,8 @@ impl Simulation {
                 continue;
             }
             let is_per_call_breaker = gate == BREAKER_GATE && route_settings.breaker_counts_calls;
-            let assigned = if gate == POOL_GATE {
-                self.assigned_instance(caller, tickets)
-            } else {
-                None
-            };
+            let assigned =
+                if gate == POOL_GATE { self.assigned_instance(caller, tickets) } else { None };
             if let Some(ticket) = self.reuse_connection(id, gate, assigned) {
                 tickets.set(gate, ticket);
                 continue;
@@ -363,11 +330,8 @@ impl Simulation {
         if let Some(call) = self.calls.get_mut(id) {
             call.at_gate = None;
         }
-        let outcome = if self.is_past_deadline(caller.0, deadline) {
-            Outcome::Timeout
-        } else {
-            rejection
-        };
+        let outcome =
+            if self.is_past_deadline(caller.0, deadline) { Outcome::Timeout } else { rejection };
         self.return_tickets(caller, gate_wait.tickets, outcome);
         self.fail_fast(id, outcome);
     }
@@ -417,8 +381,7 @@ impl Simulation {
         let (route, original) = (call.route, call.is_original());
         let (request, attempt) = (call.request(), call.attempt);
         if call.context.traced {
-            self.recorder
-                .record_failure(self.now, request, FailureSource::Policy(route), outcome);
+            self.recorder.record_failure(self.now, request, FailureSource::Policy(route), outcome);
         }
         self.record_attempt_end(id, request, attempt, outcome);
         self.recorder.refused(self.now, route, original);
@@ -455,13 +418,9 @@ impl Simulation {
         let (shape, node) = (Arc::clone(&self.shape), self.processes[process].node);
         for &route in &shape.routes_of[node as usize] {
             let now = self.local_now(process);
-            let gates = self
-                .policies
-                .reset_after_crash(process, route, now)
-                .into_iter();
-            for (index, mut gate) in gates
-                .enumerate()
-                .filter_map(|(index, gate)| Some((index, gate?)))
+            let gates = self.policies.reset_after_crash(process, route, now).into_iter();
+            for (index, mut gate) in
+                gates.enumerate().filter_map(|(index, gate)| Some((index, gate?)))
             {
                 gate.crash(&mut GateContext {
                     simulation: self,

@@ -37,17 +37,10 @@ impl Simulation {
             };
             let route_plan = &shape.routes[route as usize];
             for callee in route_plan.endpoints.0..route_plan.endpoints.1 {
-                let check = HealthCheck {
-                    process,
-                    route,
-                    callee,
-                    start_stop_count: starts,
-                };
+                let check = HealthCheck { process, route, callee, start_stop_count: starts };
                 let key = DrawKey::leg(self.health_check_stream_key(check, 0), 0, 0);
-                let interval_fraction = self
-                    .rng
-                    .draw(route_plan.entity, Purpose::Probe, key)
-                    .uniform();
+                let interval_fraction =
+                    self.rng.draw(route_plan.entity, Purpose::Probe, key).uniform();
                 let initial_delay = settings.interval.scaled(interval_fraction);
                 self.schedule_on_local_clock(process, initial_delay, Event::HealthCheck(check, 0));
             }
@@ -63,16 +56,9 @@ impl Simulation {
 
     /// Sends a scheduled health check, unless the caller has stopped in the meantime. Callee replicas that do not exist are skipped.
     pub(in crate::simulation) fn send_health_check(&mut self, check: HealthCheck, sequence: u32) {
-        let HealthCheck {
-            process,
-            route,
-            callee,
-            start_stop_count: starts,
-        } = check;
+        let HealthCheck { process, route, callee, start_stop_count: starts } = check;
         let is_same_incarnation = self.processes.replica(process).start_stop_count() == starts;
-        let Some(settings) = self
-            .health_check_settings(route)
-            .filter(|_| is_same_incarnation)
+        let Some(settings) = self.health_check_settings(route).filter(|_| is_same_incarnation)
         else {
             return;
         };
@@ -100,27 +86,12 @@ impl Simulation {
             is_original: true,
             traced,
         };
-        let mut call = Call::new(
-            Caller::HealthCheck(sequence),
-            process,
-            route,
-            callee,
-            context,
-        );
+        let mut call = Call::new(Caller::HealthCheck(sequence), process, route, callee, context);
         call.start_attempt(callee, Tickets::default(), self.now);
         let (id, attempt) = (self.calls.insert(call), call.attempt);
         let link = route_plan.link(self.shape.processes[process as usize].replica, callee);
-        let request = Request {
-            call: id,
-            traced,
-            link,
-            attempt,
-            ..Request::internal(stream_key)
-        };
-        self.send(Packet {
-            kind: MessageKind::Ping,
-            ..request.packet()
-        });
+        let request = Request { call: id, traced, link, attempt, ..Request::internal(stream_key) };
+        self.send(Packet { kind: MessageKind::Ping, ..request.packet() });
         let timeout = Event::TimedOut { call: id, attempt };
         self.schedule_on_local_clock(process, settings.probe.timeout, timeout);
     }
@@ -157,18 +128,11 @@ impl Simulation {
         let passed = outcome.is_success();
         let checks = self.policies.health_checks(process, route);
         if checks.report(settings.probe, callee, passed) {
-            let change = if passed {
-                HealthChange::MarkedUp
-            } else {
-                HealthChange::MarkedDown
-            };
+            let change = if passed { HealthChange::MarkedUp } else { HealthChange::MarkedDown };
             self.recorder.observe(
                 self.now,
                 process,
-                Observed::Health {
-                    of: checked_process,
-                    change,
-                },
+                Observed::Health { of: checked_process, change },
             );
             if !passed && PlanOptions::route(&self.settings, usize::from(route)).shuts_down_sessions
             {

@@ -15,9 +15,7 @@ impl Simulation {
         };
         let now = self.local_now(call.process);
         if call.in_flight.count() == 1
-            && let Some(hedging) = self
-                .policies
-                .hedging(&self.settings, call.process, call.route)
+            && let Some(hedging) = self.policies.hedging(&self.settings, call.process, call.route)
         {
             let hedge_delay = hedging.delay(now);
             let hedge_timers = AttemptTimer::Hedge.for_route(call.route);
@@ -34,13 +32,8 @@ impl Simulation {
             return;
         }
         let now = self.local_now(call.process);
-        let has_begun = call
-            .in_flight
-            .get(attempt)
-            .is_some_and(|original| original.has_begun);
-        let hedging = self
-            .policies
-            .hedging(&self.settings, call.process, call.route);
+        let has_begun = call.in_flight.get(attempt).is_some_and(|original| original.has_begun);
+        let hedging = self.policies.hedging(&self.settings, call.process, call.route);
         if hedging.is_some_and(|hedging| hedging.try_second(has_begun, now)) {
             self.pass_gates(id, Tickets::default(), 0);
         }

@@ -23,19 +23,13 @@ impl Simulation {
     /// Lets a request keep the connection of a finished attempt, unless the attempt timed out, was refused or was redirected.
     pub(super) fn hold_connection(&mut self, id: CallId, tickets: &mut Tickets, outcome: Outcome) {
         if tickets.get(POOL_GATE).is_some()
-            && !matches!(
-                outcome,
-                Outcome::Timeout | Outcome::Refused | Outcome::NotLeader
-            )
+            && !matches!(outcome, Outcome::Timeout | Outcome::Refused | Outcome::NotLeader)
             && let Some(call) = self.calls.get(id)
             && let (route, Some(task)) = (call.route, self.connection_holder(call))
             && let Some(entry) = self.calls.held_connections.entry(task)
         {
             let held_connections = entry.or_default();
-            if held_connections
-                .iter()
-                .all(|(held_route, _)| *held_route != route)
-            {
+            if held_connections.iter().all(|(held_route, _)| *held_route != route) {
                 held_connections.push((route, tickets.split_off(POOL_GATE)));
             }
         }
@@ -55,11 +49,8 @@ impl Simulation {
         let call = self.calls.get(id)?;
         let (caller, task) = (call.origin(), self.connection_holder(call)?);
         let held_connections = self.calls.held_connections.get_mut(task)?;
-        let (_, tickets) = held_connections.remove(
-            held_connections
-                .iter()
-                .position(|(route, _)| *route == caller.1)?,
-        );
+        let (_, tickets) = held_connections
+            .remove(held_connections.iter().position(|(route, _)| *route == caller.1)?);
         let ticket = tickets.get(POOL_GATE)?;
         let can_reuse = self.with_gate(caller, POOL_GATE, |pool, run| {
             run.call = id;

@@ -49,16 +49,13 @@ impl Simulation {
         };
         let settings = &self.settings.routes[call.route as usize];
         let entity = self.shape.routes[call.route as usize].entity;
-        let is_retried = call
-            .retry_backoff((outcome, value), settings, self.rng, entity)
-            .is_some();
+        let is_retried = call.retry_backoff((outcome, value), settings, self.rng, entity).is_some();
         let is_response = !matches!(outcome, Outcome::Refused | Outcome::Timeout);
         failed_attempt.is_exempt_from_ejection =
             rules.ejects_retried_only && is_response && !is_retried;
         let is_last_attempt = !call.is_pending() && call.callee == failed_attempt.callee;
         if is_retried && is_last_attempt && self.retries_same_host(id, &call, rules) {
-            self.policies
-                .keep_slot(id, &call, failed_attempt.tickets.take(BULKHEAD));
+            self.policies.keep_slot(id, &call, failed_attempt.tickets.take(BULKHEAD));
         }
         failed_attempt
     }
@@ -89,10 +86,7 @@ impl Simulation {
         if avoid.len() >= (end - first) as usize {
             return Some(Assignment::Saturated);
         }
-        Some(
-            self.choose_for_pool(id, &avoid)
-                .map_or(Assignment::Saturated, Assignment::Instance),
-        )
+        Some(self.choose_for_pool(id, &avoid).map_or(Assignment::Saturated, Assignment::Instance))
     }
 
     /// Adds the processes that the rules exclude to `avoid`, in ascending order. Returns `None` if no process is left.
@@ -111,8 +105,7 @@ impl Simulation {
         if self.settings.routes[route as usize].eject_rules.panic == Some(0) {
             let now = self.local_now(process);
             if let Some(ejection) =
-                self.policies
-                    .outlier_detector((&self.settings, &self.listings), process, route)
+                self.policies.outlier_detector((&self.settings, &self.listings), process, route)
             {
                 avoid.extend(ejection.out(now));
             }
@@ -150,8 +143,7 @@ impl Simulation {
             (end - first) as usize - self.listings.unlisted(&self.shape, route).len();
         let now = self.local_now(process);
         let ejection =
-            self.policies
-                .outlier_detector((&self.settings, &self.listings), process, route);
+            self.policies.outlier_detector((&self.settings, &self.listings), process, route);
         ejection.is_some_and(|detector| detector.avoided(now).len() == listed_count.max(1))
     }
 
@@ -165,8 +157,7 @@ impl Simulation {
         }
         let now = self.local_now(process);
         if let Some(ejection) =
-            self.policies
-                .outlier_detector((&self.settings, &self.listings), process, route)
+            self.policies.outlier_detector((&self.settings, &self.listings), process, route)
         {
             ejection.sent(now, callee);
         }

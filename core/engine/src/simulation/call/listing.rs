@@ -14,8 +14,7 @@ impl Simulation {
     #[doc(hidden)]
     pub fn set_listed(&mut self, process: u32, reason: Unlisted, listed: bool) {
         let process_info = self.shape.processes[process as usize];
-        self.listings
-            .set_listed(process, process_info, reason, listed);
+        self.listings.set_listed(process, process_info, reason, listed);
     }
 
     /// Extends `avoid` with the replicas that the caller believes are unlisted or down. Replicas in `broken` are added too, unless that would leave
@@ -36,10 +35,7 @@ impl Simulation {
         let (first, end) = self.shape.routes[route as usize].endpoints;
         let endpoint_count = (end - first) as usize;
         let unusable_replicas;
-        let unlisted = match self
-            .policies
-            .health_and_threshold(&self.settings, process, route)
-        {
+        let unlisted = match self.policies.health_and_threshold(&self.settings, process, route) {
             Some((checks, threshold)) => {
                 unusable_replicas = checks.avoided(unlisted, endpoint_count as u32, threshold);
                 &unusable_replicas[..]

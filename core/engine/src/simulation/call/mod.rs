@@ -48,15 +48,12 @@ impl Simulation {
         call_site: u64,
         mut context: CallContext,
     ) -> CallId {
-        let stream_key = context
-            .stream_key
-            .call(self.shape.routes[route as usize].entity, call_site);
+        let stream_key =
+            context.stream_key.call(self.shape.routes[route as usize].entity, call_site);
         // The upper 32 bits of `call_site` hold the attempt number.
         let lineage = if self.calls.may_repeat() {
             let entity = self.shape.routes[route as usize].entity;
-            context
-                .lineage
-                .call(entity, call_site & u64::from(u32::MAX))
+            context.lineage.call(entity, call_site & u64::from(u32::MAX))
         } else {
             stream_key
         };
@@ -75,11 +72,7 @@ impl Simulation {
         {
             self.calls.track_cancellable(task, id);
         }
-        let trace_step = Stepped::Called {
-            call: id,
-            by: caller.task(),
-            route,
-        };
+        let trace_step = Stepped::Called { call: id, by: caller.task(), route };
         self.recorder.step(self.now, context.request, trace_step);
         if self.settings.routes[route as usize].retry_limits.is_some() {
             let now = self.local_now(process);
@@ -98,8 +91,7 @@ impl Simulation {
         };
         let (process, route, request) = call.origin();
         let is_past_deadline = self.is_past_deadline(process, call.deadline);
-        self.recorder
-            .step(self.now, request, Stepped::Due { call: id });
+        self.recorder.step(self.now, request, Stepped::Due { call: id });
         // The deadline can have passed only during a backoff or a queue wait, because no call starts after its deadline.
         if is_past_deadline {
             return self.finish_call(id, Outcome::Timeout, 0);
@@ -190,9 +182,7 @@ impl Simulation {
                 self.policies.load_balancer(process, route).bind(primary);
                 primary
             }
-            _ => self
-                .policies
-                .pick_instance(self.calls.get(id)?, settings, self.rng, avoid),
+            _ => self.policies.pick_instance(self.calls.get(id)?, settings, self.rng, avoid),
         };
         if let Some(rules) = rules {
             self.record_chosen_host(id, rules, callee);
@@ -207,21 +197,10 @@ impl Simulation {
             return;
         };
         call.start_attempt(callee, tickets, now);
-        let Call {
-            process,
-            route,
-            attempt,
-            context,
-            deadline,
-            ..
-        } = *call;
+        let Call { process, route, attempt, context, deadline, .. } = *call;
         let original = call.is_original();
         self.recorder.attempt(self.now, route, original);
-        let trace_step = Stepped::Sent {
-            call: id,
-            attempt,
-            callee,
-        };
+        let trace_step = Stepped::Sent { call: id, attempt, callee };
         self.recorder.step(self.now, context.request, trace_step);
         let settings = &self.settings.routes[route as usize];
         let timeout = deadline.limit(self.local_now(process), settings.timeout);
@@ -259,11 +238,7 @@ impl Simulation {
     /// Records the end of an attempt, if its request is selected for detailed tracing.
     #[inline]
     fn record_attempt_end(&mut self, call: CallId, request: u32, attempt: u16, outcome: Outcome) {
-        let step = Stepped::Over {
-            call,
-            attempt,
-            outcome,
-        };
+        let step = Stepped::Over { call, attempt, outcome };
         self.recorder.step(self.now, request, step);
     }
 
@@ -353,11 +328,7 @@ impl Simulation {
         let has_other_attempts = self.calls.get(id).is_some_and(Call::is_pending);
         if !has_other_attempts && !self.try_retry(id, outcome, value) {
             // Clear the connection reset flag, which is meant only for the retry rules.
-            let value = if outcome == Outcome::Refused {
-                0
-            } else {
-                value
-            };
+            let value = if outcome == Outcome::Refused { 0 } else { value };
             self.finish_call(id, outcome, value);
         }
     }
@@ -401,12 +372,8 @@ impl Simulation {
             self.abandon_remaining_attempts(id, &call);
         }
         self.report_to_breaker(&call, outcome);
-        self.recorder
-            .step(self.now, call.request(), Stepped::Ended { call: id });
-        if let Some(limits) = self
-            .policies
-            .retry_limits(&self.settings, call.process, call.route)
-        {
+        self.recorder.step(self.now, call.request(), Stepped::Ended { call: id });
+        if let Some(limits) = self.policies.retry_limits(&self.settings, call.process, call.route) {
             limits.call_ends();
             if call.is_retry() {
                 limits.retry_abandoned();
@@ -479,15 +446,10 @@ impl Simulation {
         let (process, route, _) = caller;
         // If the callee has a leader, `LeaderContact` decides which failures count against it.
         let is_healthy = outcome.is_sound() || self.settings.routes[route as usize].has_primary;
-        self.policies
-            .load_balancer(process, route)
-            .done(attempt.callee, is_healthy);
+        self.policies.load_balancer(process, route).done(attempt.callee, is_healthy);
         if self.settings.routes[route as usize].eject.is_some() {
-            let health_outcome = if attempt.is_exempt_from_ejection {
-                Outcome::Success
-            } else {
-                outcome
-            };
+            let health_outcome =
+                if attempt.is_exempt_from_ejection { Outcome::Success } else { outcome };
             self.record_health(caller, attempt.callee, health_outcome);
         }
         if !attempt.tickets.is_empty() {

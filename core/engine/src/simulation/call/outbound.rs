@@ -19,15 +19,10 @@ impl Simulation {
         outbound_call: &Errand,
         content: Option<(Payload, u16)>,
     ) {
-        let task_context = outbound_call
-            .task
-            .and_then(|task| self.tasks.call_context(task));
+        let task_context = outbound_call.task.and_then(|task| self.tasks.call_context(task));
         let (attempt, context) =
             task_context.unwrap_or_else(|| (0, self.background_context(process, outbound_call)));
-        let caller = Caller::Machine {
-            number: outbound_call.number,
-            task: outbound_call.task,
-        };
+        let caller = Caller::Machine { number: outbound_call.number, task: outbound_call.task };
         let is_forwarded = task_context.is_some()
             && (outbound_call.verb, outbound_call.value) == (context.verb, context.value);
         let ((tag, value), endpoint) = match content {
@@ -68,9 +63,8 @@ impl Simulation {
     pub(super) fn decode_payload_tag(&self, route: u16, value: u32) -> PayloadTag {
         let callee = self.shape.routes[route as usize].to;
         let callee_settings = self.settings.nodes[callee as usize].machine.as_deref();
-        let payload = callee_settings.map_or(Payload::Encoded(value), |settings| {
-            settings.decode_write(value)
-        });
+        let payload = callee_settings
+            .map_or(Payload::Encoded(value), |settings| settings.decode_write(value));
         payload.pack().0
     }
 

@@ -26,9 +26,7 @@ impl Simulation {
                 avoid.insert(position, primary);
             }
             let callee = self.choose_instance(id, &avoid)?;
-            self.policies
-                .load_balancer(process, route)
-                .done(callee, true);
+            self.policies.load_balancer(process, route).done(callee, true);
             Some(callee)
         })
     }
@@ -47,8 +45,7 @@ impl Simulation {
     fn driver_chosen_callee(&self, id: CallId) -> Option<u32> {
         let call = self.calls.get(id)?;
         let context = &call.context;
-        self.processes
-            .driver_chosen_callee(call.process, call.route, context.key, context.value)
+        self.processes.driver_chosen_callee(call.process, call.route, context.key, context.value)
     }
 
     /// Sends an attempt to the instance that it is pinned to. Returns false if the attempt is not pinned.
@@ -86,9 +83,7 @@ impl Simulation {
         };
         call.callee = callee;
         let caller = call.origin();
-        self.policies
-            .load_balancer(caller.0, caller.1)
-            .done(callee, false);
+        self.policies.load_balancer(caller.0, caller.1).done(callee, false);
         if self.settings.routes[caller.1 as usize].pools_per_instance {
             self.record_health(caller, callee, Outcome::Refused);
         }
@@ -116,8 +111,7 @@ impl Simulation {
             gates.position(|gate| gate.as_ref().is_some_and(|gate| gate.holds_connections()));
         let pool_index = pool_index.unwrap_or_default();
         self.return_tickets(caller, tickets.split_off(pool_index), Outcome::NotLeader);
-        self.recorder
-            .step(self.now, caller.2, Stepped::Due { call: id });
+        self.recorder.step(self.now, caller.2, Stepped::Due { call: id });
         if self.assigned_instance(caller, tickets).is_some() {
             // The bulkhead permit is valid only for the follower, so the attempt needs a new permit.
             self.return_tickets(caller, tickets.take(BULKHEAD), Outcome::NotLeader);

@@ -28,9 +28,7 @@ impl Simulation {
                 return false;
             }
             if switches_host && rules.redispatch > 1
-                || rules
-                    .backoff_on
-                    .is_some_and(|outcomes| !outcomes.contain(outcome))
+                || rules.backoff_on.is_some_and(|outcomes| !outcomes.contain(outcome))
             {
                 backoff = Span::ZERO;
             }
@@ -47,9 +45,7 @@ impl Simulation {
             backoff = remaining;
         }
         let now = self.local_now(call.process);
-        let limits = self
-            .policies
-            .retry_limits(&self.settings, call.process, call.route);
+        let limits = self.policies.retry_limits(&self.settings, call.process, call.route);
         if limits.is_some_and(|limits| !limits.try_retry(now)) {
             return false;
         }

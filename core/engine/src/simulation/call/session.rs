@@ -33,10 +33,7 @@ impl Simulation {
 
     /// Advances the session to the log position in a response. Responses to abandoned attempts are ignored.
     fn advance_session(&mut self, call: CallId, attempt: u16, position: u32) {
-        let call = self
-            .calls
-            .get(call)
-            .filter(|call| call.has_attempt_in_flight(attempt));
+        let call = self.calls.get(call).filter(|call| call.has_attempt_in_flight(attempt));
         let Some((caller, request)) = call.map(|call| (call.caller, call.request())) else {
             return;
         };
@@ -86,10 +83,8 @@ impl Simulation {
             && task.request.versions.is_some()
         {
             let task_versions = &mut task.request.versions;
-            *task_versions = self
-                .clients
-                .versions
-                .with_minimums(*task_versions, [(store, version)]);
+            *task_versions =
+                self.clients.versions.with_minimums(*task_versions, [(store, version)]);
         }
     }
 
@@ -97,10 +92,6 @@ impl Simulation {
     pub(in crate::simulation) fn session_version(&self, process: u32, task: TaskId) -> u64 {
         let store = self.processes[process].node;
         let task = self.tasks.get(task);
-        task.map_or(0, |task| {
-            self.clients
-                .versions
-                .version_for_store(task.request.versions, store)
-        })
+        task.map_or(0, |task| self.clients.versions.version_for_store(task.request.versions, store))
     }
 }

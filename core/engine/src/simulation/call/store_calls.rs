@@ -35,10 +35,7 @@ impl Simulation {
         {
             // The parallel calls of one step have no order, so they count as one write.
             let step_id = context.lineage.as_u64() ^ (call_site & STEP_MASK);
-            let ordinal = self
-                .calls
-                .write_ordinals
-                .assign_ordinal(context.request, store, step_id);
+            let ordinal = self.calls.write_ordinals.assign_ordinal(context.request, store, step_id);
             if ordinal > 0 {
                 set_write_ordinal(context, ordinal);
             }
@@ -48,10 +45,9 @@ impl Simulation {
             // A transaction writes a new version of its key.
             Verb::Write if context.tag.is_transaction() => (written_by(context.request), 0),
             Verb::Write | Verb::Event => (context.value, 0),
-            Verb::CompareAndSet => (
-                write_value(context.request, context.tag.cas_ordinal()),
-                context.value,
-            ),
+            Verb::CompareAndSet => {
+                (write_value(context.request, context.tag.cas_ordinal()), context.value)
+            }
         };
         self.recorder.call_store(StoreCall {
             store,

@@ -31,25 +31,16 @@ impl Simulation {
         // The reservation orders the timer among simultaneous events as if it had been queued now.
         let sequence = self.queue.reserve_sequence();
         if timers.is_empty() {
-            self.queue
-                .schedule_reserved(at, sequence, TimerOwner::Attempts(list).into());
+            self.queue.schedule_reserved(at, sequence, TimerOwner::Attempts(list).into());
         }
-        timers.push_back(Timer {
-            expires_at: at,
-            sequence,
-            call,
-            attempt,
-        });
+        timers.push_back(Timer { expires_at: at, sequence, call, attempt });
     }
 
     /// Removes the first timer of a list and returns its event. Schedules the next timer whose call is still in flight.
     pub(in crate::simulation) fn pop_first_timer(&mut self, list: RouteTimers) -> Option<Event> {
         let timers = self.attempt_timers.list_mut(list);
         let expired_timer = timers.pop_front()?;
-        debug_assert_eq!(
-            expired_timer.expires_at, self.now,
-            "a timer expires at the wrong time"
-        );
+        debug_assert_eq!(expired_timer.expires_at, self.now, "a timer expires at the wrong time");
         while let Some(next_timer) = timers.front() {
             if self.calls.get(next_timer.call).is_some() || self.event_count >= self.event_budget {
                 self.queue.schedule_reserved(
@@ -63,9 +54,6 @@ impl Simulation {
             self.event_count += 1;
             timers.pop_front();
         }
-        Some(
-            list.kind
-                .expiry_event(expired_timer.call, expired_timer.attempt),
-        )
+        Some(list.kind.expiry_event(expired_timer.call, expired_timer.attempt))
     }
 }

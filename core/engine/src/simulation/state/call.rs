@@ -138,15 +138,9 @@ impl InFlightAttempts {
     /// Marks an attempt as started by its callee, then removes and returns the other attempts. Returns `None` if the attempt is not in flight.
     pub(crate) fn start_and_take_others(&mut self, number: u16) -> Option<Self> {
         let has_number = |attempt: &Attempt| attempt.number == number;
-        let started_attempt = self
-            .0
-            .iter_mut()
-            .flatten()
-            .find(|attempt| has_number(attempt))?;
+        let started_attempt = self.0.iter_mut().flatten().find(|attempt| has_number(attempt))?;
         started_attempt.has_begun = true;
-        let other_attempts = self
-            .0
-            .map(|slot| slot.filter(|attempt| !has_number(attempt)));
+        let other_attempts = self.0.map(|slot| slot.filter(|attempt| !has_number(attempt)));
         self.0 = self.0.map(|slot| slot.filter(has_number));
         Some(Self(other_attempts))
     }
@@ -332,14 +326,10 @@ impl Call {
         rng: Luck,
         entity: Entity,
     ) -> Option<Span> {
-        let mut failure = outcome
-            .failure()
-            .filter(|_| settings.retried.contain(outcome))?;
+        let mut failure = outcome.failure().filter(|_| settings.retried.contain(outcome))?;
         let verb = self.context.verb.traits();
-        let operation = CallKind {
-            method: verb.method,
-            keyed: verb.mutates && settings.knows_repetitions,
-        };
+        let operation =
+            CallKind { method: verb.method, keyed: verb.mutates && settings.knows_repetitions };
         if let Some(rules) = settings.hosts {
             let is_reset = outcome == Outcome::Refused && value == CONNECTION_RESET;
             if is_reset && !rules.retries_resets {
@@ -363,9 +353,7 @@ impl Call {
             DrawKey::leg(self.context.stream_key, self.attempt, 0),
         );
         let attempts_made = u32::from(self.attempts_made());
-        settings
-            .retry
-            .next(attempts_made, self.last_backoff, failure, operation, draw)
+        settings.retry.next(attempts_made, self.last_backoff, failure, operation, draw)
     }
 
     /// Marks the next attempt as a retry that follows a backoff of `wait`.

@@ -100,15 +100,10 @@ impl Calls {
     /// Finds the in-flight attempts from `process` to one callee instance, by scanning all calls.
     pub(crate) fn attempts_to(&self, process: u32, route: u16, callee: u32) -> Vec<(CallId, u16)> {
         let mut matching_attempts = Vec::new();
-        for (id, call) in self
-            .by_id
-            .iter()
-            .filter(|(_, call)| (call.process, call.route) == (process, route))
+        for (id, call) in
+            self.by_id.iter().filter(|(_, call)| (call.process, call.route) == (process, route))
         {
-            let attempts = call
-                .in_flight
-                .attempts()
-                .filter(|attempt| attempt.callee == callee);
+            let attempts = call.in_flight.attempts().filter(|attempt| attempt.callee == callee);
             matching_attempts.extend(attempts.map(|attempt| (id, attempt.number)));
         }
         matching_attempts
@@ -153,9 +148,7 @@ impl Calls {
     /// True if the caller still waits for the attempt that sent this request.
     #[inline]
     pub(crate) fn is_awaited(&self, request: &Request) -> bool {
-        self.by_id
-            .get(request.call)
-            .is_some_and(|call| call.has_attempt_in_flight(request.attempt))
+        self.by_id.get(request.call).is_some_and(|call| call.has_attempt_in_flight(request.attempt))
     }
 
     /// True if a call is part of asynchronous work, which never counts as wasted.
@@ -171,13 +164,12 @@ impl Calls {
                     return true;
                 }
                 Caller::Client => None,
-                Caller::Task { task, .. }
-                | Caller::Machine {
-                    task: Some(task), ..
-                } => match tasks.get(task) {
-                    Some(task) if task.is_detached() || task.request.is_probe() => return true,
-                    task => task.map(|task| task.request.call),
-                },
+                Caller::Task { task, .. } | Caller::Machine { task: Some(task), .. } => {
+                    match tasks.get(task) {
+                        Some(task) if task.is_detached() || task.request.is_probe() => return true,
+                        task => task.map(|task| task.request.call),
+                    }
+                }
             };
         }
         false
@@ -225,10 +217,7 @@ impl Calls {
 
     /// Gives a queued call its admission permit. Returns false if the call is no longer queued.
     pub(crate) fn grant_ticket(&mut self, id: CallId, gate: usize, ticket: Ticket) -> bool {
-        let Some(queued_attempt) = self
-            .by_id
-            .get_mut(id)
-            .and_then(|call| call.at_gate.as_mut())
+        let Some(queued_attempt) = self.by_id.get_mut(id).and_then(|call| call.at_gate.as_mut())
         else {
             return false;
         };

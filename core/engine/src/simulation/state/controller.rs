@@ -101,11 +101,7 @@ pub(crate) struct Controller {
 impl Controller {
     /// Creates a controller for `processes`. With a deployment plan, it can also create and remove them.
     pub(crate) fn new(processes: &[u32], plan: Option<&DeploymentPlan>) -> Self {
-        let member = |&process: &u32| Member {
-            process,
-            version: 0,
-            cpu_time: Span::ZERO,
-        };
+        let member = |&process: &u32| Member { process, version: 0, cpu_time: Span::ZERO };
         Self {
             serial_restart: None,
             members: processes.iter().map(member).collect(),
@@ -135,11 +131,7 @@ impl Controller {
     pub(crate) fn step(&mut self, input: Input<'_>, cx: &mut Context<'_>) {
         match input {
             Input::Scale(to) => self.scale(to, cx),
-            Input::Release {
-                version,
-                settings,
-                boot,
-            } => {
+            Input::Release { version, settings, boot } => {
                 self.deployment.release(version, settings);
                 (self.boot_time, self.is_in_place) = (boot, settings.waits_for_exit);
                 self.record_change(DeploymentChange::Released { version }, cx);
@@ -152,10 +144,8 @@ impl Controller {
             }
             Input::Analyse(_) => {}
             Input::Usage { totals, requested } => {
-                let (pods, replica_count) = (
-                    self.sample_pods(totals, requested, cx),
-                    self.deployment.desired(),
-                );
+                let (pods, replica_count) =
+                    (self.sample_pods(totals, requested, cx), self.deployment.desired());
                 let autoscaler = self.autoscaler.as_mut();
                 let decision =
                     autoscaler.map(|autoscaler| autoscaler.step(cx.now, replica_count, &pods));
@@ -189,8 +179,7 @@ impl Controller {
     /// Schedules a reconciliation as a separate event, because the simulator may still be updating processes.
     fn reconcile_later(&mut self, cx: &mut Context<'_>) {
         if !std::mem::replace(&mut self.is_dirty, true) {
-            cx.effects
-                .push(Effect::Schedule(Span::ZERO, ControllerTimer::Reconcile));
+            cx.effects.push(Effect::Schedule(Span::ZERO, ControllerTimer::Reconcile));
         }
     }
 
@@ -242,20 +231,14 @@ impl Controller {
     /// Restarts the highest-indexed replica that still runs the old version. If that replica is not ready, the rollout does not wait for it.
     fn restart_next(&mut self, cx: &mut Context<'_>) {
         let target = self.deployment.target();
-        let Some(member) = self
-            .members
-            .iter_mut()
-            .rfind(|member| member.version != target)
-        else {
+        let Some(member) = self.members.iter_mut().rfind(|member| member.version != target) else {
             return;
         };
         member.version = target;
         let process = member.process;
         let current = cx.replicas[process as usize].is_ready().then_some(process);
         self.serial_restart = Some(SerialRestart { current });
-        let input = replica::Input::Replace {
-            boot: self.boot_time,
-        };
+        let input = replica::Input::Replace { boot: self.boot_time };
         cx.effects.push(Effect::Command(process, input));
         self.reconcile_later(cx);
     }
@@ -285,10 +268,7 @@ impl Controller {
         });
         sort::by_key(&mut candidates, |&index| {
             let candidate = replica(index);
-            (
-                candidate.is_ready(),
-                Reverse((candidate.created_at(), index)),
-            )
+            (candidate.is_ready(), Reverse((candidate.created_at(), index)))
         });
         for index in candidates.into_iter().take(count as usize) {
             let member = &mut self.members[index];
@@ -296,9 +276,7 @@ impl Controller {
                 replica::Input::Terminate
             } else {
                 member.version = target;
-                replica::Input::Replace {
-                    boot: self.boot_time,
-                }
+                replica::Input::Replace { boot: self.boot_time }
             };
             cx.effects.push(Effect::Command(member.process, input));
         }
@@ -316,26 +294,15 @@ impl Controller {
         absent_members.retain(|&index| cx.replicas[process(index) as usize].is_absent());
         sort::by_key(&mut absent_members, |&index| {
             let is_listed = cx.replicas[process(index) as usize].is_listed();
-            (
-                cx.faults.process_condition(process(index)).host_down,
-                is_listed,
-                index,
-            )
+            (cx.faults.process_condition(process(index)).host_down, is_listed, index)
         });
         let is_rolling = self.deployment.is_rolling();
         let is_delay_expected = self.is_dirty || is_rolling && self.is_in_place;
         if absent_members.len() < new_count + old_count && !is_delay_expected {
             self.record_change(DeploymentChange::Postponed, cx);
         }
-        let boot = if is_rolling {
-            self.boot_time
-        } else {
-            Span::ZERO
-        };
-        for (position, index) in absent_members
-            .into_iter()
-            .take(new_count + old_count)
-            .enumerate()
+        let boot = if is_rolling { self.boot_time } else { Span::ZERO };
+        for (position, index) in absent_members.into_iter().take(new_count + old_count).enumerate()
         {
             let version = if position < new_count {
                 self.deployment.target()

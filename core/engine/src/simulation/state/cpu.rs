@@ -113,11 +113,7 @@ impl Cpu {
         let remaining_demand = finish.0.saturating_sub(self.virtual_time.0);
         let cores = self.busy_cores();
         if cores == 0 {
-            return if remaining_demand == 0 {
-                self.updated_at
-            } else {
-                self.period.end
-            };
+            return if remaining_demand == 0 { self.updated_at } else { self.period.end };
         }
         let time_after = |cpu_time: u64| self.updated_at + Span(cpu_time.div_ceil(cores));
         let finishes_at = time_after(remaining_demand.saturating_mul(self.runnable_threads()));

@@ -78,15 +78,10 @@ impl CausalDependencies {
         value: u32,
     ) {
         let user = causal_context(user);
-        let newest_request = self
-            .user_by_request
-            .last_key_value()
-            .map_or(0, |(request, _)| *request);
+        let newest_request =
+            self.user_by_request.last_key_value().map_or(0, |(request, _)| *request);
         let history = self.histories.entry((user, key, store)).or_default();
-        if history
-            .last()
-            .is_none_or(|(_, last_version)| *last_version < version)
-        {
+        if history.last().is_none_or(|(_, last_version)| *last_version < version) {
             history.push((newest_request, version));
         }
         if let Some(write) = value.checked_sub(written_by(0))
@@ -95,36 +90,21 @@ impl CausalDependencies {
             while let Some(cause) = causes.pop() {
                 causes.extend(self.add_dependency(user, cause).unwrap_or_default());
             }
-            self.dependency_log
-                .entry(user)
-                .or_default()
-                .push((newest_request, write));
+            self.dependency_log.entry(user).or_default().push((newest_request, write));
         }
     }
 
     /// Makes a reader depend on a write. If the dependency is new, returns the transitive dependencies that it adds.
     fn add_dependency(&mut self, reader: UserId, write: u32) -> Option<Vec<u32>> {
         let author = self.user_by_request.get(&write)?;
-        let newest_write = self
-            .dependencies_by_reader
-            .entry(reader)
-            .or_default()
-            .entry(*author)
-            .or_default();
+        let newest_write =
+            self.dependencies_by_reader.entry(reader).or_default().entry(*author).or_default();
         let previous_write =
             (*newest_write < write).then(|| std::mem::replace(newest_write, write))?;
-        let dependency_log = self
-            .dependency_log
-            .get(author)
-            .map_or(&[][..], Vec::as_slice);
+        let dependency_log = self.dependency_log.get(author).map_or(&[][..], Vec::as_slice);
         let [from, to] = [previous_write, write]
             .map(|end| dependency_log.partition_point(|(seen_at, _)| *seen_at < end));
-        Some(
-            dependency_log[from..to]
-                .iter()
-                .map(|(_, cause)| *cause)
-                .collect(),
-        )
+        Some(dependency_log[from..to].iter().map(|(_, cause)| *cause).collect())
     }
 }
 

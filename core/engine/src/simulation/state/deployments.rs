@@ -17,9 +17,8 @@ impl Deployments {
     pub(crate) fn new(plan: &Plan) -> Self {
         let mut deployments = Self::default();
         for deployment in &plan.deployments {
-            let processes: Vec<_> = plan.shape.topology.nodes[deployment.node as usize]
-                .processes()
-                .collect();
+            let processes: Vec<_> =
+                plan.shape.topology.nodes[deployment.node as usize].processes().collect();
             deployments.add(Controller::new(&processes, Some(deployment)), plan);
         }
         deployments
@@ -49,8 +48,6 @@ impl Deployments {
     }
 
     pub(crate) fn watchers(&self, process: u32) -> &[u32] {
-        self.watchers
-            .get(process as usize)
-            .map_or(&[], Vec::as_slice)
+        self.watchers.get(process as usize).map_or(&[], Vec::as_slice)
     }
 }

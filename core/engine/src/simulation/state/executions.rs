@@ -54,13 +54,9 @@ impl WriteExecutions {
         let write_counts = groups.map(|group| RetriedWrite {
             store: group[0].store,
             request: group[0].request,
-            intended: group
-                .chunk_by(|left, right| left.write == right.write)
-                .count() as u32,
+            intended: group.chunk_by(|left, right| left.write == right.write).count() as u32,
             submitted: group.len() as u32,
         });
-        write_counts
-            .filter(|write| write.submitted > write.intended)
-            .collect()
+        write_counts.filter(|write| write.submitted > write.intended).collect()
     }
 }

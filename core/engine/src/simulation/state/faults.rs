@@ -72,8 +72,7 @@ impl Faults {
 
     /// Applies the effect of a fault to its targets.
     pub(crate) fn apply(&mut self, fault: u32, effect: Effect, targets: &Targets) {
-        self.effects
-            .begin(fault, effect, &targets.processes, &targets.links);
+        self.effects.begin(fault, effect, &targets.processes, &targets.links);
     }
 
     /// Marks a fault as active until [`Self::end`].
@@ -106,8 +105,7 @@ impl Faults {
 
     /// Stops a process on behalf of its supervisor.
     pub(crate) fn stop_process(&mut self, process: u32) {
-        self.effects
-            .begin(SUPERVISOR_FAULT, Effect::Crash, &[process], &[]);
+        self.effects.begin(SUPERVISOR_FAULT, Effect::Crash, &[process], &[]);
     }
 
     /// Restarts a process that its supervisor stopped. Other faults may keep it down.
@@ -117,8 +115,7 @@ impl Faults {
 
     /// Keeps the process of a replica down while the replica does not exist.
     pub(crate) fn remove_process(&mut self, process: u32) {
-        self.effects
-            .begin(DEPLOYMENT_FAULT, Effect::Crash, &[process], &[]);
+        self.effects.begin(DEPLOYMENT_FAULT, Effect::Crash, &[process], &[]);
     }
 
     /// Lets a new replica's process run. It gets its release's error rate and slowdown, and does not inherit any restart backoff.
@@ -126,12 +123,8 @@ impl Faults {
         self.start_process(process);
         self.effects.end(DEPLOYMENT_FAULT, &[process], &[]);
         if let Some(release) = release {
-            for effect in [
-                Effect::Errors(release.errors),
-                Effect::Slow(release.slowdown),
-            ] {
-                self.effects
-                    .begin(DEPLOYMENT_FAULT, effect, &[process], &[]);
+            for effect in [Effect::Errors(release.errors), Effect::Slow(release.slowdown)] {
+                self.effects.begin(DEPLOYMENT_FAULT, effect, &[process], &[]);
             }
         }
     }
@@ -144,11 +137,7 @@ impl Faults {
         let changes = processes.iter().map(|process| {
             let new_condition = self.effects.process(*process);
             let condition = &mut self.conditions.processes[*process as usize];
-            (
-                *process,
-                std::mem::replace(condition, new_condition),
-                new_condition,
-            )
+            (*process, std::mem::replace(condition, new_condition), new_condition)
         });
         let mut changes: Vec<_> = changes.collect();
         sort::by_key(&mut changes, |(process, ..)| *process);
@@ -225,9 +214,8 @@ impl Plan {
             let continuous_effect = fault.effect.filter(|_| fault.turns.is_none());
             if let (true, Some(effect)) = (is_active(index), continuous_effect) {
                 conditions.add(effect, &fault.processes, &fault.links);
-                for target in resolved_targets
-                    .iter()
-                    .filter(|target| target.fault as usize == index)
+                for target in
+                    resolved_targets.iter().filter(|target| target.fault as usize == index)
                 {
                     conditions.add(effect, &target.processes, &target.links);
                 }
@@ -244,11 +232,7 @@ impl Outage {
 
     /// Samples the exponentially distributed time until the process next fails or recovers.
     pub(crate) fn sample_delay(self, outages: Outages, uniform: f64) -> Span {
-        let mean = if self.is_failure() {
-            outages.mttf
-        } else {
-            outages.mttr
-        };
+        let mean = if self.is_failure() { outages.mttf } else { outages.mttr };
         mean.scaled(-luck::ln(uniform))
     }
 }

@@ -38,9 +38,7 @@ impl Forks {
 
     /// The outermost task that waits for a task, or the task itself.
     pub(crate) fn root(&self, task: TaskId) -> TaskId {
-        self.parents
-            .get(task)
-            .map_or(task, |parent| self.root(*parent))
+        self.parents.get(task).map_or(task, |parent| self.root(*parent))
     }
 
     /// Removes a finished subtask. Returns its parent, and the parent's numbers of started and of running subtasks.

@@ -49,9 +49,7 @@ impl LeaderContact {
         if balancer.leader().is_some() || verb.mutates() || !self.serves_reads {
             return balancer.choose_leader(avoid);
         }
-        let process = self
-            .write_blocked_leader
-            .filter(|process| !avoid.contains(process))?;
+        let process = self.write_blocked_leader.filter(|process| !avoid.contains(process))?;
         balancer.bind(process);
         Some(process)
     }
@@ -69,11 +67,7 @@ impl LeaderContact {
     ) {
         let (callee, is_write) = (attempt.callee, verb.mutates());
         let is_leader = balancer.leader() == Some(callee);
-        let streak = if is_write {
-            &mut self.write_timeouts
-        } else {
-            &mut self.read_timeouts
-        };
+        let streak = if is_write { &mut self.write_timeouts } else { &mut self.read_timeouts };
         let should_distrust = match outcome {
             Outcome::Timeout => !is_leader || streak.record_timeout(attempt.sent_at),
             Outcome::Refused | Outcome::NotLeader | Outcome::Deposed | Outcome::Unavailable => true,
@@ -82,8 +76,7 @@ impl LeaderContact {
         if should_distrust {
             balancer.distrust(callee);
             if !is_write || outcome != Outcome::Timeout {
-                self.write_blocked_leader
-                    .take_if(|process| *process == callee);
+                self.write_blocked_leader.take_if(|process| *process == callee);
             } else if is_leader {
                 self.serves_reads = self.read_timeouts.last_response > attempt.sent_at;
                 self.write_blocked_leader = Some(callee);

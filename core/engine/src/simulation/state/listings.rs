@@ -34,10 +34,7 @@ impl Listings {
         Self {
             reason_masks: vec![0; shape.processes.len()],
             unlisted: vec![Default::default(); shape.traits.len()],
-            uses_discovery: routes
-                .iter()
-                .map(|route| route.discovery.is_some())
-                .collect(),
+            uses_discovery: routes.iter().map(|route| route.discovery.is_some()).collect(),
             unlisted_count: 0,
         }
     }
@@ -71,11 +68,7 @@ impl Listings {
     ) {
         let (reasons, bit) = (&mut self.reason_masks[process as usize], 1 << reason as u8);
         self.unlisted_count -= u32::from(*reasons != 0);
-        *reasons = if listed {
-            *reasons & !bit
-        } else {
-            *reasons | bit
-        };
+        *reasons = if listed { *reasons & !bit } else { *reasons | bit };
         self.unlisted_count += u32::from(*reasons != 0);
         let views = [*reasons, *reasons & !(1 << Unlisted::Terminating as u8)];
         for (unlisted, reasons) in self.unlisted[plan.node as usize].iter_mut().zip(views) {

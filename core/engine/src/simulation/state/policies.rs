@@ -80,10 +80,7 @@ impl CallPolicies {
             load_balancers: load_balancers(plan),
             gates: shape.load_balancers().map(|_| Default::default()).collect(),
             gates_configured: shape.load_balancers().map(|_| [false; GATES]).collect(),
-            routes: shape
-                .load_balancers()
-                .map(|_| RouteState::default())
-                .collect(),
+            routes: shape.load_balancers().map(|_| RouteState::default()).collect(),
             attempt_histories: SortedMap::new(),
         };
         policies.set_distances(plan);
@@ -176,10 +173,7 @@ impl CallPolicies {
         process: u32,
         route: u16,
     ) -> Option<(&HealthChecks, u32)> {
-        let threshold = settings.routes[route as usize]
-            .health_check
-            .as_ref()?
-            .panic_threshold;
+        let threshold = settings.routes[route as usize].health_check.as_ref()?.panic_threshold;
         let state = &self.routes[self.shape.load_balancer(process, route)].health;
         Some((state.as_deref()?, threshold))
     }
@@ -220,23 +214,16 @@ impl CallPolicies {
 
     /// The instances that a call has tried; empty unless its retry rules need them.
     pub(crate) fn tried_instances(&self, call: CallId) -> &[u32] {
-        self.attempt_histories
-            .get(&call)
-            .map_or(&[], |tried| &tried.processes)
+        self.attempt_histories.get(&call).map_or(&[], |tried| &tried.processes)
     }
 
     pub(crate) fn record_tried(&mut self, call: CallId, callee: u32) {
-        self.attempt_histories
-            .entry(call)
-            .or_default()
-            .processes
-            .push(callee);
+        self.attempt_histories.entry(call).or_default().processes.push(callee);
     }
 
     /// Keeps a call counted as outstanding at the instance that it last tried, until [`Self::release_slot`].
     pub(crate) fn keep_slot(&mut self, id: CallId, call: &Call, tickets: Tickets) {
-        self.load_balancer(call.process, call.route)
-            .bind(call.callee);
+        self.load_balancer(call.process, call.route).bind(call.callee);
         self.attempt_histories.entry(id).or_default().kept_tickets = Some(tickets);
     }
 
@@ -244,8 +231,7 @@ impl CallPolicies {
     #[inline(never)]
     pub(crate) fn release_slot(&mut self, id: CallId, call: &Call) -> Option<Tickets> {
         let tickets = self.attempt_histories.get_mut(&id)?.kept_tickets.take()?;
-        self.load_balancer(call.process, call.route)
-            .done(call.callee, true);
+        self.load_balancer(call.process, call.route).done(call.callee, true);
         Some(tickets)
     }
 
@@ -263,9 +249,7 @@ impl CallPolicies {
     /// Starts a registry lookup if the endpoint list is stale, and returns its number.
     pub(crate) fn start_lookup(&mut self, process: u32, route: u16, now: Instant) -> Option<u32> {
         let endpoints = &mut self.route_mut(process, route).endpoints;
-        endpoints
-            .get_or_insert_with(|| Endpoints::new(now))
-            .ask(now)
+        endpoints.get_or_insert_with(|| Endpoints::new(now)).ask(now)
     }
 
     /// Stores the result of a registry lookup: the handle of a list, or `None` if it failed.
@@ -287,19 +271,14 @@ impl CallPolicies {
     fn undiscovered_replicas(&self, process: u32, route: u16) -> Vec<u32> {
         let (first, end) = self.shape.routes[route as usize].endpoints;
         let endpoints = &self.routes[self.shape.load_balancer(process, route)].endpoints;
-        let is_missing = |position: &u32| {
-            endpoints
-                .as_ref()
-                .is_some_and(|list| !list.contains(*position))
-        };
+        let is_missing =
+            |position: &u32| endpoints.as_ref().is_some_and(|list| !list.contains(*position));
         (first..end).filter(is_missing).collect()
     }
 
     /// A caller's cached DNS response.
     pub(crate) fn cached_dns(&self, process: u32, route: u16) -> Option<&DnsRecord> {
-        self.routes[self.shape.load_balancer(process, route)]
-            .cached_dns
-            .as_deref()
+        self.routes[self.shape.load_balancer(process, route)].cached_dns.as_deref()
     }
 
     /// Caches a DNS response, and returns the previous one.
@@ -309,9 +288,7 @@ impl CallPolicies {
         route: u16,
         record: DnsRecord,
     ) -> Option<Box<DnsRecord>> {
-        self.route_mut(process, route)
-            .cached_dns
-            .replace(Box::new(record))
+        self.route_mut(process, route).cached_dns.replace(Box::new(record))
     }
 
     pub(crate) fn has_gate(&self, process: u32, route: u16, gate: usize) -> bool {
@@ -369,10 +346,7 @@ impl CallPolicies {
     ) -> [Option<Box<dyn Gate>>; GATES] {
         let state = self.route_mut(process, route);
         let endpoints = state.endpoints.take().map(|list| list.restarted(now));
-        *state = RouteState {
-            endpoints,
-            ..RouteState::default()
-        };
+        *state = RouteState { endpoints, ..RouteState::default() };
         std::mem::take(&mut self.gates[self.shape.load_balancer(process, route)])
     }
 
@@ -385,11 +359,8 @@ impl CallPolicies {
         now: Instant,
     ) -> Vec<u32> {
         let uses_discovery = settings.routes[route as usize].discovery.is_some();
-        let unlisted = if uses_discovery {
-            self.undiscovered_replicas(process, route)
-        } else {
-            Vec::new()
-        };
+        let unlisted =
+            if uses_discovery { self.undiscovered_replicas(process, route) } else { Vec::new() };
         let mut excluded = unlisted.clone();
         let ejection = self.outlier_detector((settings, listings), process, route);
         for replica in ejection
@@ -409,11 +380,7 @@ impl CallPolicies {
                 .retain(|process| Some(*process) != previous_callee || unlisted.contains(process));
         }
         // If no replica remains, avoid only the unlisted ones.
-        if excluded.len() >= endpoint_count {
-            unlisted
-        } else {
-            excluded
-        }
+        if excluded.len() >= endpoint_count { unlisted } else { excluded }
     }
 }
 
@@ -429,11 +396,7 @@ fn load_balancers(plan: &Plan) -> Vec<LoadBalancer> {
     let balancers = shape.routes.iter().flat_map(|route| {
         let balancer = LoadBalancer::new(route.endpoints.0..route.endpoints.1);
         let is_sole_caller = caller_counts[route.to as usize] <= 1;
-        let fixed_start_count = if is_sole_caller {
-            initial_count(route.from)
-        } else {
-            0
-        };
+        let fixed_start_count = if is_sole_caller { initial_count(route.from) } else { 0 };
         (0..shape.replicas(route.from) as usize).map(move |caller| {
             if caller < fixed_start_count {
                 balancer.clone()

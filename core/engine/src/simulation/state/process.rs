@@ -174,11 +174,7 @@ impl Plan {
         const EPOCH_GRANULARITY: u64 = 1001 * 86_400 * netsplit_base::time::SECOND;
         let (mut total_setback, mut first_setback_at, mut min_rate) =
             (0_u64, self.duration, 1.0_f64);
-        for fault in self
-            .faults
-            .iter()
-            .filter(|fault| fault.from != Instant::NEVER)
-        {
+        for fault in self.faults.iter().filter(|fault| fault.from != Instant::NEVER) {
             if let Some(Effect::Clock { offset, rate }) = fault.effect {
                 min_rate *= rate.min(1.0);
                 if offset < 0 {
@@ -188,11 +184,7 @@ impl Plan {
             }
         }
         let shortfall = total_setback.saturating_sub(first_setback_at.scaled(min_rate).0);
-        Instant(
-            shortfall
-                .div_ceil(EPOCH_GRANULARITY)
-                .saturating_mul(EPOCH_GRANULARITY),
-        )
+        Instant(shortfall.div_ceil(EPOCH_GRANULARITY).saturating_mul(EPOCH_GRANULARITY))
     }
 
     /// True if a fault may change the rate of a process's clock.

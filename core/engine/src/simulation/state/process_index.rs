@@ -22,11 +22,7 @@ impl<K: Key> ProcessIndex<K> {
                 .faults
                 .iter()
                 .any(|fault| fault.effect.is_some_and(crate::kernel::Effect::stops));
-        let process_count = if may_stop {
-            plan.shape.processes.len()
-        } else {
-            0
-        };
+        let process_count = if may_stop { plan.shape.processes.len() } else { 0 };
         Self(vec![Vec::new(); process_count])
     }
 
@@ -46,11 +42,7 @@ impl<K: Key> ProcessIndex<K> {
 
     /// Drains a process's keys that are still in `live`, in that map's order.
     pub(super) fn take<V>(&mut self, process: u32, live: &SlotMap<K, V>) -> Vec<K> {
-        let mut keys = self
-            .0
-            .get_mut(process as usize)
-            .map(std::mem::take)
-            .unwrap_or_default();
+        let mut keys = self.0.get_mut(process as usize).map(std::mem::take).unwrap_or_default();
         keys.retain(|key| live.contains_key(*key));
         sort::by_key(&mut keys, |key| *key);
         keys

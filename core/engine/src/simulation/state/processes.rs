@@ -26,10 +26,7 @@ impl Processes {
         let ids = 0..plan.shape.processes.len() as u32;
         let epoch = plan.clock_epoch();
         Self {
-            by_id: ids
-                .clone()
-                .map(|id| Process::new(plan, id, epoch))
-                .collect(),
+            by_id: ids.clone().map(|id| Process::new(plan, id, epoch)).collect(),
             replicas: ids.map(|id| Replica::new(plan, id)).collect(),
             disk_records: 0,
         }
@@ -96,10 +93,7 @@ impl Processes {
     pub(crate) fn configure(&mut self, settings: &Settings) {
         for process in &mut self.by_id {
             let settings = &settings.nodes[process.node as usize];
-            let driver = process
-                .driver_state
-                .as_mut()
-                .and_then(|machine| machine.driver.as_mut());
+            let driver = process.driver_state.as_mut().and_then(|machine| machine.driver.as_mut());
             if let (Some(driver), Some(machine)) = (driver, &settings.machine) {
                 driver.configure(&**machine);
             }
@@ -133,10 +127,7 @@ impl Processes {
     /// The total consumer lag of a node over all its brokers; `None` if any broker has no leader to report the lag.
     pub(crate) fn consumer_lag(&self, node: u16, shape: &Shape, faults: &Faults) -> Option<u64> {
         let mut total_lag = 0;
-        for (route, route_plan) in (0..)
-            .zip(&shape.routes)
-            .filter(|(_, route)| route.to == node)
-        {
+        for (route, route_plan) in (0..).zip(&shape.routes).filter(|(_, route)| route.to == node) {
             let callers = shape.topology.nodes[route_plan.from as usize].processes();
             let lag = |process| self.driver(process)?.consumer_lag(route);
             if lag(callers.start).is_some() {
@@ -149,10 +140,7 @@ impl Processes {
     /// Records the work that drivers have in progress when the run ends.
     pub(crate) fn record_open_work(&self, end: Instant, recorder: &mut Recorder) {
         for process in self.ids() {
-            for arrived in self
-                .driver(process)
-                .map_or_else(Vec::new, Driver::under_way)
-            {
+            for arrived in self.driver(process).map_or_else(Vec::new, Driver::under_way) {
                 recorder.still_inside(end, process, arrived);
             }
         }
@@ -173,9 +161,7 @@ impl Processes {
             let node = self[process].node;
             if !unfinished.commits.contains_key(&node) {
                 let commits = driver.and_then(Driver::stored_commits);
-                unfinished
-                    .commits
-                    .extend(commits.map(|commits| (node, commits)));
+                unfinished.commits.extend(commits.map(|commits| (node, commits)));
             }
             if !faults.process_condition(process).is_running()
                 || driver.is_some_and(Driver::is_recovering)

@@ -82,11 +82,7 @@ impl SagaSteps {
 
     /// Registers a call of the orchestrator.
     pub(crate) fn insert(&mut self, id: CallId, step: StepCall) {
-        let context = StepContext {
-            step,
-            execution: None,
-            write: None,
-        };
+        let context = StepContext { step, execution: None, write: None };
         self.context_by_call.insert(id, context);
     }
 
@@ -108,10 +104,8 @@ impl SagaSteps {
 
     /// The saga step that a call executes directly, with its state; `None` for downstream calls made by the step's handler.
     pub(crate) fn direct_step_mut(&mut self, id: CallId) -> Option<(StepCall, &mut StepState)> {
-        let context = self
-            .context_by_call
-            .get(&id)
-            .filter(|context| context.execution.is_none())?;
+        let context =
+            self.context_by_call.get(&id).filter(|context| context.execution.is_none())?;
         Some((context.step, self.steps.get_mut(&context.step.key)?))
     }
 }
@@ -151,11 +145,7 @@ impl StepState {
         }
         if !call.compensates {
             let is_closed = self.is_action_blocked();
-            let outcome = if is_closed {
-                Outcome::Declined
-            } else {
-                Outcome::Success
-            };
+            let outcome = if is_closed { Outcome::Declined } else { Outcome::Success };
             return (is_closed || is_applied).then_some((outcome, None));
         }
         if is_compensated {
@@ -182,11 +172,7 @@ impl StepState {
         if outcome.is_success() {
             let succeeded = &mut self.succeeded[usize::from(call.compensates)];
             let is_replay = std::mem::replace(succeeded, true) && deduplicates;
-            let effect = if call.compensates {
-                Effect::Compensated
-            } else {
-                Effect::Acted
-            };
+            let effect = if call.compensates { Effect::Compensated } else { Effect::Acted };
             return (!is_replay).then_some(effect);
         }
         let is_step_rejected =

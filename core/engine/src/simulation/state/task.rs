@@ -109,10 +109,7 @@ impl Task {
 
     /// True if a driver or another task started this task, so that it holds no thread and sends no response.
     pub(crate) fn is_background(&self) -> bool {
-        matches!(
-            self.placement,
-            Placement::Background(_) | Placement::Subtask { .. }
-        )
+        matches!(self.placement, Placement::Background(_) | Placement::Subtask { .. })
     }
 
     /// True for asynchronous work, which no caller waits for.
@@ -127,20 +124,14 @@ impl Task {
     pub(crate) fn subtask(&self, fork: &Fork, index: u32) -> Self {
         const SUBTASK_ENTITY: Entity = Entity::named("subtask");
         let key = u64::from(self.op_index) << 32 | u64::from(index);
-        let request = Request {
-            fortune: self.request.fortune.call(SUBTASK_ENTITY, key),
-            ..self.request
-        };
+        let request =
+            Request { fortune: self.request.fortune.call(SUBTASK_ENTITY, key), ..self.request };
         let lineage = self.lineage.call(SUBTASK_ENTITY, key);
         let is_awaited = fork.waits && !self.is_detached();
         Self {
             op_index: fork.bodies[index as usize % fork.bodies.len()],
             placement: Placement::Subtask { is_awaited },
-            deadline: if fork.waits {
-                self.deadline
-            } else {
-                Deadline::NONE
-            },
+            deadline: if fork.waits { self.deadline } else { Deadline::NONE },
             read_value: self.read_value,
             fencing_token: self.fencing_token,
             session_position: self.session_position,
@@ -176,10 +167,7 @@ impl Task {
     /// True if the task is work for another replica, see [`crate::driver::Job`].
     #[inline]
     pub(crate) fn is_job(&self) -> bool {
-        matches!(
-            self.kind,
-            RequestKind::REPLICA_READ | RequestKind::REPLICA_WRITE
-        )
+        matches!(self.kind, RequestKind::REPLICA_READ | RequestKind::REPLICA_WRITE)
     }
 
     /// Builds the context for an instruction's calls. The calls forward the request's operation, unless the instruction specifies another.
@@ -218,9 +206,7 @@ impl Task {
             Op::Put { what, .. } => (Verb::Write, self.cache_payload(*what)),
         };
         let (tag, value) = if verb == Verb::Read && self.session_position > 0 {
-            payload
-                .with_session_token(payload.session().after(self.session_position))
-                .pack()
+            payload.with_session_token(payload.session().after(self.session_position)).pack()
         } else {
             payload.pack()
         };
@@ -245,10 +231,7 @@ impl Task {
         if verb.mutates() || token > 0 {
             return Payload::Transaction(Order { transaction, token });
         }
-        let read_payload = Payload::ReadOnly {
-            transaction,
-            position: 0,
-        };
+        let read_payload = Payload::ReadOnly { transaction, position: 0 };
         read_payload.with_session_token(self.request.payload().session())
     }
 
@@ -299,11 +282,7 @@ impl Task {
     fn record_failed_call(&mut self, outcome: Outcome) {
         let keeps_outcome =
             outcome.is_of_asker() || matches!(self.placement, Placement::Background(_));
-        self.add_failure(if keeps_outcome {
-            outcome
-        } else {
-            Outcome::Error
-        });
+        self.add_failure(if keeps_outcome { outcome } else { Outcome::Error });
     }
 
     /// Combines the failures of concurrent calls or subtasks. Differing failures become [`Outcome::Error`] unless both are client errors. Among client
@@ -472,10 +451,9 @@ impl JoinPolicy {
         match op {
             Some(Op::Read(_)) => Self::Read,
             Some(Op::Lock(_)) => Self::Lock,
-            Some(Op::Gather { need, within, .. }) => Self::Quorum {
-                need: *need,
-                at_once: within.is_none(),
-            },
+            Some(Op::Gather { need, within, .. }) => {
+                Self::Quorum { need: *need, at_once: within.is_none() }
+            }
             _ => Self::All,
         }
     }

@@ -111,9 +111,7 @@ impl Tasks {
     ) -> (TaskId, Admission<TaskId>) {
         let process = task.process;
         let id = self.insert(task);
-        let admission = self.workers[process as usize]
-            .pool
-            .arrive(id, now, priority, settings);
+        let admission = self.workers[process as usize].pool.arrive(id, now, priority, settings);
         if matches!(admission, Admission::Rejected) {
             self.by_id.remove(id);
         }
@@ -212,19 +210,14 @@ impl Tasks {
     /// Adds a holder of a lock. Returns the latest other holder, if there is one.
     pub(crate) fn add_lock_holder(&mut self, lock: (u16, u32), id: TaskId) -> Option<Task> {
         let holders = self.lock_holders.entry(lock).or_default();
-        while holders
-            .pop_if(|holder| !self.by_id.contains_key(*holder))
-            .is_some()
-        {}
+        while holders.pop_if(|holder| !self.by_id.contains_key(*holder)).is_some() {}
         let previous_holder = holders.last().map(|holder| self.by_id[*holder]);
         holders.push(id);
         previous_holder
     }
 
     pub(crate) fn holds_lock(&self, lock: (u16, u32), id: TaskId) -> bool {
-        self.lock_holders
-            .get(&lock)
-            .is_some_and(|holders| holders.contains(&id))
+        self.lock_holders.get(&lock).is_some_and(|holders| holders.contains(&id))
     }
 
     pub(crate) fn remove_lock_holder(&mut self, lock: (u16, u32), id: TaskId) {
@@ -238,9 +231,7 @@ impl Tasks {
 
     /// The context for a call that a driver makes on behalf of a task, with the task's attempt number.
     pub(crate) fn call_context(&self, id: TaskId) -> Option<(u16, CallContext)> {
-        let Task {
-            request, lineage, ..
-        } = self.by_id.get(id)?;
+        let Task { request, lineage, .. } = self.by_id.get(id)?;
         let context = CallContext {
             stream_key: request.fortune,
             lineage: *lineage,

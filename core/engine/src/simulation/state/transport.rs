@@ -60,11 +60,7 @@ pub(crate) struct LinkContext<'a> {
 impl<'a> LinkContext<'a> {
     #[inline]
     pub(crate) fn new(luck: Luck, settings: &'a Settings, condition: LinkCondition) -> Self {
-        Self {
-            rng: luck,
-            settings,
-            condition,
-        }
+        Self { rng: luck, settings, condition }
     }
 
     /// Returns the packet's source of randomness and the link's condition, including any extra latency configured for the message type.
@@ -101,11 +97,7 @@ impl<'a> DeliverySink<'a> {
         queue: &'a mut Queue<Event>,
         recorder: &'a mut Recorder,
     ) -> Self {
-        Self {
-            now,
-            queue,
-            recorder,
-        }
+        Self { now, queue, recorder }
     }
 
     #[inline(always)]
@@ -122,8 +114,7 @@ impl<'a> DeliverySink<'a> {
     #[inline(always)]
     fn record_sent(&mut self, packet: &Packet, arrival_time: Instant) {
         if packet.traced {
-            self.recorder
-                .sent(self.now, packet.trace_note(), arrival_time);
+            self.recorder.sent(self.now, packet.trace_note(), arrival_time);
             self.record_failure(packet);
         }
     }
@@ -141,8 +132,7 @@ impl<'a> DeliverySink<'a> {
             && let Body::Response { outcome, .. } = packet.body
         {
             let source = FailureSource::Response(packet.link);
-            self.recorder
-                .record_failure(self.now, packet.request, source, outcome);
+            self.recorder.record_failure(self.now, packet.request, source, outcome);
         }
     }
 
@@ -221,10 +211,7 @@ impl Transport {
             return self.send(packet, path, out);
         }
         let size = message_size(shape, path.settings, link);
-        out.schedule_delivery(
-            packet,
-            self.network.reserve_bandwidth(out.now, link, profile, size),
-        );
+        out.schedule_delivery(packet, self.network.reserve_bandwidth(out.now, link, profile, size));
     }
 
     /// Handles a packet on a partitioned link: a stream keeps it for retransmission, other links lose it.
@@ -347,9 +334,7 @@ impl Transport {
 
     /// Creates the message bookkeeping ([`Conversation`]) of a distributed transaction, unless it already exists.
     pub(crate) fn begin_conversation(&mut self, id: u64, fortune: Fortune, traced: bool) {
-        self.conversations
-            .entry(id)
-            .or_insert_with(|| Conversation::new(fortune, traced));
+        self.conversations.entry(id).or_insert_with(|| Conversation::new(fortune, traced));
     }
 
     /// Wraps the next payload of a conversation in a packet. Discards the payload if the conversation is unknown.

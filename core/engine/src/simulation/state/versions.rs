@@ -59,9 +59,7 @@ impl VersionTable {
     /// The version that the vector `versions` holds for `store`; 0 if it holds none.
     pub(crate) fn version_for_store(&self, versions: SessionVersions, store: u16) -> u64 {
         let vector = self.vectors.get(versions.0);
-        vector
-            .and_then(|vector| vector.get(&store))
-            .map_or(0, |version| *version)
+        vector.and_then(|vector| vector.get(&store)).map_or(0, |version| *version)
     }
 
     /// Returns a copy of the vector `versions`, raised to at least each `(store, version)` in `minimums`.
@@ -89,12 +87,7 @@ impl VersionTable {
             return left;
         }
         let right_vector = self.vectors.get(right.0).map(Rc::clone).unwrap_or_default();
-        self.with_minimums(
-            left,
-            right_vector
-                .iter()
-                .map(|(store, version)| (*store, *version)),
-        )
+        self.with_minimums(left, right_vector.iter().map(|(store, version)| (*store, *version)))
     }
 
     /// The versions that a returning user sends with a new request.
@@ -109,10 +102,7 @@ impl VersionTable {
         let tracker = self.dependencies.as_mut();
         let required_versions =
             tracker.map(|dependencies| dependencies.begin_request(request, user, key));
-        self.with_minimums(
-            seen_versions.unwrap_or_default(),
-            required_versions.unwrap_or_default(),
-        )
+        self.with_minimums(seen_versions.unwrap_or_default(), required_versions.unwrap_or_default())
     }
 
     /// Records the versions and value of a successful response in the user's session.
@@ -183,10 +173,6 @@ mod tests {
             [1, 2, 3].map(|store| table.version_for_store(received_versions, store)),
             [u64::MAX, 7, 0]
         );
-        assert_eq!(
-            table.version_for_store(left, 2),
-            5,
-            "messages in flight do not change"
-        );
+        assert_eq!(table.version_for_store(left, 2), 5, "messages in flight do not change");
     }
 }

@@ -42,8 +42,7 @@ impl WriteOrdinals {
         }
         let request = request as usize;
         if request >= self.latest_by_request.len() {
-            self.latest_by_request
-                .resize((request + 1).next_multiple_of(256), END_OF_LIST);
+            self.latest_by_request.resize((request + 1).next_multiple_of(256), END_OF_LIST);
         }
         let previous = self.latest_by_request[request];
         let (mut cursor, mut ordinal) = (previous, 0);
@@ -56,12 +55,7 @@ impl WriteOrdinals {
         }
         if ordinal < MAX_ORDINAL {
             self.latest_by_request[request] = self.entries.len() as u32;
-            self.entries.push(Write {
-                step,
-                previous,
-                store,
-                ordinal,
-            });
+            self.entries.push(Write { step, previous, store, ordinal });
         }
         self.has_several |= ordinal > 0;
         ordinal

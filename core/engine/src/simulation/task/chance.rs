@@ -13,13 +13,9 @@ const COMMON_FACTOR: Entity = Entity::named("common factor");
 impl Simulation {
     /// Picks a branch arm at random, and returns the index of its first instruction.
     pub(super) fn choose_arm(&self, task: &Task, arms: &[(f64, u16)]) -> u16 {
-        let draw = self
-            .rng
-            .draw(self.entity_of(task), Purpose::Branch, task.draw_key());
+        let draw = self.rng.draw(self.entity_of(task), Purpose::Branch, task.draw_key());
         let uniform = draw.uniform();
-        let arm = arms
-            .iter()
-            .find(|(cumulative_weight, _)| uniform < *cumulative_weight);
+        let arm = arms.iter().find(|(cumulative_weight, _)| uniform < *cumulative_weight);
         arm.or(arms.last()).map_or(task.op_index + 1, |arm| arm.1)
     }
 
@@ -28,22 +24,15 @@ impl Simulation {
         if correlation == 0.0 {
             return self.sample_service_time(task.process, task.draw_key(), time);
         }
-        let independent_draw = self
-            .rng
-            .draw(self.entity_of(task), Purpose::Work, task.draw_key());
-        let common_draw = self
-            .rng
-            .draw(COMMON_FACTOR, Purpose::Work, task.origin_key());
+        let independent_draw = self.rng.draw(self.entity_of(task), Purpose::Work, task.draw_key());
+        let common_draw = self.rng.draw(COMMON_FACTOR, Purpose::Work, task.origin_key());
         let slowness = self.faults.process_condition(task.process).slowness;
-        time.sample_correlated(independent_draw, common_draw, correlation)
-            .scaled(slowness)
+        time.sample_correlated(independent_draw, common_draw, correlation).scaled(slowness)
     }
 
     /// True if the task's client request is a poison message for this node. Probes are never poison messages.
     pub(super) fn is_poison(&self, task: &Task, ratio: f64) -> bool {
-        let draw = self
-            .rng
-            .draw(self.entity_of(task), Purpose::Poison, task.origin_key());
+        let draw = self.rng.draw(self.entity_of(task), Purpose::Poison, task.origin_key());
         !task.request.is_probe() && draw.chance(ratio)
     }
 

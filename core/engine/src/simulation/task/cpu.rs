@@ -42,9 +42,7 @@ impl Simulation {
         let Some(process) = self.tasks.get(id).map(|task| task.process) else {
             return false;
         };
-        let Some(remaining) = self
-            .change_cpu(process, |cpu| cpu.remove_thread(id))
-            .flatten()
+        let Some(remaining) = self.change_cpu(process, |cpu| cpu.remove_thread(id)).flatten()
         else {
             return false;
         };
@@ -139,8 +137,7 @@ impl Simulation {
         let last_update = cpu.advance(now);
         if !cpu.is_frozen {
             let capacity = cpu.settings.capacity();
-            self.recorder
-                .record_cpu_usage(node, (last_update, now), busy_cores, capacity);
+            self.recorder.record_cpu_usage(node, (last_update, now), busy_cores, capacity);
         }
     }
 

@@ -24,8 +24,7 @@ impl Simulation {
         let forged_types = &self.settings.nodes[node as usize].forged;
         let request = task.request.request;
         if !forged_types.is_empty() && forged_types.contains(&self.recorder.kind_of(request)) {
-            self.recorder
-                .observe(self.now, task.process, Observed::Forged { request });
+            self.recorder.observe(self.now, task.process, Observed::Forged { request });
         }
     }
 
@@ -40,9 +39,7 @@ impl Simulation {
         let (traits, machine) = (&self.shape.traits[node], &self.settings.nodes[node].machine);
         (traits.keeps_writes || traits.takes_events)
             && self.program_of(task).is_leaf()
-            && machine
-                .as_ref()
-                .is_none_or(|settings| settings.changes_data(&task.request))
+            && machine.as_ref().is_none_or(|settings| settings.changes_data(&task.request))
     }
 
     /// Records a write that reaches the driver of a replicated store. Compare-and-sets are excluded, because they appear in the log even when they
@@ -56,9 +53,7 @@ impl Simulation {
             && self.takes_effect_at(node, task)
         {
             let once_per_call = self.settings.deduplicates_attempts(node);
-            self.tasks
-                .executions
-                .record_submission(store, task, once_per_call);
+            self.tasks.executions.record_submission(store, task, once_per_call);
         }
     }
 
@@ -75,8 +70,7 @@ impl Simulation {
             && self.tasks.executions.record_ack(task, once_per_call)
         {
             let request = task.request.request;
-            self.recorder
-                .observe(self.now, task.process, Observed::Repeated { request });
+            self.recorder.observe(self.now, task.process, Observed::Repeated { request });
         }
     }
 

@@ -25,10 +25,7 @@ impl Simulation {
     pub(in crate::simulation) fn start_job(&mut self, process: u32, job_id: u32, job: Job) -> bool {
         let entity = self.shape.processes[process as usize].entity;
         let stream_key = Fortune::of_request(entity, NO_REQUEST - 1, job_id);
-        let request = Request {
-            key: job_id,
-            ..Request::internal(stream_key)
-        };
+        let request = Request { key: job_id, ..Request::internal(stream_key) };
         let mut pool = self.settings.nodes[self.processes[process].node as usize].pool;
         pool.queue = pool.queue.filter(|_| job != Job::Apply);
         let task = Task::new(process, request, job.kind(), stream_key, self.now);

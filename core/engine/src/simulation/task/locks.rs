@@ -25,8 +25,7 @@ impl Simulation {
                 newer: task.request.request,
                 refused: false,
             };
-            self.recorder
-                .observe(self.now, previous_holder.process, overlap);
+            self.recorder.observe(self.now, previous_holder.process, overlap);
         }
     }
 
@@ -41,12 +40,8 @@ impl Simulation {
     /// Releases the lock of a task that a cancellation or a deadline has ended, as a `finally` block does.
     #[cold]
     pub(super) fn abort_locked_step(&mut self, id: TaskId, task: Task) {
-        let mut remaining_ops = self
-            .program_of(&task)
-            .ops()
-            .iter()
-            .enumerate()
-            .skip(usize::from(task.op_index));
+        let mut remaining_ops =
+            self.program_of(&task).ops().iter().enumerate().skip(usize::from(task.op_index));
         let Some((op_index, &Op::Unlock(route))) =
             remaining_ops.find(|(_, op)| matches!(op, Op::Unlock(_)))
         else {

@@ -39,13 +39,7 @@ impl Simulation {
     fn new_task(&self, process: u32, request: Request) -> Task {
         let kind = request.event().map(EventId::topic);
         let kind = kind.unwrap_or_else(|| self.recorder.kind_of(request.request));
-        Task::new(
-            process,
-            request,
-            kind,
-            self.calls.lineage_of(&request),
-            self.now,
-        )
+        Task::new(process, request, kind, self.calls.lineage_of(&request), self.now)
     }
 
     /// Starts a background program for a driver.
@@ -63,11 +57,7 @@ impl Simulation {
         let base_rate = self.settings.nodes[node as usize].error_rate;
         let injected_rate = self.faults.process_condition(process).errors;
         let error_rate = injected_rate + base_rate - injected_rate * base_rate;
-        error_rate > 0.0
-            && self
-                .rng
-                .draw(entity, Purpose::Error, key)
-                .chance(error_rate)
+        error_rate > 0.0 && self.rng.draw(entity, Purpose::Error, key).chance(error_rate)
     }
 
     /// The program that a task runs.
@@ -90,8 +80,7 @@ impl Simulation {
         };
         if task.op_index == 0 {
             let trace_step = Stepped::Begun { task: id };
-            self.recorder
-                .step(self.now, task.request.request, trace_step);
+            self.recorder.step(self.now, task.request.request, trace_step);
             if !self.saga_steps.is_empty() && self.deduplicate_step(id, &task) {
                 return;
             }
@@ -108,19 +97,13 @@ impl Simulation {
                 let demand = self.sample_service_time(task.process, task.draw_key(), sampler);
                 self.start_compute(id, &task, demand);
             }
-            Op::Timed {
-                time,
-                correlation,
-                uses_cpu,
-            } => match (self.sample_duration(&task, time, *correlation), *uses_cpu) {
-                (demand, true) => self.start_compute(id, &task, demand),
-                (span, false) => self.start_work(id, &task, span),
-            },
-            Op::Put {
-                what: Put::Found,
-                route,
-                ..
-            } => self.fill_cache(id, &task, *route),
+            Op::Timed { time, correlation, uses_cpu } => {
+                match (self.sample_duration(&task, time, *correlation), *uses_cpu) {
+                    (demand, true) => self.start_compute(id, &task, demand),
+                    (span, false) => self.start_work(id, &task, span),
+                }
+            }
+            Op::Put { what: Put::Found, route, .. } => self.fill_cache(id, &task, *route),
             Op::Calls(_)
             | Op::Gather { .. }
             | Op::Read(_)
@@ -237,9 +220,7 @@ impl Simulation {
     /// Works for `span`, or until the request's deadline.
     #[inline(always)]
     fn start_work(&mut self, id: TaskId, task: &Task, span: Span) {
-        let work_time = self
-            .time_left(task)
-            .map_or(span, |remaining| remaining.min(span));
+        let work_time = self.time_left(task).map_or(span, |remaining| remaining.min(span));
         if let Some(task) = self.tasks.get_mut(id) {
             task.start_work(self.now, span, work_time);
             let (request, until) = (task.request.request, self.now + work_time);
@@ -255,11 +236,7 @@ impl Simulation {
             return None;
         }
         let remaining = task.deadline.left(self.local_now(task.process))?;
-        Some(
-            self.faults
-                .process_condition(task.process)
-                .true_span(remaining),
-        )
+        Some(self.faults.process_condition(task.process).true_span(remaining))
     }
 
     /// Starts CPU work, slowed by contention and warm-up.
@@ -287,16 +264,10 @@ impl Simulation {
         sampler: &Sampler,
     ) -> Span {
         let node = self.processes[process].node;
-        let draw = self
-            .rng
-            .draw(self.shape.entities[node as usize], Purpose::Work, key);
+        let draw = self.rng.draw(self.shape.entities[node as usize], Purpose::Work, key);
         let slowness = self.faults.process_condition(process).slowness;
         let work = sampler.sample(draw);
-        if slowness == 1.0 {
-            work
-        } else {
-            work.scaled(slowness)
-        }
+        if slowness == 1.0 { work } else { work.scaled(slowness) }
     }
 
     /// Advances a task whose work is done or whose calls have all succeeded.
@@ -356,20 +327,12 @@ impl Simulation {
         let mut index = 0;
         while let Some(route) = next_route {
             let caller = if is_awaited {
-                Caller::Task {
-                    task: id,
-                    place: task.op_index,
-                }
+                Caller::Task { task: id, place: task.op_index }
             } else {
                 Caller::Detached
             };
-            let call = self.start_call(
-                caller,
-                task.process,
-                route,
-                call_site | index as u64,
-                context,
-            );
+            let call =
+                self.start_call(caller, task.process, route, call_site | index as u64, context);
             if !self.saga_steps.is_empty() {
                 self.propagate_step(id, call);
             }
@@ -383,10 +346,7 @@ impl Simulation {
             };
         }
         if let Some(timeout) = gather_timeout {
-            let event = Event::WaitedForAll {
-                task: id,
-                place: task.op_index,
-            };
+            let event = Event::WaitedForAll { task: id, place: task.op_index };
             self.schedule_on_local_clock(task.process, timeout, event);
         }
         if count == 0 || !is_awaited {

@@ -24,9 +24,7 @@ impl Simulation {
         if task.placement != Placement::Worker || state.running_tasks.contains(&id) {
             return false;
         }
-        state
-            .running_tasks
-            .retain(|other| self.tasks.get(*other).is_some());
+        state.running_tasks.retain(|other| self.tasks.get(*other).is_some());
         let Some((outcome, effect)) = state.start(id, &call) else {
             return false;
         };
@@ -95,10 +93,7 @@ impl Simulation {
         self.saga_steps.end_transaction(call_id, id, outcome);
         self.hide_skipped_write(task);
         let is_forwarded = self.is_at_forwarder(task);
-        let Some((call, _)) = self
-            .saga_steps
-            .direct_step_mut(call_id)
-            .filter(|_| !is_forwarded)
+        let Some((call, _)) = self.saga_steps.direct_step_mut(call_id).filter(|_| !is_forwarded)
         else {
             return outcome;
         };
@@ -107,11 +102,7 @@ impl Simulation {
             && !call.compensates
             && is_rejection(outcome)
             && self.saga_steps.may_have_written(&call);
-        let outcome = if is_unsafe_rejection {
-            Outcome::Error
-        } else {
-            outcome
-        };
+        let outcome = if is_unsafe_rejection { Outcome::Error } else { outcome };
         let node = self.processes[task.process].node;
         let deduplicates = self.shape.traits[node as usize].remembers_requests;
         if let Some((_, state)) = self.saga_steps.direct_step_mut(call_id) {
@@ -128,13 +119,8 @@ impl Simulation {
         };
         let node = self.shape.routes[call.step.action.route as usize].to;
         let process = self.shape.topology.nodes[node as usize].first;
-        let change = SagaChange::Step {
-            step: call.key.step,
-            effect,
-            change: 0,
-        };
+        let change = SagaChange::Step { step: call.key.step, effect, change: 0 };
         let saga = call.key.saga;
-        self.recorder
-            .observe(self.now, process, Observed::Saga { saga, change });
+        self.recorder.observe(self.now, process, Observed::Saga { saga, change });
     }
 }

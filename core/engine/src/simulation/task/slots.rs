@@ -56,13 +56,7 @@ impl Simulation {
         if self.should_fail(process, DrawKey::leg(request.fortune, request.attempt, 0)) {
             return self.send(request.response(Outcome::Error, 0));
         }
-        let mut task = self.new_task(
-            process,
-            Request {
-                endpoint,
-                ..request
-            },
-        );
+        let mut task = self.new_task(process, Request { endpoint, ..request });
         task.kind = RequestKind::HEALTH_CHECK;
         self.queue_task(task, self.settings.priorities[0]);
     }
@@ -82,11 +76,8 @@ impl Simulation {
         if !request.is_probe() && self.propagates_cancellation(self.route_of(request.link)) {
             self.tasks.track_cancellable(id, &request);
         }
-        let trace_step = Stepped::Entered {
-            task: id,
-            call: request.call,
-            attempt: request.attempt,
-        };
+        let trace_step =
+            Stepped::Entered { task: id, call: request.call, attempt: request.attempt };
         if self.recorder.traces_in_detail(request.request) {
             self.recorder.step(self.now, request.request, trace_step);
             let annotation = Annotation::Received(id, request.verb, request.payload());
@@ -114,10 +105,8 @@ impl Simulation {
     }
 
     fn notify_tied_caller(&mut self, id: TaskId) {
-        let Some(task) = self
-            .tasks
-            .get(id)
-            .filter(|task| !task.is_job() && !task.request.is_probe())
+        let Some(task) =
+            self.tasks.get(id).filter(|task| !task.is_job() && !task.request.is_probe())
         else {
             return;
         };
@@ -146,8 +135,7 @@ impl Simulation {
     #[inline(always)]
     fn record_departure(&mut self, task: &Task) {
         if task.is_health_check() {
-            self.recorder
-                .discount_probe(self.now, task.process, task.arrived_at);
+            self.recorder.discount_probe(self.now, task.process, task.arrived_at);
         } else {
             self.recorder.left(self.now, task.process, task.arrived_at);
         }
@@ -156,8 +144,7 @@ impl Simulation {
     /// Records that a task has responded, if its request is selected for detailed tracing.
     pub(super) fn record_response(&mut self, id: TaskId, task: &Task) {
         let trace_step = Stepped::Left { task: id };
-        self.recorder
-            .step(self.now, task.request.request, trace_step);
+        self.recorder.step(self.now, task.request.request, trace_step);
     }
 
     /// Responds to a request and passes its thread to the next task.

@@ -85,11 +85,7 @@ pub(super) fn detect_renames<'a>(
 
 fn common_affix_len(old: &str, new: &str) -> usize {
     let is_equal = |(old, new): &(u8, u8)| old == new;
-    let suffix = old
-        .bytes()
-        .rev()
-        .zip(new.bytes().rev())
-        .take_while(is_equal);
+    let suffix = old.bytes().rev().zip(new.bytes().rev()).take_while(is_equal);
     old.bytes().zip(new.bytes()).take_while(is_equal).count() + suffix.count()
 }
 
@@ -102,11 +98,7 @@ pub(super) fn match_old_indices(old: &[Value], new: &[Value]) -> Vec<Option<usiz
     let end = old.len() - suffix_len;
     let middle = align_items(&old[start..end], &new[start..new.len() - suffix_len]);
     let middle = middle.into_iter().map(|index| Some(start + index?));
-    (0..start)
-        .map(Some)
-        .chain(middle)
-        .chain((end..old.len()).map(Some))
-        .collect()
+    (0..start).map(Some).chain(middle).chain((end..old.len()).map(Some)).collect()
 }
 
 /// Returns the moves that put the items common to both lists into their new order. Each move is a pair of indices into `old`.
@@ -118,17 +110,11 @@ pub(super) fn reorder_moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)>
     let mut matched_origins: Vec<_> = origins
         .map(|(origin, item)| origin.filter(|index| approx_equal(&old[*index], item)))
         .collect();
-    let mut unmatched_indices: Vec<_> = (0..old.len())
-        .filter(|index| !matched_origins.contains(&Some(*index)))
-        .collect();
-    for (origin, item) in matched_origins
-        .iter_mut()
-        .zip(new)
-        .filter(|(origin, _)| origin.is_none())
+    let mut unmatched_indices: Vec<_> =
+        (0..old.len()).filter(|index| !matched_origins.contains(&Some(*index))).collect();
+    for (origin, item) in matched_origins.iter_mut().zip(new).filter(|(origin, _)| origin.is_none())
     {
-        let position = unmatched_indices
-            .iter()
-            .position(|index| approx_equal(&old[*index], item));
+        let position = unmatched_indices.iter().position(|index| approx_equal(&old[*index], item));
         *origin = position.map(|at| unmatched_indices.remove(at));
     }
     let mut destinations: Vec<_> = matched_origins.iter().copied().flatten().collect();
@@ -140,9 +126,7 @@ pub(super) fn reorder_moves(old: &[Value], new: &[Value]) -> Vec<(usize, usize)>
 /// Needleman-Wunsch alignment without a gap penalty.
 fn align_items(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
     if old.len().saturating_mul(new.len()) > MAX_COMPARISONS {
-        return (0..new.len())
-            .map(|index| (index < old.len()).then_some(index))
-            .collect();
+        return (0..new.len()).map(|index| (index < old.len()).then_some(index)).collect();
     }
     let score = |from: usize, to: usize| match similarity(&old[from], &new[to]) {
         // An unchanged item outweighs two edited items.
@@ -153,9 +137,8 @@ fn align_items(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
     for from in (0..old.len()).rev() {
         for to in (0..new.len()).rev() {
             let score_if_paired = best_scores[from + 1][to + 1] + score(from, to);
-            best_scores[from][to] = score_if_paired
-                .max(best_scores[from + 1][to])
-                .max(best_scores[from][to + 1]);
+            best_scores[from][to] =
+                score_if_paired.max(best_scores[from + 1][to]).max(best_scores[from][to + 1]);
         }
     }
     let (mut origins, mut from, mut to) = (vec![None; new.len()], 0, 0);

@@ -79,14 +79,10 @@ fn update_value(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Val
         (Value::Object(old), Value::Object(new))
             if node.kind == Kind::Alias && can_use_merge_key(old, new) =>
         {
-            let (alias, padding) = (
-                &editor.source.text[node.range.clone()],
-                editor.style.brace_padding,
-            );
-            editor.splice(
-                node.range.clone(),
-                format!("{{{padding}{MERGE_KEY}: {alias}{padding}}}"),
-            );
+            let (alias, padding) =
+                (&editor.source.text[node.range.clone()], editor.style.brace_padding);
+            editor
+                .splice(node.range.clone(), format!("{{{padding}{MERGE_KEY}: {alias}{padding}}}"));
         }
         _ => editor.replace_value(parent, entry, new),
     }
@@ -106,10 +102,7 @@ fn update_map(
 ) {
     let prior_splice_count = editor.splices.len();
     for (from, to) in detect_renames(old, new) {
-        if let Some(key) = node
-            .key_index(from)
-            .and_then(|index| node.entries[index].key.as_ref())
-        {
+        if let Some(key) = node.key_index(from).and_then(|index| node.entries[index].key.as_ref()) {
             editor.rename_key(key, to);
         }
     }
@@ -153,10 +146,7 @@ fn update_map(
         remove_every_other(
             editor,
             node,
-            removed_keys
-                .iter()
-                .filter_map(|key| node.key_index(key))
-                .collect(),
+            removed_keys.iter().filter_map(|key| node.key_index(key)).collect(),
         );
     }
 }
@@ -171,16 +161,9 @@ fn remove_every_other(editor: &mut Editor<'_>, node: &Node, mut indices: Vec<usi
 
 /// Returns the index at which to insert the top-level section `key`: directly after the section that usually precedes it.
 fn section_index(node: &Node, key: &str) -> usize {
-    let ranks = node
-        .entries
-        .iter()
-        .map(|entry| section_rank(entry.name().unwrap_or_default()));
-    let preceding_sections = ranks
-        .zip(1..)
-        .filter(|(rank, _)| *rank <= section_rank(key));
-    preceding_sections
-        .max()
-        .map_or(node.entries.len(), |(_, index)| index)
+    let ranks = node.entries.iter().map(|entry| section_rank(entry.name().unwrap_or_default()));
+    let preceding_sections = ranks.zip(1..).filter(|(rank, _)| *rank <= section_rank(key));
+    preceding_sections.max().map_or(node.entries.len(), |(_, index)| index)
 }
 
 fn update_list(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value]) {
@@ -226,10 +209,7 @@ fn reorder(editor: &mut Editor<'_>, node: &Node, old: &[Value], new: &[Value]) {
     if moves.is_empty() || has_anchor {
         return;
     }
-    let lines = node
-        .entries
-        .iter()
-        .map(|entry| editor.entry_line_ranges(entry));
+    let lines = node.entries.iter().map(|entry| editor.entry_line_ranges(entry));
     if let Some(lines) = lines.collect::<Option<Vec<_>>>() {
         for (from, to) in moves {
             editor.move_item(&lines[from], &lines[to]);
@@ -244,10 +224,7 @@ fn drop_stale_comments(
     (old, new): (&[Value], &[Value]),
     origins: &[Option<usize>],
 ) {
-    let is_name = |item: &Value| {
-        item.as_str()
-            .is_some_and(|text| !text.contains(char::is_numeric))
-    };
+    let is_name = |item: &Value| item.as_str().is_some_and(|text| !text.contains(char::is_numeric));
     for (origin, item) in origins.iter().zip(new) {
         if let Some(index) = origin.filter(|index| is_name(&old[*index]) && old[*index] != *item)
             && let Some(tail) = editor.rest_of_line(&node.entries[index])

@@ -16,9 +16,7 @@ use super::syntax::{Entry, Node, Source};
 pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> {
     let body = text.trim_start_matches('\u{feff}');
     let offset = text.len() - body.len();
-    let parsed = super::parse_raw(body)
-        .ok()
-        .and_then(|value| Some((Source::parse(body)?, value)));
+    let parsed = super::parse_raw(body).ok().and_then(|value| Some((Source::parse(body)?, value)));
     let locate = |path: &str| {
         let (source, value) = parsed.as_ref()?;
         let entry = find_entry(&source.root, value, &source_path(value, path))
@@ -27,15 +25,11 @@ pub fn locate_paths(text: &str, paths: &[impl AsRef<str>]) -> Vec<Range<usize>> 
             Some(key) if !entry.value.entries.is_empty() => key.range.clone(),
             _ => entry.range(),
         };
-        let length = source.without_comments[start..end.min(source.line_end(start))]
-            .trim_end()
-            .len();
+        let length =
+            source.without_comments[start..end.min(source.line_end(start))].trim_end().len();
         Some(offset + start..offset + start + length)
     };
-    paths
-        .iter()
-        .map(|path| locate(path.as_ref()).unwrap_or_default())
-        .collect()
+    paths.iter().map(|path| locate(path.as_ref()).unwrap_or_default()).collect()
 }
 
 /// Returns the deepest existing entry along `path`.
@@ -48,14 +42,8 @@ fn find_entry<'a>(node: &'a Node, value: &Value, path: &str) -> Option<&'a Entry
         // A key may contain dots, so the longest match wins. Paths abbreviate long keys.
         let matches = node.entries.iter().filter_map(|entry| {
             let name = entry.name()?;
-            let rest = path
-                .strip_prefix(name)
-                .or_else(|| path.strip_prefix(&shorten(name)))?;
-            let rest = if rest.is_empty() {
-                rest
-            } else {
-                rest.strip_prefix('.')?
-            };
+            let rest = path.strip_prefix(name).or_else(|| path.strip_prefix(&shorten(name)))?;
+            let rest = if rest.is_empty() { rest } else { rest.strip_prefix('.')? };
             Some((entry, &value[name], rest))
         });
         matches.min_by_key(|(.., rest)| rest.len())?

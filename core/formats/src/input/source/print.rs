@@ -35,9 +35,7 @@ pub(super) enum Layout {
 }
 
 fn key_rank(keys: &str, key: &str) -> usize {
-    keys.split(' ')
-        .position(|known| known == key)
-        .unwrap_or(usize::MAX)
+    keys.split(' ').position(|known| known == key).unwrap_or(usize::MAX)
 }
 
 pub(super) fn section_rank(key: &str) -> usize {
@@ -50,10 +48,7 @@ fn is_collection(value: &Value) -> bool {
 
 /// Returns a map's entries in print order: leading keys, other scalars, then collections.
 pub(super) fn in_print_order(map: &Map<String, Value>) -> Vec<(&str, &Value)> {
-    let mut entries: Vec<_> = map
-        .iter()
-        .map(|(key, value)| (key.as_str(), value))
-        .collect();
+    let mut entries: Vec<_> = map.iter().map(|(key, value)| (key.as_str(), value)).collect();
     entries.sort_by_cached_key(|(key, value)| (key_rank(LEADING_KEYS, key), is_collection(value)));
     entries
 }
@@ -61,10 +56,9 @@ pub(super) fn in_print_order(map: &Map<String, Value>) -> Vec<(&str, &Value)> {
 /// The entries of a map or the items of a list.
 pub(super) fn children(value: &Value) -> Vec<(Option<&str>, &Value)> {
     match value {
-        Value::Object(map) => in_print_order(map)
-            .into_iter()
-            .map(|(key, value)| (Some(key), value))
-            .collect(),
+        Value::Object(map) => {
+            in_print_order(map).into_iter().map(|(key, value)| (Some(key), value)).collect()
+        }
         Value::Array(items) => items.iter().map(|item| (None, item)).collect(),
         _ => Vec::new(),
     }
@@ -74,11 +68,8 @@ impl Style {
     pub(super) fn print_document(&self, root: &Value) -> String {
         let mut sections = children(root);
         sort::by_key(&mut sections, |(key, _)| key.map(section_rank));
-        let context = PrintContext {
-            indent: String::new(),
-            in_flow: false,
-            layout: Layout::Expanded,
-        };
+        let context =
+            PrintContext { indent: String::new(), in_flow: false, layout: Layout::Expanded };
         sections
             .into_iter()
             .map(|(key, value)| self.print_entry(key, value, &context) + "\n")
@@ -93,11 +84,7 @@ impl Style {
         place: &PrintContext,
     ) -> String {
         let text = self.print_value(key, value, place);
-        let space = if text.starts_with('\n') {
-            ""
-        } else {
-            self.separator_space
-        };
+        let space = if text.starts_with('\n') { "" } else { self.separator_space };
         match key {
             Some(key) => format!("{}:{space}{text}", self.print_string(key, true)),
             None if place.in_flow => text,
@@ -106,11 +93,7 @@ impl Style {
     }
 
     pub(super) fn print_inline_entry(&self, key: Option<&str>, value: &Value) -> String {
-        let context = PrintContext {
-            indent: String::new(),
-            in_flow: true,
-            layout: Layout::Inline,
-        };
+        let context = PrintContext { indent: String::new(), in_flow: true, layout: Layout::Inline };
         self.print_entry(key, value, &context)
     }
 
@@ -128,19 +111,16 @@ impl Style {
             Value::Array(_) => ('[', "", ']'),
             _ => ('{', self.brace_padding, '}'),
         };
-        let inline: Vec<_> = children
-            .iter()
-            .map(|(key, value)| self.print_inline_entry(*key, value))
-            .collect();
+        let inline: Vec<_> =
+            children.iter().map(|(key, value)| self.print_inline_entry(*key, value)).collect();
         let inline = format!(
             "{open}{padding}{}{padding}{close}",
             inline.join(&format!(",{}", self.separator_space))
         );
         let fits_on_line = self.is_compact
             && place.indent.len() + key.map_or(0, str::len) + 2 + inline.len() <= MAX_WIDTH;
-        let is_scalar_list = children
-            .iter()
-            .all(|(key, value)| key.is_none() && !is_collection(value));
+        let is_scalar_list =
+            children.iter().all(|(key, value)| key.is_none() && !is_collection(value));
         if place.layout == Layout::Inline
             || fits_on_line && (place.layout == Layout::Fit || is_scalar_list)
         {
@@ -157,11 +137,7 @@ impl Style {
             layout: Layout::Fit,
         };
         let print_line = |(key, value)| {
-            format!(
-                "\n{}{}",
-                child_place.indent,
-                self.print_entry(key, value, &child_place)
-            )
+            format!("\n{}{}", child_place.indent, self.print_entry(key, value, &child_place))
         };
         let lines: Vec<_> = children.into_iter().map(print_line).collect();
         if place.in_flow {
@@ -193,14 +169,11 @@ impl Style {
 /// `text`.
 pub(super) fn print_block_scalar(old: &str, text: &str) -> Option<String> {
     let mut lines = old.strip_prefix(['|', '>'])?.lines();
-    let comment = lines
-        .next()?
-        .trim_start_matches(|c: char| c == '+' || c == '-' || c.is_ascii_digit());
+    let comment =
+        lines.next()?.trim_start_matches(|c: char| c == '+' || c == '-' || c.is_ascii_digit());
     let indents = lines.filter_map(|line| line.find(|c| c != ' '));
     let indent = " ".repeat(indents.min()?);
-    let (body, chomping) = text
-        .strip_suffix('\n')
-        .map_or((text, "-"), |body| (body, ""));
+    let (body, chomping) = text.strip_suffix('\n').map_or((text, "-"), |body| (body, ""));
     if body.is_empty() || body.trim() != body || body.contains(|c| c != '\n' && needs_escape(c)) {
         return None;
     }
@@ -213,20 +186,12 @@ pub(super) fn print_block_scalar(old: &str, text: &str) -> Option<String> {
 }
 
 fn needs_escape(c: char) -> bool {
-    c.is_control()
-        || matches!(
-            c,
-            '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}'
-        )
+    c.is_control() || matches!(c, '\u{2028}' | '\u{2029}' | '\u{feff}' | '\u{fffe}' | '\u{ffff}')
 }
 
 fn double_quoted(text: &str) -> String {
     let escape = |c| {
-        if needs_escape(c) {
-            format!("\\u{:04x}", u32::from(c))
-        } else {
-            String::from(c)
-        }
+        if needs_escape(c) { format!("\\u{:04x}", u32::from(c)) } else { String::from(c) }
     };
     Value::from(text).to_string().chars().map(escape).collect()
 }
@@ -236,9 +201,7 @@ fn is_safe_unquoted(text: &str, in_flow: bool) -> bool {
     const KEYWORDS: [&str; 7] = ["yes", "no", "on", "off", "true", "false", "null"];
     let is_numeric = text.starts_with(|c: char| c.is_ascii_digit())
         && (text.starts_with("0x")
-            || text
-                .chars()
-                .all(|c| c.is_ascii_digit() || "+-._:eEob".contains(c)));
+            || text.chars().all(|c| c.is_ascii_digit() || "+-._:eEob".contains(c)));
     let is_special = |c: char| needs_escape(c) || in_flow && ",[]{}?:".contains(c);
     text.starts_with(|c: char| c.is_alphanumeric() || "$_/(".contains(c))
         && !text.ends_with([' ', ':', '-'])

@@ -88,8 +88,7 @@ impl SpellingRestorer<'_> {
             }
             (Value::Array(_), Value::String(_), Value::String(_)) => vec![after.clone()].into(),
             (_, _, Value::Object(_) | Value::Array(_)) if !path.is_empty() => {
-                self.new_entry(&path[..path.len() - 1], path[path.len() - 1], after)
-                    .1
+                self.new_entry(&path[..path.len() - 1], path[path.len() - 1], after).1
             }
             _ => after.clone(),
         }
@@ -111,17 +110,13 @@ impl SpellingRestorer<'_> {
                 canonical_key(self.0, path, written_key) == old_key
                     || canonical_path(self.0, written_key) == old_key
             };
-            let written_entry = written
-                .get_key_value(old_key)
-                .or_else(|| written.iter().find(is_alias));
+            let written_entry =
+                written.get_key_value(old_key).or_else(|| written.iter().find(is_alias));
             let Some(((spelling, written), before)) = written_entry.zip(before.get(old_key)) else {
                 return self.new_entry(path, key, new);
             };
             let key = if rename.is_some() { key } else { spelling };
-            (
-                key.clone(),
-                self.restore_value(&[path, &[old_key]].concat(), written, before, new),
-            )
+            (key.clone(), self.restore_value(&[path, &[old_key]].concat(), written, before, new))
         };
         after.iter().map(respell_entry).collect()
     }

@@ -67,8 +67,7 @@ impl<'a> Editor<'a> {
 
     pub(super) fn splice(&mut self, range: Range<usize>, text: impl AsRef<str>) {
         self.removed.insert(&range);
-        self.splices
-            .push((range, text.as_ref().replace('\n', self.style.newline)));
+        self.splices.push((range, text.as_ref().replace('\n', self.style.newline)));
     }
 
     pub(super) fn has_comment(&self, range: Range<usize>) -> bool {
@@ -87,10 +86,8 @@ impl<'a> Editor<'a> {
             // The tag applies to the old value, so remove it now and replace the value in the next pass.
             return self.splice(tag.start..self.skip_spaces(tag.end), "");
         }
-        let (old_text, place) = (
-            &source.text[range.clone()],
-            self.print_context(parent, entry, value),
-        );
+        let (old_text, place) =
+            (&source.text[range.clone()], self.print_context(parent, entry, value));
         let new_text = match value {
             Value::String(text) => print_block_scalar(old_text, text)
                 .unwrap_or_else(|| self.style.quote_like(old_text, text, place.in_flow)),
@@ -98,10 +95,7 @@ impl<'a> Editor<'a> {
         };
         let (head_line_end, is_block) = (source.line_end(head_end), new_text.starts_with('\n'));
         if range.start > head_line_end && (is_block || entry.value.kind == Kind::Block) {
-            self.splice(
-                self.extend_to_lines(range),
-                if is_block { &new_text } else { "" },
-            );
+            self.splice(self.extend_to_lines(range), if is_block { &new_text } else { "" });
             if !is_block {
                 self.splice(head_end..head_end, format!(" {new_text}"));
             }
@@ -110,10 +104,7 @@ impl<'a> Editor<'a> {
             self.splice(head_end..range.end, format!(" {}", new_text.trim_start()));
         } else if is_block {
             let end = source.line_end(range.end);
-            self.splice(
-                head_end..end,
-                format!("{}{new_text}", &source.text[range.end..end]),
-            );
+            self.splice(head_end..end, format!("{}{new_text}", &source.text[range.end..end]));
         } else {
             let space = if range.is_empty() { " " } else { "" };
             self.splice(range, format!("{space}{new_text}"));
@@ -139,9 +130,8 @@ impl<'a> Editor<'a> {
             _ if self.uses_blank_lines(parent, index) => format!("\n\n{indent}"),
             _ => format!("\n{indent}"),
         };
-        let printed = entries
-            .iter()
-            .map(|(key, value)| self.style.print_entry(*key, value, &context));
+        let printed =
+            entries.iter().map(|(key, value)| self.style.print_entry(*key, value, &context));
         let new_text = printed.collect::<Vec<_>>().join(&separator);
         if index > 0 && context.in_flow {
             self.insert_in_flow(neighbour, &new_text, &context);
@@ -150,10 +140,7 @@ impl<'a> Editor<'a> {
             self.splice(offset..offset, separator + &new_text);
         } else if self.source.starts_line(start) {
             let offset = self.leading_comments_start(start);
-            self.splice(
-                offset..offset,
-                format!("{indent}{new_text}{}\n", separator.trim_end()),
-            );
+            self.splice(offset..offset, format!("{indent}{new_text}{}\n", separator.trim_end()));
         } else {
             self.splice(start..start, new_text + &separator);
         }
@@ -164,10 +151,8 @@ impl<'a> Editor<'a> {
         let closing_bracket = parent.range.end - 1;
         let new_text = self.style.print_inline_entry(key, value);
         if self.source.starts_line(closing_bracket) {
-            let (at, indent) = (
-                self.source.line_start(closing_bracket),
-                self.source.indentation(closing_bracket),
-            );
+            let (at, indent) =
+                (self.source.line_start(closing_bracket), self.source.indentation(closing_bracket));
             self.splice(at..at, format!("{indent}{}{new_text}\n", self.style.indent));
         } else {
             self.splice(closing_bracket..closing_bracket, new_text);
@@ -178,22 +163,12 @@ impl<'a> Editor<'a> {
         let (end, comma) = (previous.value.range.end, self.comma_after(previous));
         let previous_end = comma.map_or(end, |comma| comma + 1);
         if place.layout == Layout::Inline || !self.source.ends_line(previous_end) {
-            return self.splice(
-                end..end,
-                format!(",{}{new_text}", self.style.separator_space),
-            );
+            return self.splice(end..end, format!(",{}{new_text}", self.style.separator_space));
         }
-        let (previous_comma, trailing_comma) = if comma.is_some() {
-            ("", ",")
-        } else {
-            (",", "")
-        };
+        let (previous_comma, trailing_comma) = if comma.is_some() { ("", ",") } else { (",", "") };
         let at = self.source.line_end(previous_end);
         self.splice(end..end, previous_comma);
-        self.splice(
-            at..at,
-            format!("\n{}{new_text}{trailing_comma}", place.indent),
-        );
+        self.splice(at..at, format!("\n{}{new_text}{trailing_comma}", place.indent));
     }
 
     /// Removes an entry. It must not be the only entry of a block collection.
@@ -226,9 +201,7 @@ impl<'a> Editor<'a> {
     pub(super) fn remove_keeping_comments(&mut self, parent: &Node, index: usize) {
         let (source, entry) = (self.source, &parent.entries[index]);
         let start = entry.head.start;
-        let Some(tail) = self
-            .rest_of_line(entry)
-            .filter(|tail| self.has_comment(start..tail.end))
+        let Some(tail) = self.rest_of_line(entry).filter(|tail| self.has_comment(start..tail.end))
         else {
             return self.remove(parent, index);
         };
@@ -253,19 +226,14 @@ impl<'a> Editor<'a> {
     /// entry.
     pub(super) fn entry_line_ranges(&self, entry: &Entry) -> Option<[Range<usize>; 3]> {
         let start = entry.head.start;
-        let tail = self
-            .rest_of_line(entry)
-            .filter(|_| self.source.starts_line(start))?;
+        let tail = self.rest_of_line(entry).filter(|_| self.source.starts_line(start))?;
         let leading_comments = self.leading_comments_start(start)..self.source.line_start(start);
         Some([leading_comments, entry.range(), tail])
     }
 
     /// Returns the rest of an entry's last line, after any comma, provided that it is blank or a comment.
     pub(super) fn rest_of_line(&self, entry: &Entry) -> Option<Range<usize>> {
-        let (end, line_end) = (
-            entry.value.range.end,
-            self.source.line_end(entry.value.range.end),
-        );
+        let (end, line_end) = (entry.value.range.end, self.source.line_end(entry.value.range.end));
         let start = self.comma_after(entry).map_or(end, |comma| comma + 1);
         (start <= line_end && self.source.ends_line(start)).then_some(start..line_end)
     }
@@ -306,11 +274,7 @@ impl<'a> Editor<'a> {
         } else {
             " ".repeat(source.column(start))
         };
-        PrintContext {
-            indent,
-            in_flow,
-            layout,
-        }
+        PrintContext { indent, in_flow, layout }
     }
 
     /// Extends `range` to whole lines, including the preceding line break.
@@ -326,8 +290,7 @@ impl<'a> Editor<'a> {
 
     fn comma_after(&self, entry: &Entry) -> Option<usize> {
         let rest = self.source.without_comments[entry.value.range.end..].trim_start();
-        rest.starts_with(',')
-            .then(|| self.source.without_comments.len() - rest.len())
+        rest.starts_with(',').then(|| self.source.without_comments.len() - rest.len())
     }
 
     fn is_comment_line(&self, start: usize) -> bool {

@@ -47,26 +47,16 @@ impl Style {
                 entry.value.is_map() == is_map && source.starts_line(entry.head.start)
             })?;
             let inner_indent = source.indentation(outer.value.entries.first()?.head.start);
-            Some(normalize_indent(
-                inner_indent.strip_prefix(source.indentation(outer.head.start))?,
-            ))
+            Some(normalize_indent(inner_indent.strip_prefix(source.indentation(outer.head.start))?))
         };
-        let indent = nested_indent(true)
-            .filter(|indent| !indent.is_empty())
-            .unwrap_or("  ");
-        let mut maps = entries
-            .iter()
-            .map(|entry| &entry.value)
-            .filter(|node| node.is_map());
+        let indent = nested_indent(true).filter(|indent| !indent.is_empty()).unwrap_or("  ");
+        let mut maps = entries.iter().map(|entry| &entry.value).filter(|node| node.is_map());
         let has_maps = maps.clone().next().is_some();
         let inline_map = maps.find(|node| node.kind == Kind::Flow && !source.is_expanded(node));
-        let is_minified = is_json
-            && entries
-                .first()
-                .is_some_and(|first| text[first.head.clone()].ends_with(':'));
-        let is_padded = inline_map.map_or(!is_minified, |node| {
-            text[node.range.start..].starts_with("{ ")
-        });
+        let is_minified =
+            is_json && entries.first().is_some_and(|first| text[first.head.clone()].ends_with(':'));
+        let is_padded =
+            inline_map.map_or(!is_minified, |node| text[node.range.start..].starts_with("{ "));
         Self {
             is_json,
             is_compact: inline_map.is_some() || !has_maps,
@@ -82,16 +72,10 @@ impl Style {
 /// Normalizes an indentation to one tab or at most eight spaces.
 fn normalize_indent(indent: &str) -> &'static str {
     const SPACES: &str = "        ";
-    if indent.starts_with('\t') {
-        "\t"
-    } else {
-        SPACES.get(..indent.len()).unwrap_or(SPACES)
-    }
+    if indent.starts_with('\t') { "\t" } else { SPACES.get(..indent.len()).unwrap_or(SPACES) }
 }
 
 fn descendants(node: &Node) -> Vec<&Entry> {
     let entries = node.entries.iter();
-    entries
-        .flat_map(|entry| std::iter::once(entry).chain(descendants(&entry.value)))
-        .collect()
+    entries.flat_map(|entry| std::iter::once(entry).chain(descendants(&entry.value))).collect()
 }

@@ -55,23 +55,15 @@ pub(super) struct Key {
 impl Node {
     fn leaf(kind: Kind, range: Range<usize>) -> Self {
         let entries = Vec::new();
-        Self {
-            kind,
-            range,
-            entries,
-        }
+        Self { kind, range, entries }
     }
 
     pub(super) fn is_map(&self) -> bool {
-        self.entries
-            .first()
-            .is_some_and(|entry| entry.key.is_some())
+        self.entries.first().is_some_and(|entry| entry.key.is_some())
     }
 
     pub(super) fn key_index(&self, name: &str) -> Option<usize> {
-        self.entries
-            .iter()
-            .position(|entry| entry.name() == Some(name))
+        self.entries.iter().position(|entry| entry.name() == Some(name))
     }
 }
 
@@ -88,18 +80,12 @@ impl Entry {
 impl<'a> Source<'a> {
     /// Parses `text`. The scenario reader must already have accepted it, which bounds its size and depth.
     pub(super) fn parse(text: &'a str) -> Option<Self> {
-        if is_yaml(text) {
-            Self::parse_yaml(text)
-        } else {
-            Self::parse_json(text)
-        }
+        if is_yaml(text) { Self::parse_yaml(text) } else { Self::parse_json(text) }
     }
 
     fn parse_json(text: &'a str) -> Option<Self> {
-        let collect_options = CollectOptions {
-            comments: CommentCollectionStrategy::AsTokens,
-            tokens: true,
-        };
+        let collect_options =
+            CollectOptions { comments: CommentCollectionStrategy::AsTokens, tokens: true };
         let parsed =
             jsonc_parser::parse_to_ast(text, &collect_options, &ParseOptions::default()).ok()?;
         let tokens = parsed.tokens.iter().flatten().map(json_range);
@@ -146,9 +132,7 @@ impl<'a> Source<'a> {
     }
 
     pub(super) fn line_start(&self, offset: usize) -> usize {
-        self.without_comments[..offset]
-            .rfind('\n')
-            .map_or(0, |end| end + 1)
+        self.without_comments[..offset].rfind('\n').map_or(0, |end| end + 1)
     }
 
     /// The offset of the next line break.
@@ -168,15 +152,11 @@ impl<'a> Source<'a> {
     }
 
     pub(super) fn starts_line(&self, offset: usize) -> bool {
-        self.without_comments[self.line_start(offset)..offset]
-            .trim()
-            .is_empty()
+        self.without_comments[self.line_start(offset)..offset].trim().is_empty()
     }
 
     pub(super) fn ends_line(&self, offset: usize) -> bool {
-        self.without_comments[offset..self.line_end(offset)]
-            .trim()
-            .is_empty()
+        self.without_comments[offset..self.line_end(offset)].trim().is_empty()
     }
 
     /// True for a collection whose entries start below its key or bracket.
@@ -207,10 +187,7 @@ fn json_node(value: &ast::Value<'_>) -> Node {
         value: json_node(value),
     };
     let property = |property: &ast::ObjectProp<'_>| {
-        let (name, range) = (
-            property.name.as_str().to_owned(),
-            json_range(&property.name),
-        );
+        let (name, range) = (property.name.as_str().to_owned(), json_range(&property.name));
         make_entry(Some(Key { name, range }), property.start(), &property.value)
     };
     let item = |item: &ast::Value<'_>| make_entry(None, item.start(), item);
@@ -220,11 +197,7 @@ fn json_node(value: &ast::Value<'_>) -> Node {
         _ => (Kind::Scalar, Vec::new()),
     };
     let range = json_range(value);
-    Node {
-        kind,
-        range,
-        entries,
-    }
+    Node { kind, range, entries }
 }
 
 fn yaml_range(element: &SyntaxElement) -> Range<usize> {
@@ -263,11 +236,7 @@ fn yaml_node(element: &SyntaxElement) -> Node {
     if let (Kind::Block, Some(last)) = (kind, entries.last()) {
         range.end = last.value.range.end;
     }
-    Node {
-        kind,
-        range,
-        entries,
-    }
+    Node { kind, range, entries }
 }
 
 fn yaml_entry(element: &SyntaxElement) -> Entry {
@@ -286,12 +255,7 @@ fn yaml_entry(element: &SyntaxElement) -> Entry {
         head.end = yaml_range(&part).end;
     }
     let value = value.unwrap_or_else(|| Node::leaf(Kind::Scalar, head.end..head.end));
-    Entry {
-        key,
-        head,
-        tag,
-        value,
-    }
+    Entry { key, head, tag, value }
 }
 
 fn yaml_key(element: &SyntaxElement) -> Option<Key> {

@@ -62,11 +62,7 @@ impl Cluster {
 
     /// Whether the file sets a policy for this priority.
     pub(super) fn is_configured(&self, is_high_priority: bool) -> bool {
-        if is_high_priority {
-            self.thresholds[1].is_configured
-        } else {
-            self.is_configured
-        }
+        if is_high_priority { self.thresholds[1].is_configured } else { self.is_configured }
     }
 
     pub(super) fn differs_from(&self, other: &Self) -> bool {
@@ -133,11 +129,7 @@ pub(super) fn read_cluster(mut fields: Fields<'_>, is_complete: bool) -> Cluster
         "lb_subset_config round_robin_lb_config max_requests_per_connection preconnect_policy \
          connection_pool_per_downstream_connection",
     );
-    Cluster {
-        shared_policy,
-        thresholds,
-        is_configured,
-    }
+    Cluster { shared_policy, thresholds, is_configured }
 }
 
 fn is_http2(cluster: &Fields<'_>) -> bool {
@@ -169,10 +161,7 @@ fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complete: bool
         policy.set_balance(cluster, "lb_policy", &name);
     }
     if let Some(mut config) = cluster.take_message("least_request_lb_config") {
-        if config
-            .take_uint("choice_count")
-            .is_some_and(|count| count != 2)
-        {
+        if config.take_uint("choice_count").is_some_and(|count| count != 2) {
             config.add_note(
                 "choice_count",
                 "not modelled; the simulated load balancer always compares two instances",
@@ -185,9 +174,7 @@ fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complete: bool
 fn read_common_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complete: bool) {
     const PANIC_KEY: &str = "healthy_panic_threshold";
     let mut config = cluster.take_message("common_lb_config");
-    let panic_threshold = config
-        .as_mut()
-        .and_then(|config| config.take_percent(PANIC_KEY));
+    let panic_threshold = config.as_mut().and_then(|config| config.take_percent(PANIC_KEY));
     let [has_ejection, has_health_check] =
         ["eject", "health_check"].map(|key| policy.call.0[key].is_object());
     if (has_ejection || has_health_check) && (panic_threshold.is_some() || is_complete) {
@@ -196,9 +183,7 @@ fn read_common_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complet
             Share(0.5),
             "healthy_panic_threshold is 50",
         );
-        policy
-            .call
-            .set("health_check.panic", has_health_check.then_some(threshold));
+        policy.call.set("health_check.panic", has_health_check.then_some(threshold));
         if has_ejection {
             policy.set_panic_threshold(threshold);
         }
@@ -234,10 +219,7 @@ fn read_health_checks(cluster: &mut Fields<'_>, policy: &mut Policy) {
     let is_tcp =
         (check.peek("tcp_health_check")).is_some_and(|tcp| get_field(tcp, "receive").is_none());
     let call = &mut policy.call;
-    call.set(
-        "health_check.check",
-        Some(if is_tcp { "tcp" } else { "http" }),
-    );
+    call.set("health_check.check", Some(if is_tcp { "tcp" } else { "http" }));
     call.set("health_check.interval", check.take_duration("interval"));
     call.set("health_check.check_timeout", check.take_duration("timeout"));
     call.set("health_check.rise", check.take_uint("healthy_threshold"));
@@ -254,16 +236,11 @@ fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool)
     const PENDING_KEY: &str = "max_pending_requests";
     let mut policy = Policy::default();
     policy.section_paths.push(limits.register_section());
-    let (connections, pending) = (
-        limits.take_uint("max_connections"),
-        limits.take_uint(PENDING_KEY),
-    );
+    let (connections, pending) =
+        (limits.take_uint("max_connections"), limits.take_uint(PENDING_KEY));
     let requests = limits.take_uint("max_requests");
     if is_http2 && connections.is_some() && requests.is_none() {
-        limits.add_note(
-            "max_connections",
-            "does not limit concurrent requests over HTTP/2",
-        );
+        limits.add_note("max_connections", "does not limit concurrent requests over HTTP/2");
     }
     let default_note = "max_connections, max_requests and max_pending_requests are 1024 unless set";
     let pool = PoolLimits {
@@ -281,19 +258,12 @@ fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool)
         policy.set_retry_budget(budget_ratio, budget.take_uint("min_retry_concurrency"));
         budget.report_unread("", "budget_interval");
         if max_retries.is_some() {
-            limits.add_note(
-                "max_retries",
-                "has no effect, because retry_budget overrides it",
-            );
+            limits.add_note("max_retries", "has no effect, because retry_budget overrides it");
         }
     } else if let Some(max) = max_retries {
         policy.set_max_retries(max);
     }
-    Thresholds {
-        policy,
-        is_configured,
-        has_default_retry_limit,
-    }
+    Thresholds { policy, is_configured, has_default_retry_limit }
 }
 
 /// Reads an `enforcing_*` percentage, and returns whether the detector ejects hosts.
@@ -314,10 +284,8 @@ fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
     let gateway_threshold = outliers.take_uint(GATEWAY_KEY);
     let counts_gateway = is_enforced(&mut outliers, "enforcing_consecutive_gateway_failure", 0);
     if gateway_threshold.is_some() && !counts_gateway {
-        outliers.add_note(
-            GATEWAY_KEY,
-            "has no effect without enforcing_consecutive_gateway_failure",
-        );
+        outliers
+            .add_note(GATEWAY_KEY, "has no effect without enforcing_consecutive_gateway_failure");
     }
     let gateway_threshold = counts_gateway.then(|| gateway_threshold.unwrap_or(5));
     let [error_threshold, gateway_threshold] =
@@ -330,9 +298,7 @@ fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
         let max_share =
             policy.value_or_noted_default(max_share, Share(0.1), "max_ejection_percent is 10");
         policy.call.set("eject.most", Some(max_share));
-        policy
-            .call
-            .set("eject.always_one", ejects_one.or(Some(false)));
+        policy.call.set("eject.always_one", ejects_one.or(Some(false)));
         if ejects_one.is_none() && max_share.0 < 0.5 {
             let default_note = "without always_eject_one_host, no host is ejected if one host exceeds max_ejection_percent";
             policy.default_notes.push(default_note);
@@ -383,9 +349,7 @@ fn read_failure_percentage(outliers: &mut Fields<'_>, policy: &mut Policy) {
         Span::from_millis(30_000),
         "an ejection lasts 30s",
     );
-    policy
-        .call
-        .set("breaker.rate.failures", Some(failure_ratio));
+    policy.call.set("breaker.rate.failures", Some(failure_ratio));
     policy.call.set("breaker.rate.minimum", Some(volume));
     policy.call.set("breaker.rate.window", Some(window));
     policy.call.set("breaker.open", Some(ejection_time));

@@ -50,9 +50,7 @@ pub(super) fn is_envoy_config(text: &str) -> bool {
 
 fn is_envoy_document(value: &Value) -> bool {
     let list_keys = ["resources", "configs", "listeners", "clusters", "routes"];
-    let mut items = (list_keys.iter())
-        .filter_map(|key| value[key].as_array())
-        .flatten();
+    let mut items = (list_keys.iter()).filter_map(|key| value[key].as_array()).flatten();
     let retry_policy = get_field(value, "retry_policy");
     has_any_key(value, MARKER_KEYS)
         || (value["@type"].as_str()).is_some_and(|url| url.contains("/envoy."))
@@ -143,10 +141,7 @@ impl Config {
             }
         }
         // Other Kubernetes resources use the same keys for unrelated data.
-        if fields
-            .peek("kind")
-            .is_some_and(|kind| *kind != "EnvoyFilter")
-        {
+        if fields.peek("kind").is_some_and(|kind| *kind != "EnvoyFilter") {
             return;
         }
         unmodelled::report_top_level(&fields);
@@ -232,9 +227,7 @@ impl Config {
                 let is_routed = routed_clusters.contains(&(name, is_high))
                     || !is_high && routed_clusters.contains(&(name, true));
                 if needs_entry && !is_routed {
-                    let policy = cluster
-                        .policy_for_priority(is_high, true)
-                        .with_derived_settings();
+                    let policy = cluster.policy_for_priority(is_high, true).with_derived_settings();
                     entries.push(unrouted_entry(name, label, policy));
                 }
             }
@@ -256,9 +249,8 @@ impl Config {
                 ),
             }
         }
-        for (path, route_count) in routes_per_limit
-            .into_iter()
-            .filter(|(_, route_count)| *route_count > 1)
+        for (path, route_count) in
+            routes_per_limit.into_iter().filter(|(_, route_count)| *route_count > 1)
         {
             let problem = format!(
                 "{route_count} routes share this token bucket, but each imported route gets its own"

@@ -51,23 +51,15 @@ pub(super) fn read_override(parent: &mut Fields<'_>) -> Option<RateLimit> {
 
 /// Reads a `LocalRateLimit`, which a `TypedStruct` or a `FilterConfig` may wrap.
 pub(super) fn read_rate_limit(mut config: Fields<'_>) -> RateLimit {
-    if let Some(wrapped) = config
-        .take_message("value")
-        .or_else(|| config.take_message("config"))
-    {
+    if let Some(wrapped) = config.take_message("value").or_else(|| config.take_message("config")) {
         return read_rate_limit(wrapped);
     }
     let path = config.path_of("token_bucket");
     // A token bucket without filter settings is a fragment. A complete filter is off unless both `filter_enabled` and `filter_enforced` are set.
     let is_fragment = !config.has_any_key("@type stat_prefix filter_enabled filter_enforced");
-    let mut policy = config
-        .take_message("token_bucket")
-        .and_then(read_token_bucket);
+    let mut policy = config.take_message("token_bucket").and_then(read_token_bucket);
     for key in ["filter_enabled", "filter_enforced"] {
-        let ratio = config
-            .take(key)
-            .and_then(parse_fractional_percent)
-            .unwrap_or(0.0);
+        let ratio = config.take(key).and_then(parse_fractional_percent).unwrap_or(0.0);
         if ratio < 1.0 && !is_fragment && policy.take().is_some() {
             let problem = "the rate limit is not imported, because it applies to less than 100% of requests (Envoy's default is 0%)";
             config.add_note(key, problem);
@@ -79,10 +71,7 @@ pub(super) fn read_rate_limit(mut config: Fields<'_>) -> RateLimit {
          rate_limited_as_resource_exhausted max_dynamic_descriptors",
         "descriptors rate_limits local_rate_limit_per_downstream_connection local_cluster_rate_limit",
     );
-    RateLimit {
-        policy,
-        bucket_path: path,
-    }
+    RateLimit { policy, bucket_path: path }
 }
 
 /// The value of a `RuntimeFractionalPercent`.

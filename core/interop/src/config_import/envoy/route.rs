@@ -129,13 +129,7 @@ pub(super) fn read_route(
 }
 
 fn matched_path(matcher: &Value) -> Option<&str> {
-    let keys = [
-        "prefix",
-        "path",
-        "path_separated_prefix",
-        "safe_regex",
-        "regex",
-    ];
+    let keys = ["prefix", "path", "path_separated_prefix", "safe_regex", "regex"];
     let path = keys.iter().find_map(|key| get_field(matcher, key))?;
     path.get("regex").unwrap_or(path).as_str()
 }
@@ -256,21 +250,14 @@ fn read_retry_policy(fields: &mut Fields<'_>) -> Retries {
         policy.value_or_noted_default(avoids_tried_hosts.then_some("other"), "any", default_note);
     policy.call.set("retry.host", Some(retry_host));
     fields.take("host_selection_retry_max_attempts");
-    for key in [
-        "per_try_idle_timeout",
-        "retry_priority",
-        "retry_options_predicates",
-        "retriable_headers",
-    ] {
+    for key in
+        ["per_try_idle_timeout", "retry_priority", "retry_options_predicates", "retriable_headers"]
+    {
         if fields.take(key).is_some() {
             fields.add_note(key, NOT_MODELLED);
         }
     }
-    Retries {
-        policy,
-        count: retry_count,
-        per_try_timeout: fields.take_duration("per_try_timeout"),
-    }
+    Retries { policy, count: retry_count, per_try_timeout: fields.take_duration("per_try_timeout") }
 }
 
 fn read_conditions(fields: &mut Fields<'_>, policy: &mut Policy, retry_count: u32) {
@@ -278,10 +265,7 @@ fn read_conditions(fields: &mut Fields<'_>, policy: &mut Policy, retry_count: u3
     let retry_on = fields.take_string("retry_on").unwrap_or_default();
     let conditions = split_at_commas(&retry_on);
     if conditions.is_empty() && retry_count > 0 {
-        fields.add_note(
-            "retry_on",
-            "no retry condition is set, so Envoy does not retry",
-        );
+        fields.add_note("retry_on", "no retry condition is set, so Envoy does not retry");
     }
     let mut statuses = Vec::new();
     for code in fields.take_values(STATUS_CODES_KEY) {
@@ -306,8 +290,5 @@ fn matches_safe_method(header: &Value) -> bool {
     let method = exact_match.or_else(|| get_field(header, "exact_match"));
     header["name"] == ":method"
         && get_field(header, "invert_match").is_none_or(|inverted| *inverted == false)
-        && matches!(
-            method.and_then(Value::as_str),
-            Some("GET" | "HEAD" | "OPTIONS")
-        )
+        && matches!(method.and_then(Value::as_str), Some("GET" | "HEAD" | "OPTIONS"))
 }

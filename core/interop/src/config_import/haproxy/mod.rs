@@ -61,11 +61,7 @@ pub(super) fn is_haproxy_config(text: &str) -> bool {
 /// Reads the call policies, keyed by backend.
 pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let directives = syntax::parse(&unwrap_config_maps(text, is_haproxy_config))?;
-    let report = NoteCollector {
-        notes,
-        time_unit: 1e-3,
-        skipped_directives: RefCell::default(),
-    };
+    let report = NoteCollector { notes, time_unit: 1e-3, skipped_directives: RefCell::default() };
     let is_header = |directive: &Directive| {
         directive.name == "global"
             || matches_any_pattern(&directive.name, PROXY_SECTIONS)
@@ -122,36 +118,25 @@ impl ConfigFile {
         if kind == "global" {
             return self.read_global(body, report);
         }
-        let statement = header.map(|directive| LocatedDirective {
-            directive,
-            section_path: "",
-            report,
-        });
+        let statement =
+            header.map(|directive| LocatedDirective { directive, section_path: "", report });
         if let Some(statement) = statement.filter(|_| !matches_any_pattern(kind, PROXY_SECTIONS)) {
             return statement.report_unapplied(OTHER_SECTIONS, "");
         }
-        let mut section = statement
-            .map(|statement| self.open_section(statement))
-            .unwrap_or_default();
+        let mut section =
+            statement.map(|statement| self.open_section(statement)).unwrap_or_default();
         // A fragment may omit its section's `mode`, so HTTP is assumed.
         section.proxy.is_http |= header.is_none();
         for directive in body {
             let path = section.path.clone();
-            section.apply_directive(LocatedDirective {
-                directive,
-                section_path: &path,
-                report,
-            });
+            section.apply_directive(LocatedDirective { directive, section_path: &path, report });
         }
         if kind == "listen" {
             section.target_backends.push(section.name.clone());
         }
         for target in section.target_backends.drain(..) {
             let frontend = (section.name.clone(), section.proxy.max_connections);
-            self.frontends_by_backend
-                .entry(target)
-                .or_default()
-                .push(frontend);
+            self.frontends_by_backend.entry(target).or_default().push(frontend);
         }
         if kind == "defaults" {
             self.defaults = Some(section.proxy.clone());
@@ -176,11 +161,7 @@ impl ConfigFile {
         if let Some(parent) = parent.filter(|_| parent_settings.is_none()) {
             statement.report_invalid("the name of an earlier defaults section", parent);
         }
-        let name = shorten(if from_index == Some(0) {
-            ""
-        } else {
-            header.arg(0)
-        });
+        let name = shorten(if from_index == Some(0) { "" } else { header.arg(0) });
         let path = match name.as_str() {
             "" => header.name.clone(),
             name => format!("{}[{name}]", header.name),
@@ -195,15 +176,10 @@ impl ConfigFile {
 
     fn read_global(&mut self, body: &[Directive], report: &NoteCollector<'_>) {
         for directive in body {
-            let statement = LocatedDirective {
-                directive,
-                section_path: "global",
-                report,
-            };
+            let statement = LocatedDirective { directive, section_path: "global", report };
             if directive.name == "maxconn" {
-                self.max_connections = statement
-                    .read_count(directive.arg(0))
-                    .filter(|max| *max > 0);
+                self.max_connections =
+                    statement.read_count(directive.arg(0)).filter(|max| *max > 0);
             } else {
                 statement.report_unapplied("*", NOT_MODELLED);
             }
@@ -224,20 +200,14 @@ impl ConfigFile {
             let frontend_limits: BTreeMap<_, _> = frontends.iter().cloned().collect();
             let limits = frontend_limits.into_values();
             let total_limit = limits.reduce(|sum, limit| Some(sum?.saturating_add(limit?)));
-            let max_clients = total_limit
-                .flatten()
-                .into_iter()
-                .chain(self.max_connections)
-                .min();
+            let max_clients = total_limit.flatten().into_iter().chain(self.max_connections).min();
             let servers = backend.servers.iter();
             let servers =
                 servers.flat_map(|(options, count)| std::iter::repeat_n(*options, *count));
             let servers: Vec<_> = servers.take(MAX_SERVERS).collect();
             let mut policy =
                 (backend.proxy).backend_policy(&servers, max_clients, &backend.path, notes);
-            policy
-                .section_paths
-                .push(notes.register_section(&backend.path));
+            policy.section_paths.push(notes.register_section(&backend.path));
             PolicyEntry {
                 callee: backend.name.clone(),
                 label: String::new(),

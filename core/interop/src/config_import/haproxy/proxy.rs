@@ -58,10 +58,7 @@ struct Timeouts {
 impl ProxySettings {
     /// Applies a proxy directive, such as `timeout server` or `retries`. Returns false if the directive is not recognised.
     pub(super) fn apply_directive(&mut self, statement: LocatedDirective<'_>) -> bool {
-        let (name, value) = (
-            statement.directive.name.as_str(),
-            statement.directive.arg(0),
-        );
+        let (name, value) = (statement.directive.name.as_str(), statement.directive.arg(0));
         // A timeout of zero is infinite, like a missing one.
         let parse_timeout =
             || syntax::read_duration(statement, value).filter(|time| *time > Span::ZERO);
@@ -110,13 +107,8 @@ impl ProxySettings {
     }
 
     fn set_retry_on(&mut self, statement: LocatedDirective<'_>) {
-        let has_condition = |names| {
-            statement
-                .directive
-                .args
-                .iter()
-                .any(|word| matches_any_pattern(word, names))
-        };
+        let has_condition =
+            |names| statement.directive.args.iter().any(|word| matches_any_pattern(word, names));
         self.retry_on = Some(read_retry_on(statement));
         self.retries_resets = has_condition("empty-response all-retryable-errors");
         if self.retries_resets && !has_condition("conn-failure all-retryable-errors") {
@@ -168,11 +160,7 @@ impl ProxySettings {
         let tracks_server_load = matches!(self.balance, Some("least-outstanding" | "two-choices"))
             || call["bulkhead"]["instance_permits"].is_array()
             || call["balance_factor"].is_number();
-        let reason = if self
-            .timeouts
-            .server
-            .is_some_and(|server| server <= connect_timeout)
-        {
+        let reason = if self.timeouts.server.is_some_and(|server| server <= connect_timeout) {
             "it is not shorter than `timeout server`"
         } else if retries_same_server && tracks_server_load {
             "retries stay on one server and count towards its load"
@@ -191,11 +179,8 @@ impl ProxySettings {
 
     /// `maxqueue` bounds only a server's own queue, where hashed requests wait. The backend's queue is unbounded.
     fn queue_length(&self, server_options: &[ServerOptions], section: &str, notes: &Notes) -> u32 {
-        let Some(lowest_limit) = server_options
-            .iter()
-            .map(|options| options.max_queue)
-            .filter(|max| *max > 0)
-            .min()
+        let Some(lowest_limit) =
+            server_options.iter().map(|options| options.max_queue).filter(|max| *max > 0).min()
         else {
             return MAX_QUEUE;
         };
@@ -203,10 +188,7 @@ impl ProxySettings {
             notes.add(section, "maxqueue rejects nothing with this load-balancing algorithm, because further requests wait in the backend's queue");
             return MAX_QUEUE;
         }
-        if server_options
-            .iter()
-            .any(|options| options.max_queue != lowest_limit)
-        {
+        if server_options.iter().any(|options| options.max_queue != lowest_limit) {
             notes.add(
                 section,
                 "the servers differ in maxqueue; the lowest value is used for all servers",
@@ -316,26 +298,18 @@ impl ProxySettings {
     ) -> (&'static str, Option<u32>) {
         if self.redispatch_interval == 0 {
             let default_note = "without option redispatch, retries go to the same server";
-            return (
-                policy.value_or_noted_default(None, "same", default_note),
-                None,
-            );
+            return (policy.value_or_noted_default(None, "same", default_note), None);
         }
         // Map-based hashing picks the same server again while that server is up.
         if servers.primary_count() == 1 || self.is_hashed() && !self.hashing.is_consistent {
             return ("any", None);
         }
         // A negative interval counts back from the last retry.
-        let interval_from_end = retries
-            .saturating_add(1)
-            .saturating_add_signed(self.redispatch_interval);
-        let interval = u32::try_from(self.redispatch_interval)
-            .unwrap_or(interval_from_end)
-            .min(100);
-        (
-            "other",
-            (self.is_hashed() && interval > 1).then_some(interval),
-        )
+        let interval_from_end =
+            retries.saturating_add(1).saturating_add_signed(self.redispatch_interval);
+        let interval =
+            u32::try_from(self.redispatch_interval).unwrap_or(interval_from_end).min(100);
+        ("other", (self.is_hashed() && interval > 1).then_some(interval))
     }
 
     fn set_health_check(
@@ -345,10 +319,8 @@ impl ProxySettings {
         section: &str,
         notes: &Notes,
     ) {
-        let Some(check) = server_options
-            .iter()
-            .map(|options| options.check)
-            .find(|check| check.is_enabled)
+        let Some(check) =
+            server_options.iter().map(|options| options.check).find(|check| check.is_enabled)
         else {
             let disabled_check = (!server_options.is_empty()).then_some(Value::Null);
             return policy.call.set("health_check", disabled_check);
@@ -373,10 +345,7 @@ impl ProxySettings {
         call.set("health_check.check_timeout", timeout.or(Some(interval)));
         call.set("health_check.rise", Some(rise));
         call.set("health_check.fall", Some(fall));
-        call.set(
-            "health_check.shutdown_sessions",
-            check.shuts_down_sessions.then_some(true),
-        );
+        call.set("health_check.shutdown_sessions", check.shuts_down_sessions.then_some(true));
     }
 }
 
@@ -417,11 +386,7 @@ fn read_retry_on(statement: LocatedDirective<'_>) -> Vec<&'static str> {
             ("response-timeout", _) => failures.push("timeout"),
             ("all-retryable-errors", _) => {
                 failures.extend(["refused", "timeout"]);
-                failures.extend(
-                    [500, 502, 503, 504]
-                        .into_iter()
-                        .flat_map(failures_of_status),
-                );
+                failures.extend([500, 502, 503, 504].into_iter().flat_map(failures_of_status));
             }
             // Simulated responses are always well formed, and there is no early data.
             ("none" | "junk-response" | "0rtt-rejected", _) => {}

@@ -43,12 +43,7 @@ impl ServerOptions {
         statement: LocatedDirective<'_>,
         first_arg: usize,
     ) -> Self {
-        let mut words = statement
-            .directive
-            .args
-            .iter()
-            .skip(first_arg)
-            .map(String::as_str);
+        let mut words = statement.directive.args.iter().skip(first_arg).map(String::as_str);
         while let Some(key) = words.next() {
             let mut next_value = || words.next().unwrap_or_default();
             match key {

@@ -97,9 +97,7 @@ fn split_words(text: &str, line: usize) -> Result<Vec<String>, Refusal> {
 
 /// Replaces an environment variable that has a default, such as `${RETRIES-3}`, with that default. Other words are unchanged.
 fn expand_default(word: String) -> String {
-    let variable = word
-        .strip_prefix("${")
-        .and_then(|rest| rest.strip_suffix('}'));
+    let variable = word.strip_prefix("${").and_then(|rest| rest.strip_suffix('}'));
     let default = variable.and_then(|inner| inner.split_once('-'));
     let default = default.map(|(_, default)| default.to_owned());
     default.unwrap_or(word)
@@ -109,9 +107,8 @@ fn expand_default(word: String) -> String {
 pub(super) fn read_duration(statement: LocatedDirective<'_>, text: &str) -> Option<Span> {
     let suffix = text.trim_start_matches(|c: char| c.is_ascii_digit());
     let mut units = ["us", "ms", "s", "m", "h", "d"].into_iter();
-    let ignored_suffix = units
-        .find_map(|unit| suffix.strip_prefix(unit))
-        .filter(|_| suffix != text);
+    let ignored_suffix =
+        units.find_map(|unit| suffix.strip_prefix(unit)).filter(|_| suffix != text);
     let parsed_part = &text[..text.len() - ignored_suffix.map_or(0, str::len)];
     if parsed_part != text {
         let (text, parsed_part) = (shorten(text), shorten(parsed_part));

@@ -69,20 +69,14 @@ impl DestinationRule {
         subset: &str,
         port: Option<u32>,
     ) -> Vec<(String, Policy)> {
-        let policy_levels: Vec<_> = (self.subsets.get(subset).into_iter())
-            .chain(&self.policy)
-            .collect();
+        let policy_levels: Vec<_> =
+            (self.subsets.get(subset).into_iter()).chain(&self.policy).collect();
         let mut port_policies = vec![(String::new(), self.effective_policy(&policy_levels, port))];
         if port.is_none() {
-            let ports: BTreeSet<_> = policy_levels
-                .iter()
-                .flat_map(|level| level.ports.keys())
-                .collect();
+            let ports: BTreeSet<_> =
+                policy_levels.iter().flat_map(|level| level.ports.keys()).collect();
             let port_policy = |port: &u32| {
-                (
-                    format!("port-{port}"),
-                    self.effective_policy(&policy_levels, Some(*port)),
-                )
+                (format!("port-{port}"), self.effective_policy(&policy_levels, Some(*port)))
             };
             port_policies.extend(ports.into_iter().map(port_policy));
         }
@@ -95,9 +89,8 @@ impl DestinationRule {
         let mut chosen_sections: [Option<&Policy>; 4] = [None; 4];
         for level in levels {
             let port_sections = port.and_then(|port| level.ports.get(&port));
-            for (slot, section) in chosen_sections
-                .iter_mut()
-                .zip(port_sections.unwrap_or(&level.sections))
+            for (slot, section) in
+                chosen_sections.iter_mut().zip(port_sections.unwrap_or(&level.sections))
             {
                 *slot = slot.or(section.as_ref());
             }
@@ -107,15 +100,9 @@ impl DestinationRule {
         }
         // A fragment without a host may have its load balancer elsewhere.
         let uses_default_balance = chosen_sections[0].is_none() && self.host != Host::default();
-        let mut policy = if uses_default_balance {
-            default_balance()
-        } else {
-            Policy::default()
-        };
+        let mut policy = if uses_default_balance { default_balance() } else { Policy::default() };
         policy.section_paths.push(self.section_path.clone());
-        policy
-            .section_paths
-            .extend(levels.iter().map(|level| level.path.clone()));
+        policy.section_paths.extend(levels.iter().map(|level| level.path.clone()));
         for section in chosen_sections.into_iter().flatten() {
             policy.merge(section);
         }
@@ -129,9 +116,8 @@ pub(super) fn read_rule(mut spec: Fields<'_>, resource: &ResourceId) -> Destinat
     let selector = spec.take("workloadSelector");
     let mut rule = DestinationRule {
         resource: resource.clone(),
-        host: host.map_or_else(Host::default, |host| {
-            Host::parse(&host, resource.namespace.as_deref())
-        }),
+        host: host
+            .map_or_else(Host::default, |host| Host::parse(&host, resource.namespace.as_deref())),
         caller: selector.and_then(|selector| workload_name(get_field(selector, "matchLabels")?)),
         path: spec.path_of("trafficPolicy"),
         section_path: spec.register_section(),
@@ -166,11 +152,7 @@ fn read_traffic_policy(mut fields: Fields<'_>) -> TrafficPolicy {
             ),
         }
     }
-    TrafficPolicy {
-        path: fields.register_section(),
-        sections: read_sections(fields),
-        ports,
-    }
+    TrafficPolicy { path: fields.register_section(), sections: read_sections(fields), ports }
 }
 
 fn read_sections(mut fields: Fields<'_>) -> PolicySections {
@@ -201,10 +183,7 @@ fn default_balance() -> Policy {
 
 fn read_load_balancer(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
-    match fields
-        .take_string("simple")
-        .filter(|name| name != "UNSPECIFIED")
-    {
+    match fields.take_string("simple").filter(|name| name != "UNSPECIFIED") {
         Some(name) => policy.set_balance(&fields, "simple", &name),
         None if fields.has_any_key("consistentHash") => {}
         None => policy = default_balance(),
@@ -232,9 +211,7 @@ fn read_connection_pool(mut fields: Fields<'_>) -> Policy {
     if let Some(mut http) = fields.take_message("http") {
         requests = take_positive_uint(&mut http, "http2MaxRequests");
         pending = take_positive_uint(&mut http, "http1MaxPendingRequests");
-        is_http2 = http
-            .take_string("h2UpgradePolicy")
-            .is_some_and(|mode| mode == "UPGRADE");
+        is_http2 = http.take_string("h2UpgradePolicy").is_some_and(|mode| mode == "UPGRADE");
         if let Some(max) = take_positive_uint(&mut http, "maxRetries") {
             policy.set_max_retries(max);
         }
@@ -250,19 +227,14 @@ fn read_connection_pool(mut fields: Fields<'_>) -> Policy {
         is_http2,
     };
     if is_http2 && connections.is_some() {
-        fields.add_note(
-            "tcp.maxConnections",
-            "does not limit concurrent requests over HTTP/2",
-        );
+        fields.add_note("tcp.maxConnections", "does not limit concurrent requests over HTTP/2");
     } else if requests.is_some_and(|requests| pool.connections < requests) {
         let problem = "this limit is never reached, because tcp.maxConnections is lower and HTTP/1.1 is assumed";
         fields.add_note("http.http2MaxRequests", problem);
     }
     policy.set_pool(&pool, &fields, "http.http1MaxPendingRequests");
     if pending.is_none() && policy.call.0["bulkhead"]["queue"].as_u64() > Some(0) {
-        policy
-            .default_notes
-            .push("http1MaxPendingRequests is unlimited");
+        policy.default_notes.push("http1MaxPendingRequests is unlimited");
     }
     fields.report_unread("", "");
     policy
@@ -293,16 +265,9 @@ fn read_outlier_detection(mut fields: Fields<'_>) -> Policy {
             10,
             default_note,
         );
-        policy.call.set(
-            "eject.most",
-            Some(Share(f64::from(max_ejection_percent) / 100.0)),
-        );
+        policy.call.set("eject.most", Some(Share(f64::from(max_ejection_percent) / 100.0)));
         policy.call.set("eject.always_one", Some(false));
-        policy.set_panic_threshold(
-            fields
-                .take_percent("minHealthPercent")
-                .unwrap_or(Share(0.0)),
-        );
+        policy.set_panic_threshold(fields.take_percent("minHealthPercent").unwrap_or(Share(0.0)));
     }
     fields.report_unread(
         "interval baseEjectionTime maxEjectionPercent minHealthPercent",
@@ -314,10 +279,7 @@ fn read_outlier_detection(mut fields: Fields<'_>) -> Policy {
 fn read_retry_budget(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
     let budget_ratio = fields.take_percent("percent");
-    policy.set_retry_budget(
-        budget_ratio,
-        take_positive_uint(&mut fields, "minRetryConcurrency"),
-    );
+    policy.set_retry_budget(budget_ratio, take_positive_uint(&mut fields, "minRetryConcurrency"));
     fields.report_unread("", "budgetInterval");
     policy
 }

@@ -21,10 +21,7 @@ impl Host {
             [name, namespace, "svc", ..] if name != "*" => (name, Some(namespace)),
             _ => (text.as_str(), None),
         };
-        Self {
-            name: name.to_owned(),
-            namespace: namespace.map(str::to_owned),
-        }
+        Self { name: name.to_owned(), namespace: namespace.map(str::to_owned) }
     }
 
     /// This host, then the wildcards that match it, the most specific first.
@@ -35,13 +32,9 @@ impl Host {
             let namespace = self.namespace.as_deref().unwrap_or("default");
             format!("{}.{namespace}.svc.cluster.local", self.name)
         };
-        let suffixes = full_name
-            .match_indices('.')
-            .map(|(dot_index, _)| &full_name[dot_index..]);
-        let wildcards = suffixes.chain([""]).map(|suffix| Self {
-            name: format!("*{suffix}"),
-            namespace: None,
-        });
+        let suffixes = full_name.match_indices('.').map(|(dot_index, _)| &full_name[dot_index..]);
+        let wildcards =
+            suffixes.chain([""]).map(|suffix| Self { name: format!("*{suffix}"), namespace: None });
         [self.clone()].into_iter().chain(wildcards).collect()
     }
 }
@@ -73,10 +66,7 @@ impl ServiceNamespaces {
 
     /// The host's name, qualified with its namespace if the service appears in several namespaces.
     pub(super) fn unambiguous_name(&self, host: &Host) -> String {
-        let is_ambiguous = self
-            .0
-            .get(&host.name)
-            .is_some_and(|namespaces| namespaces.len() > 1);
+        let is_ambiguous = self.0.get(&host.name).is_some_and(|namespaces| namespaces.len() > 1);
         match &host.namespace {
             Some(namespace) if is_ambiguous => format!("{}.{namespace}", host.name),
             _ => host.name.clone(),

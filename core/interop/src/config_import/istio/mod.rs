@@ -29,10 +29,7 @@ pub(super) fn is_istio_config(text: &str) -> bool {
 
 fn is_istio_document(document: &Value) -> bool {
     if document["kind"].is_string() {
-        return matches!(
-            resource_kind(document),
-            "VirtualService" | "DestinationRule"
-        );
+        return matches!(resource_kind(document), "VirtualService" | "DestinationRule");
     }
     let spec = document.get("spec").unwrap_or(document);
     let is_route = |route: &Value| route["route"].is_array() || route["retries"].is_object();
@@ -112,10 +109,7 @@ pub(super) fn read(
         }
     }
     check_policy_count(routes.len() + rules.len())?;
-    Ok(assign_names(
-        Mesh::new(routes, rules, notes).policy_entries()?,
-        notes,
-    ))
+    Ok(assign_names(Mesh::new(routes, rules, notes).policy_entries()?, notes))
 }
 
 /// The identity of a Kubernetes resource.
@@ -160,11 +154,7 @@ impl Mesh {
                 None => drop(namespaces.insert(rule.resource.namespace.clone(), rule)),
             }
         }
-        Self {
-            hosts,
-            routes,
-            rules,
-        }
+        Self { hosts, routes, rules }
     }
 
     /// The most specific rule for a route and a caller.
@@ -174,12 +164,9 @@ impl Mesh {
         caller: Option<&String>,
     ) -> Option<(&RuleKey, &DestinationRule)> {
         let hosts = route.host.with_wildcards();
-        let keys = hosts
-            .into_iter()
-            .flat_map(|host| [(host.clone(), caller.cloned()), (host, None)]);
-        let (key, rules) = keys
-            .into_iter()
-            .find_map(|key| self.rules.get_key_value(&key))?;
+        let keys =
+            hosts.into_iter().flat_map(|host| [(host.clone(), caller.cloned()), (host, None)]);
+        let (key, rules) = keys.into_iter().find_map(|key| self.rules.get_key_value(&key))?;
         let rule = (rules.get(&route.resource.namespace))
             .or_else(|| rules.get(&route.host.namespace))
             .or_else(|| rules.values().next())?;
@@ -210,19 +197,14 @@ impl Mesh {
         let mut entries = Vec::new();
         let mut routed_subsets = BTreeMap::<_, BTreeSet<&str>>::new();
         for route in &self.routes {
-            let other_callers = shared_route_callers
-                .get(&route.host)
-                .filter(|_| route.caller.is_none());
-            let other_callers = other_callers
-                .into_iter()
-                .flatten()
-                .map(|caller| Some(*caller));
+            let other_callers =
+                shared_route_callers.get(&route.host).filter(|_| route.caller.is_none());
+            let other_callers = other_callers.into_iter().flatten().map(|caller| Some(*caller));
             for caller in other_callers.chain([route.caller.as_ref()]) {
                 let mut port_policies = vec![(String::new(), Policy::default())];
                 if let Some((key, rule)) = self.most_specific_rule(route, caller) {
-                    let subsets = routed_subsets
-                        .entry((key, &rule.resource.namespace))
-                        .or_default();
+                    let subsets =
+                        routed_subsets.entry((key, &rule.resource.namespace)).or_default();
                     subsets.insert(&route.subset);
                     port_policies = rule.policies_by_port(&route.subset, route.port);
                 }
@@ -246,9 +228,7 @@ impl Mesh {
                 let whole_host = (used_subsets.is_none() && !rule.has_only_subsets()).then_some("");
                 let is_unrouted =
                     |subset: &&str| used_subsets.is_none_or(|subsets| !subsets.contains(subset));
-                for subset in whole_host
-                    .into_iter()
-                    .chain(rule.subset_names().filter(is_unrouted))
+                for subset in whole_host.into_iter().chain(rule.subset_names().filter(is_unrouted))
                 {
                     for (port, policy) in rule.policies_by_port(subset, None) {
                         entries.push(PolicyEntry {
@@ -268,11 +248,7 @@ impl Mesh {
 }
 
 fn join_label(parts: &[&str]) -> String {
-    let parts: Vec<_> = parts
-        .iter()
-        .copied()
-        .filter(|part| !part.is_empty())
-        .collect();
+    let parts: Vec<_> = parts.iter().copied().filter(|part| !part.is_empty()).collect();
     parts.join(":")
 }
 

@@ -32,9 +32,7 @@ impl Route {
     }
 
     pub(super) fn aliases(&self) -> Vec<String> {
-        [self.label(), &self.uri, &self.subset]
-            .map(str::to_owned)
-            .into()
+        [self.label(), &self.uri, &self.subset].map(str::to_owned).into()
     }
 }
 
@@ -90,9 +88,8 @@ fn read_route(
         return;
     }
     // The route is specific to a caller only if every `match` entry selects that caller.
-    let mut callers = matches
-        .iter()
-        .map(|matcher| get_field(matcher, "sourceLabels").and_then(workload_name));
+    let mut callers =
+        matches.iter().map(|matcher| get_field(matcher, "sourceLabels").and_then(workload_name));
     let first_caller = callers.next().flatten();
     let uri = matches
         .iter()
@@ -105,10 +102,7 @@ fn read_route(
             None if matches.is_empty() => "default".to_owned(),
             None => format!("route-{index}"),
         },
-        caller: callers
-            .all(|other| other == first_caller)
-            .then_some(first_caller)
-            .flatten(),
+        caller: callers.all(|other| other == first_caller).then_some(first_caller).flatten(),
         host: Host::default(),
         subset: String::new(),
         port: None,
@@ -143,11 +137,7 @@ fn default_retries(route: &Fields<'_>) -> Retries {
     );
     set_conditions(&mut policy, route, None);
     policy.set_backoff(None, None);
-    Retries {
-        policy,
-        count: retry_count,
-        per_try_timeout: None,
-    }
+    Retries { policy, count: retry_count, per_try_timeout: None }
 }
 
 /// Reads an `HTTPRetry`.
@@ -165,9 +155,7 @@ fn read_retry_policy(mut fields: Fields<'_>) -> Retries {
         return Retries::default();
     };
     let mut policy = Policy::default();
-    let conditions = fields
-        .take_string("retryOn")
-        .filter(|list| !list.is_empty());
+    let conditions = fields.take_string("retryOn").filter(|list| !list.is_empty());
     set_conditions(&mut policy, &fields, conditions.as_deref());
     policy.set_backoff(fields.take_duration("backoff"), None);
     if fields.take_bool("retryIgnorePreviousHosts") == Some(false) {
@@ -175,11 +163,7 @@ fn read_retry_policy(mut fields: Fields<'_>) -> Retries {
     }
     let per_try_timeout = fields.take_duration("perTryTimeout");
     fields.report_unread("", "retryRemoteLocalities");
-    Retries {
-        policy,
-        count,
-        per_try_timeout,
-    }
+    Retries { policy, count, per_try_timeout }
 }
 
 /// Sets the failures to retry. Unlike Envoy, Istio accepts HTTP statuses among the conditions.
@@ -187,10 +171,8 @@ fn set_conditions(policy: &mut Policy, fields: &Fields<'_>, retry_on: Option<&st
     let default_note = "retryOn is connect-failure,refused-stream,unavailable,cancelled; Istio 1.24 and later do not retry HTTP 503";
     let mut conditions =
         split_at_commas(policy.value_or_noted_default(retry_on, DEFAULT_RETRY_ON, default_note));
-    let statuses: Vec<u64> = conditions
-        .iter()
-        .filter_map(|condition| condition.parse().ok())
-        .collect();
+    let statuses: Vec<u64> =
+        conditions.iter().filter_map(|condition| condition.parse().ok()).collect();
     conditions.retain(|condition| condition.parse::<u64>().is_err());
     policy.set_retry_on(fields, "retryOn", &conditions, &statuses);
     policy.call.set("retry.host", Some("other"));

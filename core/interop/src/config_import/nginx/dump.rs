@@ -38,10 +38,7 @@ struct Dump<'a> {
 
 /// Parses the text into directives. In a dump, each `include` is replaced by the directives of the included files.
 pub(super) fn parse(text: &str, notes: &Notes) -> Result<Vec<Directive>, Refusal> {
-    let mut dump = Dump {
-        files: split_into_files(text)?,
-        ..Dump::default()
-    };
+    let mut dump = Dump { files: split_into_files(text)?, ..Dump::default() };
     let mut directives = Vec::new();
     for index in 0..dump.files.len() {
         let file = &dump.files[index];
@@ -70,14 +67,7 @@ fn split_into_files(text: &str) -> Result<Vec<DumpedFile<'_>>, Refusal> {
             parts.push((path, line_number + 1, String::new()));
         } else if let Some((_, _, body)) = parts.last_mut() {
             // Output copied from a terminal also contains nginx's messages on standard error; skip those lines.
-            body.extend([
-                if line.starts_with("nginx: ") {
-                    ""
-                } else {
-                    line
-                },
-                "\n",
-            ]);
+            body.extend([if line.starts_with("nginx: ") { "" } else { line }, "\n"]);
         }
     }
     let is_dump = parts.len() > 1;
@@ -87,12 +77,7 @@ fn split_into_files(text: &str) -> Result<Vec<DumpedFile<'_>>, Refusal> {
             Err(_) if is_dump && line == 1 && !body.contains('{') => Vec::new(),
             parsed => parsed?,
         };
-        Ok(DumpedFile {
-            path,
-            byte_count: body.len(),
-            directives,
-            is_included: false,
-        })
+        Ok(DumpedFile { path, byte_count: body.len(), directives, is_included: false })
     });
     files.collect()
 }
@@ -140,32 +125,18 @@ impl Dump<'_> {
             return None;
         }
         let name = directive.arg(0);
-        let path = [
-            if name.starts_with('/') {
-                ""
-            } else {
-                self.base_directory
-            },
-            name,
-        ]
-        .concat();
+        let path = [if name.starts_with('/') { "" } else { self.base_directory }, name].concat();
         self.compared_bytes += self.files.len() + path.len();
         if !name.contains(['*', '?', '[']) {
             return Some(vec![self.files.iter().position(|file| file.path == path)?]);
         }
         self.compared_bytes += self.files.iter().map(|file| file.path.len()).sum::<usize>();
-        let pattern = Pattern::new(&path)
-            .ok()
-            .filter(|_| path.len() <= MAX_PATTERN_LENGTH)?;
+        let pattern = Pattern::new(&path).ok().filter(|_| path.len() <= MAX_PATTERN_LENGTH)?;
         // `require_literal_separator` would make backtracking exponential, so the separators are counted instead.
         let separator_count = path.matches('/').count();
         let is_match = |candidate: &str| {
             candidate.matches('/').count() == separator_count && pattern.matches(candidate)
         };
-        Some(
-            (1..self.files.len())
-                .filter(|index| is_match(self.files[*index].path))
-                .collect(),
-        )
+        Some((1..self.files.len()).filter(|index| is_match(self.files[*index].path)).collect())
     }
 }

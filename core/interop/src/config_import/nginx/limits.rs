@@ -67,14 +67,9 @@ pub(super) fn read_zone(statement: LocatedDirective<'_>, maps: &Maps, zones: &mu
 }
 
 fn identifies_client(key: &str) -> bool {
-    let variables = key
-        .split('$')
-        .skip(1)
-        .map(|rest| rest.trim_start_matches('{'));
-    let mut names = variables.filter_map(|rest| {
-        rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_')
-            .next()
-    });
+    let variables = key.split('$').skip(1).map(|rest| rest.trim_start_matches('{'));
+    let mut names = variables
+        .filter_map(|rest| rest.split(|c: char| !c.is_ascii_alphanumeric() && c != '_').next());
     names.any(|name| matches_any_pattern(name, CLIENT_KEYS))
 }
 
@@ -106,14 +101,9 @@ pub(super) fn read_request_limit(
     zones: &Zones,
 ) -> Option<RequestLimit> {
     let zone_name = parameter_value(statement, "zone").unwrap_or_default();
-    let Some((zone, rate)) = zones
-        .get(zone_name)
-        .and_then(|zone| Some((zone, zone.rate?)))
-    else {
-        statement.report_invalid(
-            "a zone with a rate, from a limit_req_zone in this file",
-            zone_name,
-        );
+    let Some((zone, rate)) = zones.get(zone_name).and_then(|zone| Some((zone, zone.rate?))) else {
+        statement
+            .report_invalid("a zone with a rate, from a limit_req_zone in this file", zone_name);
         return None;
     };
     report_key(statement, zone).then_some(())?;
@@ -139,11 +129,7 @@ pub(super) fn read_request_limit(
     if is_per_user {
         policy["per_user"] = json!(true);
     }
-    Some(RequestLimit {
-        rate,
-        is_per_user,
-        policy,
-    })
+    Some(RequestLimit { rate, is_per_user, policy })
 }
 
 /// Reads a `limit_conn`.

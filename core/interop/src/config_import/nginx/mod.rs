@@ -65,14 +65,9 @@ pub(super) fn is_nginx_config(text: &str) -> bool {
 /// Reads the call policies, keyed by upstream and location.
 pub(super) fn read(text: &str, notes: &Notes) -> Result<BTreeMap<String, CallJson>, Refusal> {
     let directives = dump::parse(&unwrap_config_maps(text, is_nginx_config), notes)?;
-    let report = NoteCollector {
-        notes,
-        time_unit: 1.0,
-        skipped_directives: RefCell::default(),
-    };
-    let workers_directive = directives
-        .iter()
-        .find(|directive| directive.name == "worker_processes");
+    let report = NoteCollector { notes, time_unit: 1.0, skipped_directives: RefCell::default() };
+    let workers_directive =
+        directives.iter().find(|directive| directive.name == "worker_processes");
     let mut file = ConfigFile {
         worker_processes: workers_directive
             .map_or(Some(1), |directive| directive.arg(0).parse().ok()),
@@ -100,9 +95,7 @@ fn is_stream_server(server: &Directive) -> bool {
 
 /// The named location that the block's `try_files` falls back to.
 fn fallback_location(block: &[Directive]) -> Option<&str> {
-    let try_files = block
-        .iter()
-        .find(|directive| directive.name == "try_files")?;
+    let try_files = block.iter().find(|directive| directive.name == "try_files")?;
     let target = try_files.args.last()?;
     target.starts_with('@').then_some(target)
 }
@@ -178,11 +171,7 @@ impl ConfigFile {
         report: &NoteCollector<'_>,
     ) {
         for directive in block {
-            let statement = LocatedDirective {
-                directive,
-                section_path: "",
-                report,
-            };
+            let statement = LocatedDirective { directive, section_path: "", report };
             match directive.name.as_str() {
                 "http" => self.read_upstreams_and_zones(&directive.block, false, report),
                 "stream" => self.read_upstreams_and_zones(&directive.block, true, report),
@@ -216,11 +205,7 @@ impl ConfigFile {
     ) -> Result<(), Refusal> {
         let (mut pass_directives, mut is_configured) = (Vec::new(), false);
         for directive in block {
-            let statement = LocatedDirective {
-                directive,
-                section_path: &context.path,
-                report,
-            };
+            let statement = LocatedDirective { directive, section_path: &context.path, report };
             let name = directive.name.as_str();
             if let Some((module, "pass")) = split_module_prefix(name) {
                 pass_directives.push((module, statement));
@@ -261,9 +246,8 @@ impl ConfigFile {
         context: &BlockContext,
         report: &NoteCollector<'_>,
     ) -> Result<(), Refusal> {
-        let blocks = block
-            .iter()
-            .filter(|directive| matches_any_pattern(&directive.name, NESTED_BLOCKS));
+        let blocks =
+            block.iter().filter(|directive| matches_any_pattern(&directive.name, NESTED_BLOCKS));
         let (mut named_locations, other_blocks): (Vec<_>, Vec<_>) =
             blocks.partition(|directive| directive.arg(0).starts_with('@'));
         sort_by_fallback(&mut named_locations);
@@ -292,27 +276,16 @@ impl ConfigFile {
             let routes = self.routes_to_block(settings, context);
             // Move the referrers to the target instead of copying them, so that a cycle of named locations cannot multiply them.
             self.fallback_referrers.remove(&context.location);
-            return self
-                .fallback_referrers
-                .entry(shorten(target))
-                .or_default()
-                .extend(routes);
+            return self.fallback_referrers.entry(shorten(target)).or_default().extend(routes);
         }
-        let find_any = |names| {
-            block
-                .iter()
-                .find(|directive| matches_any_pattern(&directive.name, names))
-        };
+        let find_any =
+            |names| block.iter().find(|directive| matches_any_pattern(&directive.name, names));
         if let Some(directive) = find_any("limit_req limit_conn")
             && !context.location.is_empty()
             && find_any("try_files rewrite error_page index").is_some()
         {
             // The note has no section, because any other location may be the target.
-            let statement = LocatedDirective {
-                directive,
-                section_path: "",
-                report,
-            };
+            let statement = LocatedDirective { directive, section_path: "", report };
             statement.add_note(&format!("not applied to the requests that location {} redirects internally; only try_files to a named location is followed", context.location));
         }
     }
@@ -376,10 +349,7 @@ impl ConfigFile {
     fn disambiguate_callees(&mut self) {
         let mut by_host = BTreeMap::<_, BTreeSet<_>>::new();
         for (entry, address) in self.entries.iter().zip(&self.addresses) {
-            by_host
-                .entry(entry.callee.clone())
-                .or_default()
-                .insert(address.clone());
+            by_host.entry(entry.callee.clone()).or_default().insert(address.clone());
         }
         for (entry, address) in self.entries.iter_mut().zip(&self.addresses) {
             if by_host[&entry.callee].len() > 1 {
@@ -413,8 +383,7 @@ impl ConfigFile {
             }
         }
         if let Some(settings) = fragment_settings.filter(|_| self.entries.is_empty()) {
-            self.entries
-                .push(unrouted_entry("", settings.module_policy(0, None)));
+            self.entries.push(unrouted_entry("", settings.module_policy(0, None)));
         }
         self.entries
     }

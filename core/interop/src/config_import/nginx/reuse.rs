@@ -27,9 +27,8 @@ impl ConnectionReuse {
                 if !value.eq_ignore_ascii_case("connection") {
                     return false;
                 }
-                let header = self
-                    .connection_header
-                    .insert(statement.directive.arg(1).to_lowercase());
+                let header =
+                    self.connection_header.insert(statement.directive.arg(1).to_lowercase());
                 if header.contains('$') {
                     statement.add_note("the Connection header is a variable, which is taken to keep the connection open; if it is `close`, set `connections.reuse: false`");
                 }

@@ -73,9 +73,7 @@ impl BlockSettings {
     /// Returns the settings for a request that first passed through the location `referrer`. nginx applies each kind of limit once per request.
     pub(super) fn redirected_from(&self, referrer: &Self) -> Self {
         let mut combined = self.clone();
-        combined
-            .section_paths
-            .extend_from_slice(&referrer.section_paths);
+        combined.section_paths.extend_from_slice(&referrer.section_paths);
         if referrer.request_limit.is_some() {
             combined.request_limit.clone_from(&referrer.request_limit);
             combined.is_dry_run[0] = referrer.is_dry_run[0];
@@ -93,10 +91,7 @@ impl BlockSettings {
         statement: LocatedDirective<'_>,
         zones: &Zones,
     ) -> bool {
-        let (name, value) = (
-            statement.directive.name.as_str(),
-            statement.directive.arg(0),
-        );
+        let (name, value) = (statement.directive.name.as_str(), statement.directive.arg(0));
         if self.reuse.apply_directive(statement) {
             return true;
         }
@@ -124,22 +119,17 @@ impl BlockSettings {
             statement.add_note("a simulated call supports only one rate limit, so the limit_req with the lowest rate is used, preferring one that all clients share");
         }
         let previous_limit = self.request_limit.take().filter(|_| is_repeated);
-        let candidates = previous_limit
-            .into_iter()
-            .chain(limits::read_request_limit(statement, zones));
+        let candidates =
+            previous_limit.into_iter().chain(limits::read_request_limit(statement, zones));
         self.request_limit = candidates.min_by(|left, right| {
-            left.is_per_user
-                .cmp(&right.is_per_user)
-                .then(left.rate.total_cmp(&right.rate))
+            left.is_per_user.cmp(&right.is_per_user).then(left.rate.total_cmp(&right.rate))
         });
     }
 
     /// The policy of the calls that a module makes. `upstream` is none if the file does not list the servers.
     pub(super) fn module_policy(&self, module: usize, upstream: Option<&Upstream>) -> Policy {
         let (name, module) = (MODULES[module], &self.modules[module]);
-        let mut policy = upstream
-            .map(|upstream| upstream.policy.clone())
-            .unwrap_or_default();
+        let mut policy = upstream.map(|upstream| upstream.policy.clone()).unwrap_or_default();
         policy.section_paths.extend_from_slice(&self.section_paths);
         let (seconds, description) = if self.is_stream {
             (600, "proxy_timeout is 10m")
@@ -150,9 +140,8 @@ impl BlockSettings {
         let timeout =
             policy.value_or_noted_default(module.read_timeout, default_timeout, description);
         policy.call.set("timeout", Some(timeout));
-        let reuse_setting = self
-            .reuse
-            .is_enabled_for(name, upstream.and_then(|upstream| upstream.keepalive));
+        let reuse_setting =
+            self.reuse.is_enabled_for(name, upstream.and_then(|upstream| upstream.keepalive));
         let closes_connections = reuse_setting == Some(false) && !self.is_stream;
         let reuses_connections = !self.is_stream && upstream.is_some() && policy.value_or_noted_default(reuse_setting, true, "connections are reused, as since nginx 1.29.7 (for an older version, set `connections.reuse: false`)");
         if module.connect_timeout.is_some()
@@ -169,9 +158,8 @@ impl BlockSettings {
             let default_note = "the connect timeout of 60s is not imported, so the read timeout also ends the wait for an unreachable server";
             policy.default_notes.push(default_note);
         }
-        let server_count = upstream
-            .map(|upstream| upstream.server_count)
-            .filter(|count| *count > 0);
+        let server_count =
+            upstream.map(|upstream| upstream.server_count).filter(|count| *count > 0);
         self.set_retries(module, server_count, timeout, &mut policy);
         if let Some(limit) = self.request_limit.as_ref().filter(|_| !self.is_dry_run[0]) {
             policy.call.set("limit", Some(limit.policy.clone()));
@@ -204,10 +192,8 @@ impl BlockSettings {
         }
         let mut counted_failures = vec!["refused"];
         counted_failures.extend((!self.is_stream).then_some("timeout"));
-        let default_conditions = RetryConditions {
-            failures: counted_failures.clone(),
-            non_idempotent: self.is_stream,
-        };
+        let default_conditions =
+            RetryConditions { failures: counted_failures.clone(), non_idempotent: self.is_stream };
         let default_note = "errors and timeouts are retried on the next server";
         let conditions = policy.value_or_noted_default(
             module.retry_conditions.clone(),
@@ -233,10 +219,7 @@ impl BlockSettings {
             policy.default_notes.push(default_note);
         }
         let call = &mut policy.call;
-        call.set(
-            "retry.attempts",
-            attempts.map(|attempts| attempts.min(MAX_ATTEMPTS)),
-        );
+        call.set("retry.attempts", attempts.map(|attempts| attempts.min(MAX_ATTEMPTS)));
         call.set_retry_on(&conditions.failures);
         call.set("retry.host", Some("untried"));
         call.set("retry.backoff", Some("none"));
@@ -288,9 +271,7 @@ impl ModuleSettings {
 fn read_retry_conditions(statement: LocatedDirective<'_>) -> RetryConditions {
     let mut conditions = RetryConditions::default();
     for word in &statement.directive.args {
-        let status = word
-            .strip_prefix("http_")
-            .and_then(|code| code.parse().ok());
+        let status = word.strip_prefix("http_").and_then(|code| code.parse().ok());
         let failures: &[&str] = match (word.as_str(), status) {
             ("off", _) => return RetryConditions::default(),
             ("error", _) => &["refused"],
@@ -322,10 +303,6 @@ fn read_retry_conditions(statement: LocatedDirective<'_>) -> RetryConditions {
 /// Sets the failures that count towards `max_fails`.
 fn set_ejection_failures(policy: &mut Policy, failures: &[&str]) {
     policy.call.set_failures("eject.on", failures);
-    let has_status = failures
-        .iter()
-        .any(|failure| !matches!(*failure, "refused" | "timeout"));
-    policy
-        .call
-        .set("eject.retried_only", has_status.then_some(true));
+    let has_status = failures.iter().any(|failure| !matches!(*failure, "refused" | "timeout"));
+    policy.call.set("eject.retried_only", has_status.then_some(true));
 }

@@ -15,10 +15,8 @@ const END_OF_FILE: &str = "the end of the file";
 
 /// Parses the top-level directives of `text`, which starts at line number `line` of the input.
 pub(super) fn parse(text: &str, line: usize) -> Result<Vec<Directive>, Refusal> {
-    let mut parser = Parser {
-        chars: text.chars().peekable(),
-        position: Position { line, column: 1 },
-    };
+    let mut parser =
+        Parser { chars: text.chars().peekable(), position: Position { line, column: 1 } };
     parser.parse_block(None, 0)
 }
 
@@ -70,9 +68,7 @@ impl Parser<'_> {
                     return Ok(directives);
                 }
                 (Some(found @ ('{' | '}' | ';')), _) => {
-                    return Err(self
-                        .position
-                        .syntax_error("a directive", &format!("\"{found}\"")));
+                    return Err(self.position.syntax_error("a directive", &format!("\"{found}\"")));
                 }
                 (Some(_), _) => directives.push(self.parse_directive(depth)?),
             }
@@ -96,8 +92,7 @@ impl Parser<'_> {
         };
         self.advance();
         if terminator == '{' && directive.name.ends_with("_by_lua_block") {
-            self.skip_lua()
-                .ok_or_else(|| unclosed_block_error(position))?;
+            self.skip_lua().ok_or_else(|| unclosed_block_error(position))?;
         } else if terminator == '{' && depth == MAX_DEPTH {
             return Err(
                 position.syntax_error(&format!("at most {MAX_DEPTH} nested blocks"), "more")

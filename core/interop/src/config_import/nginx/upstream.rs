@@ -33,16 +33,10 @@ pub(super) fn read_upstream(
     report: &NoteCollector<'_>,
 ) -> Upstream {
     let mut policy = Policy::default();
-    policy
-        .section_paths
-        .push(report.notes.register_section(section));
+    policy.section_paths.push(report.notes.register_section(section));
     let (mut peers, mut balance) = (Vec::new(), "round-robin");
     for directive in block {
-        let statement = LocatedDirective {
-            directive,
-            section_path: section,
-            report,
-        };
+        let statement = LocatedDirective { directive, section_path: section, report };
         match directive.name.as_str() {
             "server" => peers.push(read_server(statement)),
             "least_conn" => balance = "least-outstanding",
@@ -101,11 +95,7 @@ fn scale_limits_by_workers(
     section: &str,
     report: &NoteCollector<'_>,
 ) {
-    if workers == Some(1)
-        || servers
-            .iter()
-            .all(|(server, _)| server.max_connections == 0)
-    {
+    if workers == Some(1) || servers.iter().all(|(server, _)| server.max_connections == 0) {
         return;
     }
     let effect = match workers {

@@ -44,13 +44,7 @@ impl Variables {
 
     /// The text with each variable replaced by its value, if that is known.
     pub(super) fn substitute(&self, text: &str) -> String {
-        substitute(text, |name| {
-            self.0
-                .iter()
-                .rfind(|(variable, _)| variable == name)?
-                .1
-                .clone()
-        })
+        substitute(text, |name| self.0.iter().rfind(|(variable, _)| variable == name)?.1.clone())
     }
 }
 
@@ -131,16 +125,8 @@ impl Map {
             // A regular expression capture contains part of the map's source variable.
             let uses_capture =
                 pattern.starts_with('~') && pattern.contains('(') && value.contains('$');
-            let value = if uses_capture {
-                format!("{value} {source}")
-            } else {
-                value.to_owned()
-            };
-            let pattern = if pattern == "0.0.0.0/0" {
-                "default"
-            } else {
-                pattern
-            };
+            let value = if uses_capture { format!("{value} {source}") } else { value.to_owned() };
+            let pattern = if pattern == "0.0.0.0/0" { "default" } else { pattern };
             (pattern.to_owned(), truncated(&value))
         };
         let values: BTreeMap<_, _> = entries.iter().map(parse_entry).collect();

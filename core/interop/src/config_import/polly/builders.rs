@@ -79,10 +79,7 @@ impl<'a> Interpreter<'a> {
         class: &'a str,
         fields: impl IntoIterator<Item = (&'a str, Value<'a>)>,
     ) -> usize {
-        let mut object = Object {
-            class,
-            ..Object::default()
-        };
+        let mut object = Object { class, ..Object::default() };
         for (name, value) in fields {
             object.set(name, value);
         }
@@ -116,9 +113,8 @@ impl<'a> Interpreter<'a> {
 
     /// The pipeline that all calls of `ConfigureHttpClientDefaults` extend.
     fn defaults_pipeline(&mut self) -> usize {
-        let pipeline = self
-            .client_defaults
-            .unwrap_or_else(|| self.create_pipeline("defaults", true));
+        let pipeline =
+            self.client_defaults.unwrap_or_else(|| self.create_pipeline("defaults", true));
         self.pipelines[pipeline].unknown_condition_depth = 0;
         self.client_defaults = Some(pipeline);
         pipeline
@@ -130,19 +126,12 @@ impl<'a> Interpreter<'a> {
             return;
         };
         let defaults = self.pipelines[defaults].clone();
-        let (timeout, handlers) = defaults
-            .strategies
-            .split_at(usize::from(defaults.has_client_timeout));
-        for client in self
-            .pipelines
-            .iter_mut()
-            .filter(|pipeline| pipeline.is_client)
-        {
+        let (timeout, handlers) =
+            defaults.strategies.split_at(usize::from(defaults.has_client_timeout));
+        for client in self.pipelines.iter_mut().filter(|pipeline| pipeline.is_client) {
             if !client.removes_defaults {
                 let index = usize::from(client.has_client_timeout);
-                client
-                    .strategies
-                    .splice(index..index, handlers.iter().copied());
+                client.strategies.splice(index..index, handlers.iter().copied());
                 client.problems.extend(&defaults.problems);
             }
             if !client.has_client_timeout {
@@ -172,10 +161,7 @@ impl<'a> Interpreter<'a> {
     pub(super) fn create_pipelines_for_options(&mut self) {
         for options in 0..self.objects.len() {
             let class = self.objects[options].class;
-            let kind = match class
-                .trim_start_matches("Http")
-                .strip_suffix("StrategyOptions")
-            {
+            let kind = match class.trim_start_matches("Http").strip_suffix("StrategyOptions") {
                 Some("Retry") => StrategyKind::Retry,
                 Some("Timeout") => StrategyKind::Timeout,
                 Some("CircuitBreaker") => StrategyKind::CircuitBreaker,
@@ -183,14 +169,7 @@ impl<'a> Interpreter<'a> {
                 _ => continue,
             };
             let pipeline = self.create_pipeline(class, false);
-            self.add_strategy(
-                pipeline,
-                class,
-                Strategy {
-                    kind,
-                    options_index: options,
-                },
-            );
+            self.add_strategy(pipeline, class, Strategy { kind, options_index: options });
         }
     }
 
@@ -221,16 +200,13 @@ impl<'a> Interpreter<'a> {
                 let parts = parts.map(|((name, value), unit)| {
                     Some(value.number().filter(|_| name.is_none())? * unit)
                 });
-                let seconds = parts
-                    .sum::<Option<f64>>()
-                    .filter(|_| (3..=5).contains(&arguments.0.len()));
+                let seconds =
+                    parts.sum::<Option<f64>>().filter(|_| (3..=5).contains(&arguments.0.len()));
                 seconds.map_or(Value::Unknown, Value::Time)
             }
             name => {
-                let fields = initialisers
-                    .0
-                    .into_iter()
-                    .filter_map(|(name, value)| Some((name?, value)));
+                let fields =
+                    initialisers.0.into_iter().filter_map(|(name, value)| Some((name?, value)));
                 let object = self.create_object(name, fields);
                 self.objects[object].is_http = is_http;
                 Value::Object(object)
@@ -275,9 +251,7 @@ impl<'a> Interpreter<'a> {
             "RemoveAllResilienceHandlers" => match *receiver {
                 Value::Pipeline(pipeline) if !self.is_conditional(pipeline) => {
                     let target = &mut self.pipelines[pipeline];
-                    target
-                        .strategies
-                        .truncate(usize::from(target.has_client_timeout));
+                    target.strategies.truncate(usize::from(target.has_client_timeout));
                     target.removes_defaults = true;
                     pipeline
                 }
@@ -344,14 +318,7 @@ impl<'a> Interpreter<'a> {
                     StrategyKind::StandardHandler
                 };
                 let options = self.create_standard_options(kind);
-                self.add_strategy(
-                    pipeline,
-                    name,
-                    Strategy {
-                        kind,
-                        options_index: options,
-                    },
-                );
+                self.add_strategy(pipeline, name, Strategy { kind, options_index: options });
                 return self.configure_handler(pipeline, name, options, arguments);
             }
             "AddRetry" => StrategyKind::Retry,
@@ -369,14 +336,7 @@ impl<'a> Interpreter<'a> {
             }
             _ => return self.add_problem(pipeline, name, UNKNOWN_ARGUMENT_NOTE),
         };
-        self.add_strategy(
-            pipeline,
-            name,
-            Strategy {
-                kind,
-                options_index: options,
-            },
-        );
+        self.add_strategy(pipeline, name, Strategy { kind, options_index: options });
     }
 
     /// Creates an options object with one field for each of the `parameters` that was given an argument.
@@ -400,10 +360,7 @@ impl<'a> Interpreter<'a> {
         method: &'a str,
         arguments: &Arguments<'a>,
     ) {
-        match arguments
-            .values()
-            .find(|value| matches!(value, Value::Closure(..)))
-        {
+        match arguments.values().find(|value| matches!(value, Value::Closure(..))) {
             Some(callback) => drop(self.invoke_callback(callback, [Value::Pipeline(pipeline)])),
             None => self.add_problem(pipeline, method, UNKNOWN_ARGUMENT_NOTE),
         }
@@ -435,17 +392,12 @@ impl<'a> Interpreter<'a> {
             self.add_strategy(
                 pipeline,
                 "Timeout",
-                Strategy {
-                    kind: StrategyKind::Timeout,
-                    options_index: options,
-                },
+                Strategy { kind: StrategyKind::Timeout, options_index: options },
             );
             let target = &mut self.pipelines[pipeline];
             if target.strategies.len() > previous_count {
                 // The last assignment wins.
-                target
-                    .strategies
-                    .drain(..usize::from(target.has_client_timeout));
+                target.strategies.drain(..usize::from(target.has_client_timeout));
                 target.strategies.rotate_right(1);
                 target.has_client_timeout = true;
             }
@@ -472,14 +424,8 @@ impl<'a> Interpreter<'a> {
         match receiver {
             Value::Pipeline(_) if name.starts_with("Execute") => Value::Unknown,
             Value::Pipeline(pipeline) => {
-                let harmless_name_parts = [
-                    "MessageHandler",
-                    "Logger",
-                    "Typed",
-                    "Discovery",
-                    "Token",
-                    "Header",
-                ];
+                let harmless_name_parts =
+                    ["MessageHandler", "Logger", "Typed", "Discovery", "Token", "Header"];
                 if name.starts_with("Remove")
                     || name.starts_with("Add")
                         && !harmless_name_parts.iter().any(|part| name.contains(part))
@@ -497,8 +443,7 @@ impl<'a> Interpreter<'a> {
 pub(super) fn is_builder_method(name: &str) -> bool {
     const METHODS: &str = "Retry Timeout CircuitBreaker Hedging Fallback RateLimiter ConcurrencyLimiter Pipeline ResilienceHandler \
         StandardResilienceHandler StandardHedgingHandler PolicyHandler TransientHttpErrorPolicy";
-    name.strip_prefix("Add")
-        .is_some_and(|name| METHODS.split(' ').any(|method| method == name))
+    name.strip_prefix("Add").is_some_and(|name| METHODS.split(' ').any(|method| method == name))
 }
 
 fn key_text<'a>(key: &Value<'a>) -> &'a str {
@@ -533,10 +478,7 @@ fn build_predicate<'a>(
         }
         "HandleResult" | "OrResult" => clauses.push(Clause::Result(arguments.first())),
         "HandleTransientHttpError" | "OrTransientHttpError" => {
-            clauses.extend([
-                Clause::Exception("HttpRequestException", None),
-                Clause::ServerError,
-            ]);
+            clauses.extend([Clause::Exception("HttpRequestException", None), Clause::ServerError]);
         }
         "OrTransientHttpStatusCode" => clauses.push(Clause::ServerError),
         "Build" => {}

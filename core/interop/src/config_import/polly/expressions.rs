@@ -21,10 +21,7 @@ const CONSTANT_PRECEDENCE: usize = 7;
 
 /// Parses all the tokens as one expression. Returns [`Expression::Unknown`] on failure.
 pub(super) fn parse<'a>(tokens: &[Token<'a>], depth: usize) -> Expression<'a> {
-    let mut parser = Parser {
-        rest: tokens,
-        depth,
-    };
+    let mut parser = Parser { rest: tokens, depth };
     let expression = parser.parse_binary(0).filter(|_| parser.rest.is_empty());
     expression.unwrap_or(Expression::Unknown)
 }
@@ -96,9 +93,7 @@ impl<'t, 'a> Parser<'t, 'a> {
         let depth = self.depth;
         let mut left = self.parse_unary()?;
         while let [Symbol(operator) | Name(operator), rest @ ..] = self.rest
-            && let Some(level) = PRECEDENCE_LEVELS
-                .iter()
-                .position(|level| level.contains(operator))
+            && let Some(level) = PRECEDENCE_LEVELS.iter().position(|level| level.contains(operator))
             && level >= min_level
         {
             self.rest = rest;
@@ -171,10 +166,7 @@ impl<'t, 'a> Parser<'t, 'a> {
             if self.eat(".") || self.eat("?.") || self.eat("::") {
                 steps.push(self.parse_chain_step()?);
             } else if self.eat_group('[').is_some() {
-                steps.push(ChainStep {
-                    name: "[]",
-                    ..ChainStep::default()
-                });
+                steps.push(ChainStep { name: "[]", ..ChainStep::default() });
             } else if !self.eat("!") {
                 break;
             }
@@ -188,17 +180,8 @@ impl<'t, 'a> Parser<'t, 'a> {
         }
         let arms = split_at_commas(self.eat_group('{')?)
             .into_iter()
-            .map(|rest| {
-                Parser {
-                    rest,
-                    depth: self.depth,
-                }
-                .parse_switch_arm()
-            });
-        Some(Expression::Switch(
-            Box::new(operand),
-            arms.collect::<Option<_>>()?,
-        ))
+            .map(|rest| Parser { rest, depth: self.depth }.parse_switch_arm());
+        Some(Expression::Switch(Box::new(operand), arms.collect::<Option<_>>()?))
     }
 
     fn parse_switch_arm(mut self) -> Option<(Pattern<'a>, Option<Expression<'a>>, Expression<'a>)> {
@@ -213,10 +196,7 @@ impl<'t, 'a> Parser<'t, 'a> {
     fn parse_primary(&mut self) -> Option<Expression<'a>> {
         let (token, rest) = self.rest.split_first()?;
         self.rest = rest;
-        let collection = ChainStep {
-            name: "[]",
-            ..ChainStep::default()
-        };
+        let collection = ChainStep { name: "[]", ..ChainStep::default() };
         Some(match token {
             Number(number, is_integral) => Expression::Number(*number, *is_integral),
             Text(text) => Expression::Text(text),
@@ -246,14 +226,8 @@ impl<'t, 'a> Parser<'t, 'a> {
         };
         let type_argument;
         (type_argument, self.rest) = parse_type_arguments(rest).unwrap_or(("", rest));
-        let arguments = self
-            .eat_group('(')
-            .map(|inner| self.parse_arguments(inner, ":"));
-        Some(ChainStep {
-            name,
-            type_argument,
-            arguments,
-        })
+        let arguments = self.eat_group('(').map(|inner| self.parse_arguments(inner, ":"));
+        Some(ChainStep { name, type_argument, arguments })
     }
 
     fn parse_arguments(&self, tokens: &[Token<'a>], separator: &str) -> Arguments<'a> {
@@ -263,10 +237,7 @@ impl<'t, 'a> Parser<'t, 'a> {
             }
             _ => (None, parse(item, self.depth)),
         };
-        split_at_commas(tokens)
-            .into_iter()
-            .map(parse_argument)
-            .collect()
+        split_at_commas(tokens).into_iter().map(parse_argument).collect()
     }
 
     fn parse_pattern(&mut self) -> Option<Pattern<'a>> {
@@ -283,10 +254,7 @@ impl<'t, 'a> Parser<'t, 'a> {
     }
 
     fn parse_whole_pattern(&self, rest: &[Token<'a>]) -> Option<Pattern<'a>> {
-        let mut parser = Parser {
-            rest,
-            depth: self.depth,
-        };
+        let mut parser = Parser { rest, depth: self.depth };
         parser.parse_pattern().filter(|_| parser.rest.is_empty())
     }
 
@@ -300,27 +268,20 @@ impl<'t, 'a> Parser<'t, 'a> {
         }
         let mut conjuncts = Vec::new();
         if !self.eat("_") && !self.eat("var") && !matches!(self.rest, [Group('{', _), ..]) {
-            let operator = ["<", ">", "<=", ">="]
-                .into_iter()
-                .find(|operator| self.eat(operator));
+            let operator = ["<", ">", "<=", ">="].into_iter().find(|operator| self.eat(operator));
             conjuncts.push(Pattern::Compare(
                 operator.unwrap_or("=="),
                 Box::new(self.parse_binary(CONSTANT_PRECEDENCE)?),
             ));
         }
         if let Some(members) = self.eat_group('{') {
-            conjuncts.push(Pattern::Member(
-                Vec::new(),
-                Box::new(Pattern::All(Vec::new())),
-            ));
+            conjuncts.push(Pattern::Member(Vec::new(), Box::new(Pattern::All(Vec::new()))));
             for member in split_at_commas(members) {
                 let colon_index = member.iter().position(|token| *token == Symbol(":"))?;
-                let path = member[..colon_index]
-                    .iter()
-                    .filter_map(|token| match token {
-                        Name(name) => Some(*name),
-                        _ => None,
-                    });
+                let path = member[..colon_index].iter().filter_map(|token| match token {
+                    Name(name) => Some(*name),
+                    _ => None,
+                });
                 let pattern = self.parse_whole_pattern(&member[colon_index + 1..])?;
                 conjuncts.push(Pattern::Member(path.collect(), Box::new(pattern)));
             }
@@ -338,10 +299,9 @@ impl<'t, 'a> Parser<'t, 'a> {
 /// Whether parentheses before these tokens are a cast.
 fn starts_operand(tokens: &[Token<'_>]) -> bool {
     match tokens.first() {
-        Some(Name(name)) => !matches!(
-            *name,
-            "is" | "as" | "switch" | "or" | "and" | "when" | "with"
-        ),
+        Some(Name(name)) => {
+            !matches!(*name, "is" | "as" | "switch" | "or" | "and" | "when" | "with")
+        }
         Some(Number(..) | Text(_) | Group('(', _)) => true,
         _ => false,
     }

@@ -61,9 +61,7 @@ impl<'a> Interpreter<'a> {
         self.execute_block(program, scope);
         let mut methods = self.methods.clone();
         methods.sort_by_key(|(method, _)| {
-            mention_counts
-                .get(method.name)
-                .is_some_and(|count| *count > 1)
+            mention_counts.get(method.name).is_some_and(|count| *count > 1)
         });
         for (method, scope) in methods {
             if !self.called_functions.contains(&std::ptr::from_ref(method)) {
@@ -150,11 +148,8 @@ impl<'a> Interpreter<'a> {
             if let Statement::Function(method) = statement {
                 // Overloads are not resolved.
                 let is_overload = self.scopes[scope].variables.contains_key(method.name);
-                let value = if is_overload {
-                    Value::Unknown
-                } else {
-                    Value::Closure(method, scope)
-                };
+                let value =
+                    if is_overload { Value::Unknown } else { Value::Closure(method, scope) };
                 if method.is_extension {
                     self.extension_methods.insert(method.name, value.clone());
                 }
@@ -240,14 +235,10 @@ impl<'a> Interpreter<'a> {
         let scope = self.create_scope(Some(scope));
         for (index, (name, default)) in function.parameters.iter().enumerate() {
             let value = arguments.and_then(|arguments| {
-                arguments
-                    .get(index, name)
-                    .or_else(|| Some(self.evaluate(default.as_ref()?, scope)))
+                arguments.get(index, name).or_else(|| Some(self.evaluate(default.as_ref()?, scope)))
             });
             let value = value.filter(|value| !matches!(value, Value::Unknown));
-            self.scopes[scope]
-                .variables
-                .insert(name, value.unwrap_or(Value::Name(name)));
+            self.scopes[scope].variables.insert(name, value.unwrap_or(Value::Name(name)));
         }
         let BlockExit::Return(value) = self.execute_block(&function.body, scope) else {
             return Value::Unknown;
@@ -318,9 +309,7 @@ impl<'a> Interpreter<'a> {
         let subject = self.evaluate(subject, scope);
         for (pattern, guard, result) in arms {
             let is_match = self.matches_pattern(&subject, pattern, scope);
-            let guard = guard
-                .as_ref()
-                .map(|guard| self.evaluate(guard, scope).boolean());
+            let guard = guard.as_ref().map(|guard| self.evaluate(guard, scope).boolean());
             match three_valued_and([is_match, guard.unwrap_or(Some(true))]) {
                 Some(true) => return self.evaluate(result, scope),
                 Some(false) => {}
@@ -344,21 +333,15 @@ impl<'a> Interpreter<'a> {
             }
             Pattern::Not(inner) => three_valued_not(self.matches_pattern(subject, inner, scope)),
             Pattern::Any(inner) => three_valued_or(
-                inner
-                    .iter()
-                    .map(|pattern| self.matches_pattern(subject, pattern, scope)),
+                inner.iter().map(|pattern| self.matches_pattern(subject, pattern, scope)),
             ),
             Pattern::All(inner) => three_valued_and(
-                inner
-                    .iter()
-                    .map(|pattern| self.matches_pattern(subject, pattern, scope)),
+                inner.iter().map(|pattern| self.matches_pattern(subject, pattern, scope)),
             ),
             Pattern::Member(path, _) if path.is_empty() => three_valued_not(subject.is_null()),
             Pattern::Member(path, inner) => {
                 self.try_consume_steps(path.len());
-                let member = path
-                    .iter()
-                    .fold(subject.clone(), |value, name| value.member(name));
+                let member = path.iter().fold(subject.clone(), |value, name| value.member(name));
                 self.matches_pattern(&member, inner, scope)
             }
             Pattern::Bind(name) => {
@@ -385,23 +368,13 @@ impl<'a> Interpreter<'a> {
             self.name_pipeline(&value, last_step.name);
             self.declare(
                 last_step.name,
-                if is_unconditional {
-                    value.clone()
-                } else {
-                    Value::Unknown
-                },
+                if is_unconditional { value.clone() } else { Value::Unknown },
                 declaring_scope,
             );
         } else if let Value::Object(object) = self.evaluate_chain(None, path, scope) {
             let is_unconditional = self.unknown_condition_depth == 0;
-            self.objects[object].set(
-                last_step.name,
-                if is_unconditional {
-                    value.clone()
-                } else {
-                    Value::Unknown
-                },
-            );
+            self.objects[object]
+                .set(last_step.name, if is_unconditional { value.clone() } else { Value::Unknown });
         } else {
             self.name_pipeline(&value, last_step.name);
         }
@@ -413,10 +386,8 @@ impl<'a> Interpreter<'a> {
         list: Option<&'a syntax::Arguments<'a>>,
         scope: usize,
     ) -> Arguments<'a> {
-        let evaluated = list
-            .into_iter()
-            .flatten()
-            .map(|(name, value)| (*name, self.evaluate(value, scope)));
+        let evaluated =
+            list.into_iter().flatten().map(|(name, value)| (*name, self.evaluate(value, scope)));
         Arguments(evaluated.collect())
     }
 
@@ -436,15 +407,12 @@ impl<'a> Interpreter<'a> {
             }
             let member = match &receiver {
                 None => self.look_up_variable(step.name, scope),
-                Some(Value::Class(class)) => self.scopes[*class]
-                    .variables
-                    .get(step.name)
-                    .cloned()
-                    .unwrap_or(Value::Unknown),
-                Some(Value::Object(object)) => self.objects[*object]
-                    .get(step.name)
-                    .cloned()
-                    .unwrap_or(Value::Unknown),
+                Some(Value::Class(class)) => {
+                    self.scopes[*class].variables.get(step.name).cloned().unwrap_or(Value::Unknown)
+                }
+                Some(Value::Object(object)) => {
+                    self.objects[*object].get(step.name).cloned().unwrap_or(Value::Unknown)
+                }
                 Some(other) => other.member(step.name),
             };
             receiver = Some(match &step.arguments {

@@ -18,9 +18,7 @@ impl<'a> Interpreter<'a> {
         let mut is_http = step.type_argument == "HttpResponseMessage";
         let (kind, options) = match (receiver, name) {
             (Value::Name("Backoff"), _) => {
-                return self
-                    .create_contrib_backoff(name, arguments)
-                    .map(Value::Object);
+                return self.create_contrib_backoff(name, arguments).map(Value::Object);
             }
             (Value::Name("Policy") | Value::Pipeline(_), "Wrap" | "NoOp") => {
                 let pipeline = self.create_pipeline("", is_http);
@@ -31,19 +29,14 @@ impl<'a> Interpreter<'a> {
                 return Some(Value::Pipeline(pipeline));
             }
             (Value::Name("Policy"), "Timeout") => {
-                let timeout = arguments
-                    .get(0, "timeout")
-                    .or_else(|| arguments.get(0, "seconds"))?;
+                let timeout =
+                    arguments.get(0, "timeout").or_else(|| arguments.get(0, "seconds"))?;
                 let timeout = timeout.number().map_or(timeout, Value::Time);
-                (
-                    StrategyKind::Timeout,
-                    self.create_object("", [("Timeout", timeout)]),
-                )
+                (StrategyKind::Timeout, self.create_object("", [("Timeout", timeout)]))
             }
-            (Value::Name("Policy"), "Bulkhead") => (
-                StrategyKind::RateLimiter,
-                self.create_bulkhead_options(arguments),
-            ),
+            (Value::Name("Policy"), "Bulkhead") => {
+                (StrategyKind::RateLimiter, self.create_bulkhead_options(arguments))
+            }
             (Value::Name("Policy"), "RateLimit") => {
                 let burst = arguments.get(2, "maxBurst").filter(is_not_callback);
                 let fields = [
@@ -56,31 +49,21 @@ impl<'a> Interpreter<'a> {
             _ => {
                 let (kind, options) = self.reactive_policy(receiver, step.name, arguments)?;
                 if let Value::Predicate(clauses) = receiver {
-                    is_http |= clauses
-                        .iter()
-                        .any(|clause| !matches!(clause, Clause::Exception(..)));
+                    is_http |=
+                        clauses.iter().any(|clause| !matches!(clause, Clause::Exception(..)));
                 }
                 self.objects[options].set("ShouldHandle", receiver.clone());
                 (kind, options)
             }
         };
         let pipeline = self.create_pipeline("", is_http);
-        self.add_strategy(
-            pipeline,
-            step.name,
-            Strategy {
-                kind,
-                options_index: options,
-            },
-        );
+        self.add_strategy(pipeline, step.name, Strategy { kind, options_index: options });
         Some(Value::Pipeline(pipeline))
     }
 
     /// Creates the rate limiter options that are equivalent to `Policy.Bulkhead`, and returns their index.
     fn create_bulkhead_options(&mut self, arguments: &Arguments<'a>) -> usize {
-        let permits = arguments
-            .get(0, "maxParallelization")
-            .map(|value| ("PermitLimit", value));
+        let permits = arguments.get(0, "maxParallelization").map(|value| ("PermitLimit", value));
         let queue = arguments
             .get(1, "maxQueuingActions")
             .filter(is_not_callback)
@@ -108,10 +91,7 @@ impl<'a> Interpreter<'a> {
                 let retry_count = arguments.get(0, "retryCount").filter(is_not_callback);
                 (
                     StrategyKind::Retry,
-                    vec![
-                        ("MaxRetryAttempts", retry_count.unwrap_or(Value::integer(1))),
-                        no_delay,
-                    ],
+                    vec![("MaxRetryAttempts", retry_count.unwrap_or(Value::integer(1))), no_delay],
                 )
             }
             "RetryForever" => (StrategyKind::Retry, vec![unlimited_retries, no_delay]),
@@ -119,10 +99,7 @@ impl<'a> Interpreter<'a> {
                 StrategyKind::Retry,
                 vec![
                     unlimited_retries,
-                    (
-                        "sleepDurationProvider",
-                        argument(0, "sleepDurationProvider"),
-                    ),
+                    ("sleepDurationProvider", argument(0, "sleepDurationProvider")),
                 ],
             ),
             "WaitAndRetry" => (StrategyKind::Retry, self.wait_and_retry_options(arguments)),
@@ -157,23 +134,16 @@ impl<'a> Interpreter<'a> {
     fn wait_and_retry_options(&self, arguments: &Arguments<'a>) -> Vec<(&'a str, Value<'a>)> {
         let argument = |index, name| arguments.get(index, name).unwrap_or(Value::Unknown);
         match arguments.get(0, "sleepDurations") {
-            Some(Value::Object(backoff)) if self.objects[backoff].class == "Backoff" => self
-                .objects[backoff]
-                .fields
-                .values()
-                .take(8)
-                .cloned()
-                .collect(),
+            Some(Value::Object(backoff)) if self.objects[backoff].class == "Backoff" => {
+                self.objects[backoff].fields.values().take(8).cloned().collect()
+            }
             Some(Value::List(delays)) => vec![
                 ("MaxRetryAttempts", Value::integer(delays.len() as u64)),
                 ("sleepDurations", Value::List(delays)),
             ],
             _ => vec![
                 ("MaxRetryAttempts", argument(0, "retryCount")),
-                (
-                    "sleepDurationProvider",
-                    argument(1, "sleepDurationProvider"),
-                ),
+                ("sleepDurationProvider", argument(1, "sleepDurationProvider")),
             ],
         }
     }

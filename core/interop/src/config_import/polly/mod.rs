@@ -42,11 +42,7 @@ pub(super) fn is_polly_config(text: &str) -> bool {
     };
     let mut is_polly = false;
     tokens::visit_names(&tokens, &mut |name| {
-        let types = [
-            "ResiliencePipelineBuilder",
-            "HttpPolicyExtensions",
-            "IAsyncPolicy",
-        ];
+        let types = ["ResiliencePipelineBuilder", "HttpPolicyExtensions", "IAsyncPolicy"];
         is_polly |=
             adds_strategy(name) || types.contains(&name) || name.ends_with("StrategyOptions");
     });
@@ -94,18 +90,10 @@ pub(super) fn read(
         for section in &sections {
             interpreter.bind_section(section);
         }
-        return Ok(convert_pipelines(
-            interpreter,
-            route,
-            Problems::new(),
-            notes,
-        )?);
+        return Ok(convert_pipelines(interpreter, route, Problems::new(), notes)?);
     }
     let tokens = tokens::tokenize(text)?;
-    if text
-        .lines()
-        .any(|line| line.trim_start().starts_with("#if"))
-    {
+    if text.lines().any(|line| line.trim_start().starts_with("#if")) {
         notes.add(
             "#if",
             "preprocessor conditions are not evaluated, so the code in every branch is imported",
@@ -152,12 +140,8 @@ fn skipped_calls(
 
 /// Whether a method name is specific to Polly.
 fn adds_strategy(name: &str) -> bool {
-    let legacy_methods = [
-        "WaitAndRetry",
-        "CircuitBreakerAsync",
-        "AdvancedCircuitBreaker",
-        "BulkheadAsync",
-    ];
+    let legacy_methods =
+        ["WaitAndRetry", "CircuitBreakerAsync", "AdvancedCircuitBreaker", "BulkheadAsync"];
     builders::is_builder_method(name)
         || legacy_methods.iter().any(|method| name.starts_with(method))
 }
@@ -183,11 +167,8 @@ fn convert_pipelines(
     }
     let mut by_name = BTreeMap::new();
     for pipeline in &pipelines {
-        let base_name = if pipeline.name.is_empty() {
-            "pipeline".to_owned()
-        } else {
-            shorten(pipeline.name)
-        };
+        let base_name =
+            if pipeline.name.is_empty() { "pipeline".to_owned() } else { shorten(pipeline.name) };
         let numbered_names = (2..=MAX_PIPELINES).map(|number| format!("{base_name}-{number}"));
         let name = std::iter::once(base_name.clone())
             .chain(numbered_names)
@@ -205,9 +186,7 @@ fn convert_pipelines(
     interpreter.check_step_limit()?;
     let is_route_defined = route.is_some_and(|route| by_name.contains_key(route));
     by_name.retain(|_, call: &mut CallJson| {
-        call.0
-            .as_object()
-            .is_some_and(|policies| !policies.is_empty())
+        call.0.as_object().is_some_and(|policies| !policies.is_empty())
     });
     let is_route_empty =
         is_route_defined && route.is_some_and(|route| !by_name.contains_key(route));

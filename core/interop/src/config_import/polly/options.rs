@@ -25,10 +25,7 @@ pub(super) struct OptionsReader<'i, 'a> {
 
 impl<'a> OptionsReader<'_, 'a> {
     pub(super) fn add_note(&mut self, name: &str, problem: &str) {
-        self.problems.push((
-            format!("{}.{}", self.path, shorten(name)),
-            problem.to_owned(),
-        ));
+        self.problems.push((format!("{}.{}", self.path, shorten(name)), problem.to_owned()));
     }
 
     pub(super) fn has(&self, name: &str) -> bool {
@@ -36,10 +33,7 @@ impl<'a> OptionsReader<'_, 'a> {
     }
 
     pub(super) fn take(&mut self, name: &str) -> Option<Value<'a>> {
-        let value = self
-            .unread_fields
-            .remove(&name.to_lowercase())
-            .map(|(_, value)| value);
+        let value = self.unread_fields.remove(&name.to_lowercase()).map(|(_, value)| value);
         value.filter(|value| !matches!(value, Value::Null))
     }
 
@@ -62,10 +56,7 @@ impl<'a> OptionsReader<'_, 'a> {
                 Value::Time(seconds) => format!("{} s", shorten(&seconds.to_string())),
                 _ => "an expression that cannot be evaluated".to_owned(),
             };
-            self.add_note(
-                name,
-                &format!("not imported; expected {expected}, found {found}"),
-            );
+            self.add_note(name, &format!("not imported; expected {expected}, found {found}"));
         }
         converted
     }
@@ -83,12 +74,7 @@ impl<'a> OptionsReader<'_, 'a> {
 
     /// Reads a `TimeSpan` option. `default` is in seconds.
     pub(super) fn read_duration(&mut self, name: &str, default: Option<f64>) -> Option<Span> {
-        self.read(
-            name,
-            default.map(Span::from_secs),
-            "a TimeSpan such as 00:00:05",
-            value_to_span,
-        )
+        self.read(name, default.map(Span::from_secs), "a TimeSpan such as 00:00:05", value_to_span)
     }
 
     /// The failures that `ShouldHandle` selects.
@@ -104,9 +90,8 @@ impl<'a> OptionsReader<'_, 'a> {
     /// Reports the options that were not read. Names and event callbacks do not affect calls.
     pub(super) fn report_unread(mut self) {
         for (name, _) in std::mem::take(&mut self.unread_fields).into_values() {
-            let is_event = name
-                .strip_prefix("On")
-                .is_some_and(|rest| rest.starts_with(char::is_uppercase));
+            let is_event =
+                name.strip_prefix("On").is_some_and(|rest| rest.starts_with(char::is_uppercase));
             if !is_event && !matches!(name, "Name" | "StateProvider") {
                 self.add_note(name, "not understood");
             }

@@ -16,11 +16,8 @@ const ALL_TIMEOUT_EXCEPTIONS: &[&str] = &[
     "TaskCanceledException",
 ];
 const BREAKER_OPEN_EXCEPTIONS: &[&str] = &["BrokenCircuitException", "ExecutionRejectedException"];
-const BULKHEAD_FULL_EXCEPTIONS: &[&str] = &[
-    "RateLimiterRejectedException",
-    "BulkheadRejectedException",
-    "ExecutionRejectedException",
-];
+const BULKHEAD_FULL_EXCEPTIONS: &[&str] =
+    &["RateLimiterRejectedException", "BulkheadRejectedException", "ExecutionRejectedException"];
 /// Exception classes that never match a simulated failure.
 const UNRELATED_EXCEPTIONS: &[&str] = &[
     "OperationCanceledException",
@@ -54,8 +51,7 @@ impl Outcome {
     pub(super) fn is_transient(self) -> bool {
         let is_transient_class =
             |class: &&str| matches!(*class, "HttpRequestException" | "TimeoutRejectedException");
-        self.exception_classes
-            .is_some_and(|classes| classes.iter().any(is_transient_class))
+        self.exception_classes.is_some_and(|classes| classes.iter().any(is_transient_class))
             || self.status.is_some_and(is_transient)
     }
 }
@@ -97,11 +93,8 @@ pub(super) fn find_handled_failures(
     context: PipelineContext,
     mut predicate: impl FnMut(Outcome) -> Option<bool>,
 ) -> HandledFailures {
-    let timeout_classes = if context.has_timeout {
-        POLLY_TIMEOUT_EXCEPTIONS
-    } else {
-        ALL_TIMEOUT_EXCEPTIONS
-    };
+    let timeout_classes =
+        if context.has_timeout { POLLY_TIMEOUT_EXCEPTIONS } else { ALL_TIMEOUT_EXCEPTIONS };
     let exception_cases: [(&'static [&'static str], _); 4] = [
         (&["refused"], CONNECTION_EXCEPTIONS),
         (&["timeout"], timeout_classes),
@@ -115,16 +108,9 @@ pub(super) fn find_handled_failures(
         let exception = (!context.is_http && is_transient(status)).then_some(classes);
         (failures_of_status(status), exception, Some(status))
     });
-    let mut handled = HandledFailures {
-        failures: Vec::new(),
-        is_complete: true,
-    };
+    let mut handled = HandledFailures { failures: Vec::new(), is_complete: true };
     for (failures, exception, status) in exception_cases.into_iter().chain(response_cases) {
-        match predicate(Outcome {
-            exception_classes: exception,
-            status,
-            attempt: 0,
-        }) {
+        match predicate(Outcome { exception_classes: exception, status, attempt: 0 }) {
             Some(true) => handled.failures.extend(failures),
             Some(false) => {}
             None => handled.is_complete = false,
@@ -137,22 +123,19 @@ impl<'a> Interpreter<'a> {
     /// Whether the value of `ShouldHandle` handles an outcome.
     pub(super) fn handles(&mut self, predicate: &Value<'a>, outcome: Outcome) -> Option<bool> {
         let Value::Predicate(clauses) = predicate else {
-            return self
-                .invoke_callback(predicate, [Value::Outcome(outcome)])
-                .boolean();
+            return self.invoke_callback(predicate, [Value::Outcome(outcome)]).boolean();
         };
         three_valued_or(clauses.iter().map(|clause| {
             match (clause, outcome.exception_classes, outcome.status) {
                 (Clause::Exception(class, condition), Some(classes), _) => {
                     let condition = condition.as_ref().map(|condition| {
-                        self.invoke_callback(condition, [Value::Exception(classes)])
-                            .boolean()
+                        self.invoke_callback(condition, [Value::Exception(classes)]).boolean()
                     });
                     three_valued_and([is_instance(classes, class), condition.unwrap_or(Some(true))])
                 }
-                (Clause::Result(condition), _, Some(status)) => self
-                    .invoke_callback(condition, [Value::Response(status)])
-                    .boolean(),
+                (Clause::Result(condition), _, Some(status)) => {
+                    self.invoke_callback(condition, [Value::Response(status)]).boolean()
+                }
                 (Clause::ServerError, _, Some(status)) => Some(status >= 500),
                 _ => Some(false),
             }

@@ -14,10 +14,7 @@ const MAX_RETRIES: u32 = 99;
 pub(super) fn convert_retry(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
     let retries = options.read_count("MaxRetryAttempts", Some(3));
     if retries > Some(MAX_RETRIES) {
-        options.add_note(
-            "MaxRetryAttempts",
-            "reduced to the simulation's maximum of 100 attempts",
-        );
+        options.add_note("MaxRetryAttempts", "reduced to the simulation's maximum of 100 attempts");
     }
     let retries = retries.map(|retries| retries.min(MAX_RETRIES));
     call.set("retry.attempts", retries.map(|retries| retries + 1));
@@ -48,10 +45,7 @@ pub(super) fn convert_retry(options: &mut OptionsReader<'_, '_>, call: &mut Call
             continue;
         };
         let delays = generated_delays(options, name, &source, retry_count);
-        if delays
-            .iter()
-            .all(|delay| matches!(delay, Value::Header("Delta")))
-        {
+        if delays.iter().all(|delay| matches!(delay, Value::Header("Delta"))) {
             retry_after = Some(true);
         } else if let Some(delays) = delays.iter().map(value_to_span).collect::<Option<Vec<_>>>() {
             backoff = Some(fit_backoff(options, name, &delays));
@@ -70,19 +64,15 @@ pub(super) fn convert_retry(options: &mut OptionsReader<'_, '_>, call: &mut Call
 /// The backoff that `Delay`, `BackoffType`, `MaxDelay` and `UseJitter` describe.
 fn configured_backoff(options: &mut OptionsReader<'_, '_>, retry_count: u32) -> Option<Backoff> {
     const BACKOFF_TYPES: [&str; 3] = ["Constant", "Linear", "Exponential"];
-    let default_backoff_type = if options.has_http_defaults {
-        "Exponential"
-    } else {
-        "Constant"
-    };
+    let default_backoff_type = if options.has_http_defaults { "Exponential" } else { "Constant" };
     let backoff_type = options.read(
         "BackoffType",
         Some(default_backoff_type),
         "Constant, Linear or Exponential",
         |value| match value {
-            Value::Text(text) => BACKOFF_TYPES
-                .into_iter()
-                .find(|name| name.eq_ignore_ascii_case(text)),
+            Value::Text(text) => {
+                BACKOFF_TYPES.into_iter().find(|name| name.eq_ignore_ascii_case(text))
+            }
             other => BACKOFF_TYPES.get(other.number()? as usize).copied(),
         },
     );
@@ -103,10 +93,7 @@ fn configured_backoff(options: &mut OptionsReader<'_, '_>, retry_count: u32) -> 
             let delays: Vec<_> = (1..=retry_count)
                 .map(|retry| apply_cap(first_delay.scaled(retry.into())))
                 .collect();
-            Backoff {
-                jitter_ratio,
-                ..fit_backoff(options, "BackoffType", &delays)
-            }
+            Backoff { jitter_ratio, ..fit_backoff(options, "BackoffType", &delays) }
         }
         // After the first retry, the mean of Polly's decorrelated jitter is half the exponential delay, as with full jitter.
         _ if has_jitter => Backoff {
@@ -115,12 +102,7 @@ fn configured_backoff(options: &mut OptionsReader<'_, '_>, retry_count: u32) -> 
             cap,
             jitter_ratio: 1.0,
         },
-        _ => Backoff {
-            mean_first_delay: first_delay,
-            factor: 2.0,
-            cap,
-            jitter_ratio,
-        },
+        _ => Backoff { mean_first_delay: first_delay, factor: 2.0, cap, jitter_ratio },
     })
 }
 
@@ -132,23 +114,12 @@ fn generated_delays<'a>(
     retry_count: u32,
 ) -> Vec<Value<'a>> {
     let delay = |attempt: u32| match source {
-        Value::List(delays) => delays
-            .get(attempt as usize)
-            .cloned()
-            .unwrap_or(Value::Unknown),
+        Value::List(delays) => delays.get(attempt as usize).cloned().unwrap_or(Value::Unknown),
         _ if name == "DelayGenerator" => {
-            let outcome = Outcome {
-                exception_classes: None,
-                status: Some(429),
-                attempt,
-            };
-            options
-                .interpreter
-                .invoke_callback(source, [Value::Outcome(outcome)])
+            let outcome = Outcome { exception_classes: None, status: Some(429), attempt };
+            options.interpreter.invoke_callback(source, [Value::Outcome(outcome)])
         }
-        _ => options
-            .interpreter
-            .invoke_callback(source, [Value::integer(u64::from(attempt) + 1)]),
+        _ => options.interpreter.invoke_callback(source, [Value::integer(u64::from(attempt) + 1)]),
     };
     (0..retry_count).map(delay).collect()
 }
@@ -156,22 +127,15 @@ fn generated_delays<'a>(
 /// Fits an exponential backoff to the delays. If none fits exactly, adds a note and returns an approximation.
 fn fit_backoff(options: &mut OptionsReader<'_, '_>, name: &str, delays: &[Span]) -> Backoff {
     if delays.first() > Some(&MAX_DELAY) {
-        options.add_note(
-            name,
-            "reduced to the simulation's maximum delay of one hour",
-        );
+        options.add_note(name, "reduced to the simulation's maximum delay of one hour");
     }
-    let delay_seconds: Vec<_> = delays
-        .iter()
-        .map(|delay| (*delay).min(MAX_DELAY).as_secs())
-        .collect();
+    let delay_seconds: Vec<_> =
+        delays.iter().map(|delay| (*delay).min(MAX_DELAY).as_secs()).collect();
     let initial_delay = delay_seconds.first().copied().unwrap_or_default();
     let max_delay = delay_seconds.iter().copied().fold(0.0, f64::max);
     let exponential_delays = |start: f64, factor: f64| {
-        std::iter::successors(Some(start), move |delay| {
-            Some((delay * factor).min(max_delay))
-        })
-        .take(delay_seconds.len())
+        std::iter::successors(Some(start), move |delay| Some((delay * factor).min(max_delay)))
+            .take(delay_seconds.len())
     };
     let mut first_delay = initial_delay;
     let mut factor = delay_seconds
@@ -191,11 +155,7 @@ fn fit_backoff(options: &mut OptionsReader<'_, '_>, name: &str, delays: &[Span])
         );
         let total: f64 = delay_seconds.iter().sum();
         let mean = total / delay_seconds.len() as f64;
-        first_delay = if first_delay > 0.0 {
-            first_delay.min(mean)
-        } else {
-            mean
-        };
+        first_delay = if first_delay > 0.0 { first_delay.min(mean) } else { mean };
         let mut candidate_factors = (100..10_000).map(|percent| f64::from(percent) / 100.0);
         factor = candidate_factors
             .find(|factor| exponential_delays(first_delay, *factor).sum::<f64>() >= total * 0.999)

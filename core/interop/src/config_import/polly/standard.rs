@@ -49,19 +49,12 @@ impl<'a> Interpreter<'a> {
     fn create_default_options(&mut self, kind: StrategyKind, property: &str) -> usize {
         let properties = handler_layout(kind, property).iter();
         let mut fields: Vec<_> = properties
-            .map(|(name, kind)| {
-                (
-                    *name,
-                    Value::Object(self.create_default_options(*kind, name)),
-                )
-            })
+            .map(|(name, kind)| (*name, Value::Object(self.create_default_options(*kind, name))))
             .collect();
         match property {
             "AttemptTimeout" | "Timeout" => fields.push(("Timeout", Value::Time(10.0))),
-            "RateLimiter" => fields.push((
-                "DefaultRateLimiterOptions",
-                Value::Object(self.create_object("", [])),
-            )),
+            "RateLimiter" => fields
+                .push(("DefaultRateLimiterOptions", Value::Object(self.create_object("", [])))),
             _ => {}
         }
         self.create_object(HTTP_OPTIONS_CLASS, fields)
@@ -89,10 +82,7 @@ impl<'a> Interpreter<'a> {
             match object.get(name) {
                 Some(&Value::Object(options)) => {
                     self.expand_handler(
-                        Strategy {
-                            kind,
-                            options_index: options,
-                        },
+                        Strategy { kind, options_index: options },
                         name,
                         strategies,
                         unknown_options,
@@ -103,9 +93,7 @@ impl<'a> Interpreter<'a> {
         }
         let names = object.fields.values().map(|(name, _)| *name);
         unknown_options.extend(names.filter(|name| {
-            !layout
-                .iter()
-                .any(|(known_name, _)| known_name.eq_ignore_ascii_case(name))
+            !layout.iter().any(|(known_name, _)| known_name.eq_ignore_ascii_case(name))
         }));
     }
 
@@ -114,14 +102,7 @@ impl<'a> Interpreter<'a> {
         let options = self.create_standard_options(section.kind);
         self.bind_options(options, section.options);
         let pipeline = self.create_pipeline(&section.name, true);
-        self.add_strategy(
-            pipeline,
-            "",
-            Strategy {
-                kind: section.kind,
-                options_index: options,
-            },
-        );
+        self.add_strategy(pipeline, "", Strategy { kind: section.kind, options_index: options });
     }
 
     fn bind_options(&mut self, object: usize, options: &'a Map<String, Json>) {
@@ -137,9 +118,9 @@ impl<'a> Interpreter<'a> {
                 }
                 Json::String(text) => Value::Text(text),
                 Json::Bool(flag) => Value::Bool(*flag),
-                Json::Number(number) => number
-                    .as_f64()
-                    .map_or(Value::Unknown, |number| Value::Number(number, false)),
+                Json::Number(number) => {
+                    number.as_f64().map_or(Value::Unknown, |number| Value::Number(number, false))
+                }
                 Json::Null => continue,
                 Json::Array(_) => Value::Unknown,
             };
@@ -160,28 +141,18 @@ pub(super) struct Section<'a> {
 pub(super) fn collect_sections<'a>(path: &str, json: &'a Json, output: &mut Vec<Section<'a>>) {
     let Json::Object(options) = json else { return };
     let has_property = |parent: &str, names: &[&str]| {
-        let section = if parent.is_empty() {
-            Some(json)
-        } else {
-            property(json, parent)
-        };
+        let section = if parent.is_empty() { Some(json) } else { property(json, parent) };
         section.is_some_and(|section| names.iter().any(|name| property(section, name).is_some()))
     };
-    let is_standard = has_property(
-        "Retry",
-        &["MaxRetryAttempts", "BackoffType", "Delay", "UseJitter"],
-    ) || has_property("AttemptTimeout", &["Timeout"])
-        || has_property("TotalRequestTimeout", &["Timeout"])
-        || has_property(
-            "CircuitBreaker",
-            &[
-                "FailureRatio",
-                "MinimumThroughput",
-                "SamplingDuration",
-                "BreakDuration",
-            ],
-        )
-        || has_property("RateLimiter", &["DefaultRateLimiterOptions"]);
+    let is_standard =
+        has_property("Retry", &["MaxRetryAttempts", "BackoffType", "Delay", "UseJitter"])
+            || has_property("AttemptTimeout", &["Timeout"])
+            || has_property("TotalRequestTimeout", &["Timeout"])
+            || has_property(
+                "CircuitBreaker",
+                &["FailureRatio", "MinimumThroughput", "SamplingDuration", "BreakDuration"],
+            )
+            || has_property("RateLimiter", &["DefaultRateLimiterOptions"]);
     let kind = if has_property("Hedging", &["MaxHedgedAttempts", "Delay"]) {
         StrategyKind::StandardHedgingHandler
     } else if is_standard {
@@ -193,25 +164,15 @@ pub(super) fn collect_sections<'a>(path: &str, json: &'a Json, output: &mut Vec<
     } else {
         let separator = if path.is_empty() { "" } else { ":" };
         for (name, child) in options {
-            let path = if path.len() > 200 {
-                shorten(path)
-            } else {
-                path.to_owned()
-            };
+            let path = if path.len() > 200 { shorten(path) } else { path.to_owned() };
             collect_sections(&format!("{path}{separator}{name}"), child, output);
         }
         return;
     };
-    output.push(Section {
-        name: path.to_owned(),
-        kind,
-        options,
-    });
+    output.push(Section { name: path.to_owned(), kind, options });
 }
 
 fn property<'a>(json: &'a Json, name: &str) -> Option<&'a Json> {
     let mut properties = json.as_object()?.iter();
-    properties
-        .find(|(key, _)| key.eq_ignore_ascii_case(name))
-        .map(|(_, value)| value)
+    properties.find(|(key, _)| key.eq_ignore_ascii_case(name)).map(|(_, value)| value)
 }

@@ -20,21 +20,15 @@ pub(super) fn convert_pipeline<'a>(
     problems: &mut Problems,
 ) -> CallJson {
     let strategies = expand_strategies(interpreter, name, pipeline, problems);
-    let kinds: Vec<_> = strategies
-        .iter()
-        .map(|(_, strategy)| strategy.kind)
-        .collect();
+    let kinds: Vec<_> = strategies.iter().map(|(_, strategy)| strategy.kind).collect();
     let (mut call, mut timeouts) = (CallJson::default(), Vec::new());
     for (index, (label, strategy)) in strategies.iter().enumerate() {
         let field_count = interpreter.objects[strategy.options_index].fields.len();
         if !interpreter.try_consume_steps(field_count * 10 + 100) {
             break;
         }
-        let (path, kind, inner_kinds) = (
-            format!("{name}.{label}"),
-            strategy.kind,
-            &kinds[index + 1..],
-        );
+        let (path, kind, inner_kinds) =
+            (format!("{name}.{label}"), strategy.kind, &kinds[index + 1..]);
         if !matches!(kind, StrategyKind::Timeout | StrategyKind::RateLimiter)
             && kinds[..index].contains(&kind)
         {
@@ -54,10 +48,8 @@ pub(super) fn convert_pipeline<'a>(
         let object = &interpreter.objects[strategy.options_index];
         let has_http_defaults = object.class.starts_with("Http");
         let is_http = pipeline.is_http || object.is_http || has_http_defaults;
-        let context = PipelineContext {
-            is_http,
-            has_timeout: inner_kinds.contains(&StrategyKind::Timeout),
-        };
+        let context =
+            PipelineContext { is_http, has_timeout: inner_kinds.contains(&StrategyKind::Timeout) };
         let fields = object.fields.clone();
         let mut options = OptionsReader {
             interpreter,
@@ -127,9 +119,8 @@ fn set_timeouts(mut timeouts: Vec<(bool, Span)>, kinds: &[StrategyKind], call: &
         timeouts[0].0 = true;
     }
     for (policy, is_deadline) in [("deadline", true), ("timeout", false)] {
-        let matching_timeouts = timeouts
-            .iter()
-            .filter(|(encloses_retries, _)| *encloses_retries == is_deadline);
+        let matching_timeouts =
+            timeouts.iter().filter(|(encloses_retries, _)| *encloses_retries == is_deadline);
         call.set(policy, matching_timeouts.map(|(_, time)| *time).min());
     }
 }
@@ -149,16 +140,11 @@ fn ordering_problem(kind: StrategyKind, inner_kinds: &[StrategyKind]) -> Option<
 
 fn read_timeout(options: &mut OptionsReader<'_, '_>) -> Option<Span> {
     if options.take("TimeoutGenerator").is_some() {
-        options.add_note(
-            "TimeoutGenerator",
-            "not imported; a dynamic timeout cannot be simulated",
-        );
+        options.add_note("TimeoutGenerator", "not imported; a dynamic timeout cannot be simulated");
         return None;
     }
     // An infinite timeout disables the strategy.
-    options
-        .read_duration("Timeout", Some(30.0))
-        .filter(|time| time.as_secs() < 1e9)
+    options.read_duration("Timeout", Some(30.0)).filter(|time| time.as_secs() < 1e9)
 }
 
 /// Reports a predicate that does not handle all common failures. In the simulation, only the retry policy can filter failures.
@@ -166,9 +152,8 @@ fn check_predicate(options: &mut OptionsReader<'_, '_>, policy: &str) {
     let handled = options.read_handled_failures();
     let common_failures = ["refused", "error", "service unavailable"].into_iter();
     let common_failures = common_failures.chain(options.context.has_timeout.then_some("timeout"));
-    let unhandled: Vec<_> = common_failures
-        .filter(|failure| !handled.failures.contains(failure))
-        .collect();
+    let unhandled: Vec<_> =
+        common_failures.filter(|failure| !handled.failures.contains(failure)).collect();
     let problem = if !handled.is_complete {
         "cannot be evaluated".to_owned()
     } else if unhandled.is_empty() {
@@ -185,34 +170,19 @@ fn check_predicate(options: &mut OptionsReader<'_, '_>, policy: &str) {
 fn convert_breaker(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
     const FAILURE_COUNT_OPTION: &str = "handledEventsAllowedBeforeBreaking";
     check_predicate(options, "breaker");
-    call.set(
-        "breaker.open",
-        options.read_duration("BreakDuration", Some(5.0)),
-    );
+    call.set("breaker.open", options.read_duration("BreakDuration", Some(5.0)));
     if options.has(FAILURE_COUNT_OPTION) {
-        return call.set(
-            "breaker.failures",
-            options.read_count(FAILURE_COUNT_OPTION, None),
-        );
+        return call.set("breaker.failures", options.read_count(FAILURE_COUNT_OPTION, None));
     }
     let ratio = options.read("FailureRatio", Some(0.1), "a number", Value::number);
     call.set("breaker.rate.failures", ratio.map(Share));
-    call.set(
-        "breaker.rate.minimum",
-        options.read_count("MinimumThroughput", Some(100)),
-    );
-    call.set(
-        "breaker.rate.window",
-        options.read_duration("SamplingDuration", Some(30.0)),
-    );
+    call.set("breaker.rate.minimum", options.read_count("MinimumThroughput", Some(100)));
+    call.set("breaker.rate.window", options.read_duration("SamplingDuration", Some(30.0)));
 }
 
 fn convert_hedging(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
     if options.read_count("MaxHedgedAttempts", Some(1)) > Some(1) {
-        options.add_note(
-            "MaxHedgedAttempts",
-            "the simulation sends at most one hedged attempt",
-        );
+        options.add_note("MaxHedgedAttempts", "the simulation sends at most one hedged attempt");
     }
     let expected = "a TimeSpan such as 00:00:05";
     let Some(seconds) = options.read("Delay", Some(2.0), expected, Value::seconds) else {
@@ -236,28 +206,20 @@ fn convert_limiter(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
         Some(Value::Object(inner)) => {
             let field_count = options.interpreter.objects[inner].fields.len();
             if options.interpreter.try_consume_steps(field_count * 10) {
-                options
-                    .unread_fields
-                    .extend(options.interpreter.objects[inner].fields.clone());
+                options.unread_fields.extend(options.interpreter.objects[inner].fields.clone());
             }
         }
         Some(_) => return options.add_note("DefaultRateLimiterOptions", "cannot be evaluated"),
         None => {}
     }
     if options.take("RateLimiter").is_some() {
-        return options.add_note(
-            "RateLimiter",
-            "not imported; a custom limiter cannot be evaluated",
-        );
+        return options
+            .add_note("RateLimiter", "not imported; a custom limiter cannot be evaluated");
     }
     options.take("QueueProcessingOrder");
     options.take("AutoReplenishment");
     let is_rate_limiter = options.has("Window") || options.has("ReplenishmentPeriod");
-    if call
-        .0
-        .get(if is_rate_limiter { "limit" } else { "bulkhead" })
-        .is_some()
-    {
+    if call.0.get(if is_rate_limiter { "limit" } else { "bulkhead" }).is_some() {
         options.unread_fields.clear();
         return options.add_note(
             "PermitLimit",
@@ -269,14 +231,8 @@ fn convert_limiter(options: &mut OptionsReader<'_, '_>, call: &mut CallJson) {
         convert_rate_limit(options, queue_limit.unwrap_or(0), call);
     } else if let Some(permits) = options.read_count("PermitLimit", Some(1000)) {
         call.set("bulkhead.permits", Some(permits));
-        call.set(
-            "bulkhead.queue",
-            queue_limit.map(|queue| queue.min(1_000_000)),
-        );
-        call.set(
-            "bulkhead.wait",
-            (queue_limit > Some(0)).then_some(MAX_DELAY),
-        );
+        call.set("bulkhead.queue", queue_limit.map(|queue| queue.min(1_000_000)));
+        call.set("bulkhead.wait", (queue_limit > Some(0)).then_some(MAX_DELAY));
     }
 }
 
@@ -294,20 +250,11 @@ fn convert_rate_limit(options: &mut OptionsReader<'_, '_>, queue: u32, call: &mu
         )
     };
     let (Some(tokens @ 1..), Some(period @ Span(1..))) = (tokens, period) else {
-        return options.add_note(
-            "PermitLimit",
-            "not imported; expected a positive limit and period",
-        );
+        return options
+            .add_note("PermitLimit", "not imported; expected a positive limit and period");
     };
     if is_window && queue == 0 {
-        call.set(
-            "limit.by",
-            Some(if is_sliding {
-                "sliding-window"
-            } else {
-                "fixed-window"
-            }),
-        );
+        call.set("limit.by", Some(if is_sliding { "sliding-window" } else { "fixed-window" }));
         call.set("limit.limit", Some(tokens));
         call.set("limit.window", Some(period));
     } else {
@@ -318,9 +265,7 @@ fn convert_rate_limit(options: &mut OptionsReader<'_, '_>, queue: u32, call: &mu
         call.set("limit.burst", burst);
         call.set(
             "limit.wait",
-            Some(Span::from_secs(
-                (f64::from(queue) / rate.0).min(MAX_DELAY.as_secs()),
-            )),
+            Some(Span::from_secs((f64::from(queue) / rate.0).min(MAX_DELAY.as_secs()))),
         );
     }
 }

@@ -116,24 +116,12 @@ fn parse_statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statem
                 *tokens = rest;
                 else_branch = parse_body(tokens);
             }
-            Some(Statement::If(
-                expressions::parse(condition, depth),
-                then_branch,
-                else_branch,
-            ))
+            Some(Statement::If(expressions::parse(condition, depth), then_branch, else_branch))
         }
-        [
-            Name("for" | "foreach" | "while" | "switch"),
-            Group('(', _),
-            rest @ ..,
-        ]
+        [Name("for" | "foreach" | "while" | "switch"), Group('(', _), rest @ ..]
         | [Name("catch"), rest @ ..] => {
             *tokens = rest;
-            Some(Statement::If(
-                Expression::Unknown,
-                parse_body(tokens),
-                Vec::new(),
-            ))
+            Some(Statement::If(Expression::Unknown, parse_body(tokens), Vec::new()))
         }
         [Name("case"), rest @ ..] => {
             *tokens = rest;
@@ -154,9 +142,7 @@ fn parse_statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statem
 
 /// Consumes tokens up to and including `symbol`, and returns the tokens before the symbol.
 fn take_until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<'a>] {
-    let end = tokens
-        .iter()
-        .position(|token| matches!(token, Symbol(text) if *text == symbol));
+    let end = tokens.iter().position(|token| matches!(token, Symbol(text) if *text == symbol));
     let (before, rest) = tokens.split_at(end.unwrap_or(tokens.len()));
     *tokens = rest.get(1..).unwrap_or_default();
     before
@@ -165,9 +151,8 @@ fn take_until<'t, 'a>(tokens: &mut &'t [Token<'a>], symbol: &str) -> &'t [Token<
 /// Parses a declaration or an expression statement. The first `=`, `=>`, `;` or block determines which it is.
 fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statement<'a>> {
     let input = *tokens;
-    let end = input
-        .iter()
-        .position(|token| matches!(token, Symbol("=" | "=>" | ";") | Group('{', _)));
+    let end =
+        input.iter().position(|token| matches!(token, Symbol("=" | "=>" | ";") | Group('{', _)));
     let (header, rest) = input.split_at(end.unwrap_or(input.len()));
     let is_creation = header.first() == Some(&Name("new"));
 
@@ -178,14 +163,7 @@ fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Stat
             let value = expressions::parse(take_until(tokens, ";"), depth);
             let is_number = matches!(value, Expression::Number(..));
             let is_mutable = is_number && accessors.contains(&Name("set"));
-            Some(Statement::Declare(
-                name,
-                if is_mutable {
-                    Expression::Unknown
-                } else {
-                    value
-                },
-            ))
+            Some(Statement::Declare(name, if is_mutable { Expression::Unknown } else { value }))
         }
         (_, [Group('{', inner), rest @ ..]) if !is_creation => {
             *tokens = rest;
@@ -200,21 +178,13 @@ fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Stat
         }
         ([.., prefix, Name(name)], [Symbol("=" | "=>"), rest @ ..]) if *prefix != Symbol(".") => {
             *tokens = rest;
-            Some(Statement::Declare(
-                name,
-                expressions::parse(take_until(tokens, ";"), depth),
-            ))
+            Some(Statement::Declare(name, expressions::parse(take_until(tokens, ";"), depth)))
         }
         (_, [Symbol("=>"), rest @ ..]) => {
             *tokens = rest;
-            let body = vec![Statement::Return(expressions::parse(
-                take_until(tokens, ";"),
-                depth,
-            ))];
+            let body = vec![Statement::Return(expressions::parse(take_until(tokens, ";"), depth))];
             let (name, parameters) = parse_signature(header)?;
-            Some(Statement::Function(build_function(
-                name, parameters, body, depth,
-            )))
+            Some(Statement::Function(build_function(name, parameters, body, depth)))
         }
         ([.., Name(_) | Symbol(">" | "?"), Name(name)], [Symbol(";"), rest @ ..])
             if !matches!(header, [Name("using" | "namespace" | "await"), ..]) =>
@@ -222,20 +192,14 @@ fn parse_declaration<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Stat
             *tokens = rest;
             Some(Statement::Declare(name, Expression::Unknown))
         }
-        _ => Some(Statement::Evaluate(expressions::parse(
-            take_until(tokens, ";"),
-            depth,
-        ))),
+        _ => Some(Statement::Evaluate(expressions::parse(take_until(tokens, ";"), depth))),
     }
 }
 
 /// The name of the type that a declaration header introduces, if any.
 fn declared_type<'a>(header: &[Token<'a>]) -> Option<&'a str> {
     header.windows(2).find_map(|pair| match pair {
-        [
-            Name("class" | "struct" | "record" | "interface" | "enum"),
-            Name(name),
-        ] => Some(*name),
+        [Name("class" | "struct" | "record" | "interface" | "enum"), Name(name)] => Some(*name),
         _ => None,
     })
 }
@@ -266,15 +230,10 @@ pub(super) fn build_function<'a>(
             [.., Name(name)] => *name,
             _ => "_",
         };
-        (
-            name,
-            (!tokens.is_empty()).then(|| expressions::parse(tokens, depth)),
-        )
+        (name, (!tokens.is_empty()).then(|| expressions::parse(tokens, depth)))
     };
-    let parameters = expressions::split_at_commas(parameter_tokens)
-        .into_iter()
-        .map(parse_parameter)
-        .collect();
+    let parameters =
+        expressions::split_at_commas(parameter_tokens).into_iter().map(parse_parameter).collect();
     Function {
         name,
         parameters,

@@ -6,20 +6,14 @@ use crate::config_export::Format;
 use crate::config_import::{Import, import};
 
 fn import_single(text: &str) -> (Value, Vec<String>) {
-    let Import {
-        policies, notes, ..
-    } = import(text, Format::Polly).unwrap();
+    let Import { policies, notes, .. } = import(text, Format::Polly).unwrap();
     assert_eq!(policies.len(), 1, "{policies:?}");
     (policies.into_values().next().unwrap(), notes)
 }
 
 fn assert_values(call: &Value, expected: &Value) {
     for (pointer, value) in expected.as_object().unwrap() {
-        assert_eq!(
-            call.pointer(pointer).unwrap_or(&Value::Null),
-            value,
-            "{pointer} of {call}"
-        );
+        assert_eq!(call.pointer(pointer).unwrap_or(&Value::Null), value, "{pointer} of {call}");
     }
 }
 
@@ -81,21 +75,14 @@ fn unknown_values_are_reported_and_left_out() {
         &call,
         &json!({ "/retry/attempts": null, "/timeout": null, "/retry/cap": "30s" }),
     );
-    assert!(
-        notes[0].contains("MaxRetryAttempts") && notes[1].contains("Timeout"),
-        "{notes:?}"
-    );
+    assert!(notes[0].contains("MaxRetryAttempts") && notes[1].contains("Timeout"), "{notes:?}");
 }
 
 #[test]
 fn delay_lists_become_a_backoff() {
     let import_delays = |delays: [u32; 3]| {
-        let delays = delays
-            .map(|delay| format!("TimeSpan.FromSeconds({delay})"))
-            .join(",");
-        import_single(&format!(
-            "Policy.Handle<Exception>().WaitAndRetry(new[] {{ {delays} }});"
-        ))
+        let delays = delays.map(|delay| format!("TimeSpan.FromSeconds({delay})")).join(",");
+        import_single(&format!("Policy.Handle<Exception>().WaitAndRetry(new[] {{ {delays} }});"))
     };
     let (call, notes) = import_delays([1, 4, 5]);
     assert_values(
@@ -133,14 +120,8 @@ fn separate_builders_give_separate_pipelines() {
     let text = "var a = new ResiliencePipelineBuilder(); var b = new ResiliencePipelineBuilder();
         a.AddTimeout(TimeSpan.FromSeconds(1)); b.AddHedging(new()); a.AddConcurrencyLimiter(4);";
     let policies = import(text, Format::Polly).unwrap().policies;
-    assert_eq!(
-        policies["a"],
-        json!({ "timeout": "1s", "bulkhead": { "permits": 4, "queue": 0 } })
-    );
-    assert_eq!(
-        policies["b"],
-        json!({ "hedge": { "after": "2s", "budget": "100%" } })
-    );
+    assert_eq!(policies["a"], json!({ "timeout": "1s", "bulkhead": { "permits": 4, "queue": 0 } }));
+    assert_eq!(policies["b"], json!({ "hedge": { "after": "2s", "budget": "100%" } }));
 }
 
 #[test]
@@ -156,10 +137,7 @@ fn excessive_or_truncated_code_is_refused() {
         ("1 + ".repeat(100_000), "no policies"),
     ] {
         let no_policies_message = import(&text, Format::Polly).unwrap_err();
-        assert!(
-            no_policies_message.contains(cause),
-            "{text:.20}: {no_policies_message}"
-        );
+        assert!(no_policies_message.contains(cause), "{text:.20}: {no_policies_message}");
     }
     for end in 0..CLIENT_SOURCE.len() - 1 {
         assert!(import(&CLIENT_SOURCE[..end], Format::Polly).is_err());
@@ -175,15 +153,9 @@ fn nothing_is_dropped_or_replaced_silently() {
         });
         var b = from x in xs select x.AddRetry(new());",
     );
-    assert_values(
-        &call,
-        &json!({ "/deadline": "30s", "/hedge": null, "/timeout": null }),
-    );
+    assert_values(&call, &json!({ "/deadline": "30s", "/hedge": null, "/timeout": null }));
     for part in ["AddRetry on line 5", "Hedging.Delay", "Timeout.Timeout"] {
-        assert!(
-            notes.iter().any(|note| note.contains(part)),
-            "{part}: {notes:?}"
-        );
+        assert!(notes.iter().any(|note| note.contains(part)), "{part}: {notes:?}");
     }
     let (call, notes) =
         import_single("var o = new RetryStrategyOptions { Delay = TimeSpan.FromHours(24) };");
@@ -198,11 +170,9 @@ fn client_defaults_enclose_each_client() {
         s.AddHttpClient("quick", c => c.Timeout = TimeSpan.FromSeconds(20));
         s.AddHttpClient("own").RemoveAllResilienceHandlers().AddResilienceHandler("t", b => b.AddTimeout(TimeSpan.FromSeconds(3)));"#;
     let policies = import(text, Format::Polly).unwrap().policies;
-    for (name, deadline, timeout) in [
-        ("defaults", "30s", "10s"),
-        ("db", "30s", "3s"),
-        ("quick", "20s", "10s"),
-    ] {
+    for (name, deadline, timeout) in
+        [("defaults", "30s", "10s"), ("db", "30s", "3s"), ("quick", "20s", "10s")]
+    {
         let expected = json!({ "/deadline": deadline, "/timeout": timeout, "/retry/attempts": 4 });
         assert_values(&policies[name], &expected);
     }
@@ -219,11 +189,7 @@ fn conditional_strategies_are_reported_and_left_out() {
         let (call, notes) = import_single(&format!(
             "var slow = TimeSpan.FromSeconds(9); var fast = TimeSpan.FromSeconds(1); s.AddResiliencePipeline(\"g\", b => {{ {body} }});"
         ));
-        assert_eq!(
-            call,
-            json!({ "bulkhead": { "permits": 4, "queue": 0 } }),
-            "{body}"
-        );
+        assert_eq!(call, json!({ "bulkhead": { "permits": 4, "queue": 0 } }), "{body}");
         assert!(notes[0].contains("depends on a condition"), "{notes:?}");
     }
 }

@@ -48,9 +48,8 @@ pub(super) fn tokenize(source: &str) -> Result<Vec<Token<'_>>, String> {
             }
             open_brackets.push((first_char, rest, std::mem::take(&mut tokens)));
         } else if let Some(index) = ")]}".find(first_char) {
-            let opening = open_brackets
-                .pop()
-                .filter(|(bracket, ..)| "([{".find(*bracket) == Some(index));
+            let opening =
+                open_brackets.pop().filter(|(bracket, ..)| "([{".find(*bracket) == Some(index));
             let (bracket, _, outer_tokens) = opening
                 .ok_or_else(|| syntax_error(&format!("found an unmatched {first_char}"), rest))?;
             let inner_tokens = std::mem::replace(&mut tokens, outer_tokens);
@@ -58,9 +57,7 @@ pub(super) fn tokenize(source: &str) -> Result<Vec<Token<'_>>, String> {
         } else if starts_literal(rest) {
             length = literal_length(rest, 0)
                 .ok_or_else(|| syntax_error("the string is not closed", rest))?;
-            tokens.push(Token::Text(
-                rest[..length].trim_start_matches('@').trim_matches('"'),
-            ));
+            tokens.push(Token::Text(rest[..length].trim_start_matches('@').trim_matches('"')));
         } else {
             let token;
             (token, length) = scan_token(rest, first_char);
@@ -78,9 +75,7 @@ pub(super) fn tokenize(source: &str) -> Result<Vec<Token<'_>>, String> {
 fn scan_token(text: &str, first_char: char) -> (Token<'_>, usize) {
     let is_word_char = |c: char| c.is_alphanumeric() || c == '_';
     let word_end = |start: usize| {
-        text[start..]
-            .find(|c| !is_word_char(c))
-            .map_or(text.len(), |offset| start + offset)
+        text[start..].find(|c| !is_word_char(c)).map_or(text.len(), |offset| start + offset)
     };
     let has_fraction = |index: usize| {
         text[index..]
@@ -89,36 +84,25 @@ fn scan_token(text: &str, first_char: char) -> (Token<'_>, usize) {
     };
     if first_char.is_ascii_digit() || has_fraction(0) {
         let integer_end = word_end(0);
-        let length = if has_fraction(integer_end) {
-            word_end(integer_end + 1)
-        } else {
-            integer_end
-        };
+        let length =
+            if has_fraction(integer_end) { word_end(integer_end + 1) } else { integer_end };
         let digits = text[..length].replace('_', "").to_lowercase();
         let is_integral = !digits.contains(['.', 'e', 'd', 'f', 'm']);
         let number = digits.trim_end_matches(['d', 'f', 'm', 'l', 'u']).parse();
-        let token = number.map_or(Token::Name(&text[..length]), |number| {
-            Token::Number(number, is_integral)
-        });
+        let token = number
+            .map_or(Token::Name(&text[..length]), |number| Token::Number(number, is_integral));
         return (token, length);
     }
     if is_word_char(first_char) {
         return (Token::Name(&text[..word_end(0)]), word_end(0));
     }
     let is_two_chars = OPERATORS.iter().any(|operator| text.starts_with(operator));
-    let length = if is_two_chars {
-        2
-    } else {
-        first_char.len_utf8()
-    };
+    let length = if is_two_chars { 2 } else { first_char.len_utf8() };
     (Token::Symbol(&text[..length]), length)
 }
 
 fn starts_literal(text: &str) -> bool {
-    let mut start = text
-        .bytes()
-        .take(4)
-        .skip_while(|byte| matches!(byte, b'$' | b'@'));
+    let mut start = text.bytes().take(4).skip_while(|byte| matches!(byte, b'$' | b'@'));
     matches!(start.next(), Some(b'"' | b'\''))
 }
 
@@ -127,10 +111,7 @@ fn literal_length(text: &str, depth: usize) -> Option<usize> {
     let start = text.find(['"', '\'']).filter(|_| depth < MAX_DEPTH)?;
     let (is_verbatim, is_interpolated) = (text[..start].contains('@'), text[..start].contains('$'));
     let bytes = text.as_bytes();
-    let quote_count = bytes[start..]
-        .iter()
-        .take_while(|byte| **byte == b'"')
-        .count();
+    let quote_count = bytes[start..].iter().take_while(|byte| **byte == b'"').count();
     if quote_count >= 3 && !is_verbatim {
         let body_start = start + quote_count;
         return Some(body_start + text[body_start..].find(&text[start..body_start])? + quote_count);

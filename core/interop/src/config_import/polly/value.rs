@@ -52,9 +52,7 @@ pub(super) struct Object<'a> {
 
 impl<'a> Object<'a> {
     pub(super) fn get(&self, name: &str) -> Option<&Value<'a>> {
-        self.fields
-            .get(&name.to_lowercase())
-            .map(|(_, value)| value)
+        self.fields.get(&name.to_lowercase()).map(|(_, value)| value)
     }
 
     pub(super) fn set(&mut self, name: &'a str, value: Value<'a>) {
@@ -157,10 +155,7 @@ impl<'a> Value<'a> {
             (seconds, 1.0, 60.0),
         ];
         let part_seconds = parts.into_iter().map(|(text, unit, limit)| {
-            let number = text
-                .parse::<f64>()
-                .ok()
-                .filter(|number| (0.0..limit).contains(number));
+            let number = text.parse::<f64>().ok().filter(|number| (0.0..limit).contains(number));
             Some(number? * unit)
         });
         part_seconds.sum()
@@ -189,9 +184,9 @@ impl<'a> Value<'a> {
             (Self::Null, _) | (Self::Outcome(_), "Outcome") | (Self::Number(..), "Value") => {
                 self.clone()
             }
-            (Self::Outcome(outcome), "Exception") => outcome
-                .exception_classes
-                .map_or(Self::Null, Self::Exception),
+            (Self::Outcome(outcome), "Exception") => {
+                outcome.exception_classes.map_or(Self::Null, Self::Exception)
+            }
             (Self::Outcome(outcome), "Result") => outcome.status.map_or(Self::Null, Self::Response),
             (Self::Outcome(outcome), "AttemptNumber") => Self::integer(outcome.attempt.into()),
             (Self::Response(status), "StatusCode") => Self::integer(*status),
@@ -218,9 +213,8 @@ impl<'a> Value<'a> {
                     ("FromHours", 3600.0),
                     ("FromDays", 86_400.0),
                 ];
-                let unit = units
-                    .iter()
-                    .find(|(factory, _)| *factory == name && second_arg.is_none());
+                let unit =
+                    units.iter().find(|(factory, _)| *factory == name && second_arg.is_none());
                 let seconds = match unit {
                     Some((_, unit)) => first_arg.number().map(|number| number * unit),
                     None => first_arg.seconds().filter(|_| name == "Parse"),
@@ -285,10 +279,7 @@ impl<'a> Value<'a> {
                 let is_integral = *is_left_integral && *is_right_integral && operator != "Pow";
                 let result = apply_arithmetic(*left, operator, *right);
                 let to_value = |number: f64| {
-                    Self::Number(
-                        if is_integral { number.trunc() } else { number },
-                        is_integral,
-                    )
+                    Self::Number(if is_integral { number.trunc() } else { number }, is_integral)
                 };
                 result.map_or(Self::Unknown, to_value)
             }

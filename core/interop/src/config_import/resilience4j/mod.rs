@@ -38,9 +38,7 @@ struct ModuleSections<'a> {
 /// Whether the text has a `resilience4j` key.
 pub(super) fn is_resilience4j_config(text: &str) -> bool {
     text.lines().any(|line| {
-        let key = line
-            .trim_start_matches([' ', '\t', '{', '"', '\''])
-            .to_lowercase();
+        let key = line.trim_start_matches([' ', '\t', '{', '"', '\'']).to_lowercase();
         key.strip_prefix("resilience4j")
             .is_some_and(|rest| rest.starts_with(['.', ':', '_', '"', ' ']))
     })
@@ -56,14 +54,10 @@ pub(super) fn read(
     let documents = profiles::active_documents(&documents, options.profile.as_deref(), notes)?;
     let environment = Environment::of_documents(&documents);
     let by_module = sections_by_module(&documents, notes)?;
-    let instances: BTreeSet<_> = by_module
-        .iter()
-        .flat_map(|module| module.instances.keys().copied())
-        .collect();
-    let configs: BTreeSet<_> = by_module
-        .iter()
-        .flat_map(|module| module.configs.keys().copied())
-        .collect();
+    let instances: BTreeSet<_> =
+        by_module.iter().flat_map(|module| module.instances.keys().copied()).collect();
+    let configs: BTreeSet<_> =
+        by_module.iter().flat_map(|module| module.configs.keys().copied()).collect();
     let route = options.route.as_deref();
     let route = route.filter(|name| instances.contains(name) || configs.contains(name));
     let reads_configs = route.map_or(instances.is_empty(), |name| !instances.contains(name));
@@ -79,20 +73,15 @@ pub(super) fn read(
             ("instances", &sections.instances)
         };
         let mut used_configs = BTreeSet::new();
-        for (name, section) in root_sections
-            .iter()
-            .filter(|(name, _)| route.is_none_or(|route| route == **name))
+        for (name, section) in
+            root_sections.iter().filter(|(name, _)| route.is_none_or(|route| route == **name))
         {
             let path = format!("resilience4j.{}.{group_key}.{name}", module.name);
             let base_configs = sections.base_configs(name, section, &environment)?;
             let inherited = base_configs.iter().map(|base| &sections.configs[base]);
             let chain = std::iter::once(section).chain(inherited).collect();
-            let settings = InstanceSettings {
-                path,
-                sections: chain,
-                environment: &environment,
-                notes,
-            };
+            let settings =
+                InstanceSettings { path, sections: chain, environment: &environment, notes };
             housekeeping_names.extend(check_keys(module, section, notes));
             (module.read)(&settings, by_name.entry((*name).to_owned()).or_default());
             used_configs.extend(base_configs);
@@ -122,18 +111,11 @@ fn sections_by_module<'a>(
     notes: &Notes,
 ) -> Result<[ModuleSections<'a>; 6], String> {
     let mut by_module: [ModuleSections<'a>; 6] = Default::default();
-    let module_index = |name: &str| {
-        MODULES
-            .iter()
-            .position(|module| module.name == normalize_name(name))
-    };
+    let module_index =
+        |name: &str| MODULES.iter().position(|module| module.name == normalize_name(name));
     let is_root = |name: &str| normalize_name(name) == "resilience4j";
-    let is_group_key = |name: &str| {
-        matches!(
-            normalize_name(name).as_str(),
-            "instances" | "backends" | "configs"
-        )
-    };
+    let is_group_key =
+        |name: &str| matches!(normalize_name(name).as_str(), "instances" | "backends" | "configs");
     let mut misplaced_property = None;
     for (name, value) in documents.iter().copied().flatten() {
         let elements = spring::split_property_name(name);
@@ -147,35 +129,22 @@ fn sections_by_module<'a>(
         };
         if let Some((module, group, instance, key)) = parsed {
             let ModuleSections { instances, configs } = &mut by_module[module];
-            let sections = if normalize_name(group) == "configs" {
-                configs
-            } else {
-                instances
-            };
+            let sections = if normalize_name(group) == "configs" { configs } else { instances };
             let section = sections.entry(instance).or_default();
             if !key.is_empty() || !value.is_empty() {
-                section.insert(
-                    normalize_name(&key.join(".")),
-                    (name.as_str(), value.as_str()),
-                );
+                section.insert(normalize_name(&key.join(".")), (name.as_str(), value.as_str()));
             }
         } else if has_root_prefix && !value.is_empty() {
             notes.add(name, "not understood");
-        } else if elements
-            .windows(3)
-            .any(|part| is_root(part[0]) && is_group_key(part[2]))
+        } else if elements.windows(3).any(|part| is_root(part[0]) && is_group_key(part[2]))
             && !has_root_prefix
         {
-            notes.add(
-                name,
-                "not imported; Spring Boot reads resilience4j only at the top level",
-            );
+            notes.add(name, "not imported; Spring Boot reads resilience4j only at the top level");
             misplaced_property = Some(name);
         }
     }
-    let is_empty = by_module
-        .iter()
-        .all(|module| module.instances.is_empty() && module.configs.is_empty());
+    let is_empty =
+        by_module.iter().all(|module| module.instances.is_empty() && module.configs.is_empty());
     match misplaced_property.filter(|_| is_empty) {
         Some(name) => Err(format!(
             "the resilience4j key must be at the top level of the file, but is at {}",
@@ -195,9 +164,7 @@ impl<'a> ModuleSections<'a> {
     ) -> Result<Vec<&'a str>, String> {
         let (mut bases, mut section) = (Vec::new(), section);
         while bases.len() < MAX_INHERITANCE_DEPTH {
-            let reference = section
-                .get("baseconfig")
-                .filter(|(_, value)| !value.is_empty());
+            let reference = section.get("baseconfig").filter(|(_, value)| !value.is_empty());
             let base_name = match reference {
                 Some((_, value)) => environment.resolve_placeholders(value).unwrap_or_default(),
                 None => "default".to_owned(),
@@ -228,10 +195,8 @@ impl<'a> ModuleSections<'a> {
 fn check_keys<'a>(module: &Module, section: &Section<'a>, notes: &Notes) -> Vec<&'a str> {
     let mut housekeeping_names = Vec::new();
     for (key, (name, _)) in section {
-        let is_listed_in = |keys: &str| {
-            keys.split(' ')
-                .any(|listed_key| listed_key.eq_ignore_ascii_case(key))
-        };
+        let is_listed_in =
+            |keys: &str| keys.split(' ').any(|listed_key| listed_key.eq_ignore_ascii_case(key));
         if is_listed_in(HOUSEKEEPING_KEYS) {
             housekeeping_names.push(*name);
         } else if key != "baseconfig" && !is_listed_in(module.keys) {

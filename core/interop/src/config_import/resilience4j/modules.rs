@@ -45,11 +45,7 @@ pub(super) const MODULES: [Module; 6] = [
         keys: "timeoutDuration cancelRunningFuture",
         read: read_time_limiter,
     },
-    Module {
-        name: "bulkhead",
-        keys: "maxConcurrentCalls maxWaitDuration",
-        read: read_bulkhead,
-    },
+    Module { name: "bulkhead", keys: "maxConcurrentCalls maxWaitDuration", read: read_bulkhead },
     Module {
         name: "threadpoolbulkhead",
         keys: "maxThreadPoolSize coreThreadPoolSize queueCapacity",
@@ -61,17 +57,12 @@ const SECOND: Span = Span::from_millis(1000);
 const MULTIPLIER_KEY: &str = "exponentialBackoffMultiplier";
 
 fn read_breaker(settings: &InstanceSettings<'_>, call: &mut CallJson) {
-    let threshold = settings
-        .read_percent("failureRateThreshold")
-        .unwrap_or(Share(0.5));
+    let threshold = settings.read_percent("failureRateThreshold").unwrap_or(Share(0.5));
     read_breaker_window(settings, threshold, call);
     let open_duration = settings.read_duration("waitDurationInOpenState");
     call.set("breaker.open", Some(open_duration.unwrap_or(SECOND * 60)));
     if settings.read_bool("enableExponentialBackoff") == Some(true) {
-        call.set(
-            "breaker.growth",
-            settings.read_number(MULTIPLIER_KEY).or(Some(1.5)),
-        );
+        call.set("breaker.growth", settings.read_number(MULTIPLIER_KEY).or(Some(1.5)));
         call.set(
             "breaker.longest",
             settings.read_duration("exponentialMaxWaitDurationInOpenState"),
@@ -107,14 +98,8 @@ fn read_breaker(settings: &InstanceSettings<'_>, call: &mut CallJson) {
 
 fn read_breaker_window(settings: &InstanceSettings<'_>, threshold: Share, call: &mut CallJson) {
     let ring_buffer_size = settings.read_count("ringBufferSizeInClosedState");
-    let size = settings
-        .read_count("slidingWindowSize")
-        .or(ring_buffer_size)
-        .unwrap_or(100);
-    let min_calls = settings
-        .read_count("minimumNumberOfCalls")
-        .or(ring_buffer_size)
-        .unwrap_or(100);
+    let size = settings.read_count("slidingWindowSize").or(ring_buffer_size).unwrap_or(100);
+    let min_calls = settings.read_count("minimumNumberOfCalls").or(ring_buffer_size).unwrap_or(100);
     let is_time_based = settings.parse("slidingWindowType", "COUNT_BASED or TIME_BASED", |text| {
         let text = normalize_name(text);
         (text == "timebased" || text == "countbased").then_some(text == "timebased")
@@ -140,21 +125,13 @@ fn read_breaker_window(settings: &InstanceSettings<'_>, threshold: Share, call: 
 }
 
 fn read_retry(settings: &InstanceSettings<'_>, call: &mut CallJson) {
-    let attempts = settings
-        .read_count("maxAttempts")
-        .or_else(|| settings.read_count("maxRetryAttempts"));
+    let attempts =
+        settings.read_count("maxAttempts").or_else(|| settings.read_count("maxRetryAttempts"));
     call.set("retry.attempts", attempts.or(Some(3)));
     call.set("retry.retry_after", Some(false));
     exceptions::set_retry_on(settings, call);
-    let class_keys = [
-        "retryExceptionPredicate",
-        "resultPredicate",
-        "intervalBiFunction",
-    ];
-    settings.report_if_set(
-        &class_keys,
-        "not imported; a Java class cannot be evaluated",
-    );
+    let class_keys = ["retryExceptionPredicate", "resultPredicate", "intervalBiFunction"];
+    settings.report_if_set(&class_keys, "not imported; a Java class cannot be evaluated");
     read_backoff(settings).apply(call);
 }
 
@@ -164,12 +141,8 @@ fn read_backoff(settings: &InstanceSettings<'_>) -> Backoff {
     const JITTER_KEY: &str = "randomizedWaitFactor";
     let flag_keys = ["enableExponentialBackoff", "enableRandomizedWait"];
     let [is_exponential, is_random] = flag_keys.map(|key| settings.read_bool(key) == Some(true));
-    let mut backoff = Backoff {
-        mean_first_delay: SECOND.scaled(0.5),
-        factor: 1.0,
-        cap: None,
-        jitter_ratio: 0.0,
-    };
+    let mut backoff =
+        Backoff { mean_first_delay: SECOND.scaled(0.5), factor: 1.0, cap: None, jitter_ratio: 0.0 };
     let Some(first_delay) = settings.read_duration("waitDuration") else {
         if is_exponential || is_random {
             settings.report_if_set(&flag_keys, "has no effect without waitDuration");
@@ -177,10 +150,8 @@ fn read_backoff(settings: &InstanceSettings<'_>) -> Backoff {
         return backoff;
     };
     backoff.mean_first_delay = first_delay;
-    let (factor, mut spread) = (
-        settings.read_number(MULTIPLIER_KEY),
-        settings.read_number(JITTER_KEY),
-    );
+    let (factor, mut spread) =
+        (settings.read_number(MULTIPLIER_KEY), settings.read_number(JITTER_KEY));
     if !is_exponential {
         settings.report_if_set(
             &[MULTIPLIER_KEY, CAP_KEY],
@@ -222,9 +193,7 @@ fn read_rate_limiter(settings: &InstanceSettings<'_>, call: &mut CallJson) {
         let problem = "not set, and the resilience4j default of 500 ns is effectively no limit";
         return settings.add_note("limitRefreshPeriod", problem);
     };
-    let wait = settings
-        .read_duration("timeoutDuration")
-        .unwrap_or(SECOND * 5);
+    let wait = settings.read_duration("timeoutDuration").unwrap_or(SECOND * 5);
     if wait == Span::ZERO {
         call.set("limit.by", Some("fixed-window"));
         call.set("limit.limit", Some(limit));
@@ -240,26 +209,15 @@ fn read_rate_limiter(settings: &InstanceSettings<'_>, call: &mut CallJson) {
 }
 
 fn read_time_limiter(settings: &InstanceSettings<'_>, call: &mut CallJson) {
-    call.set(
-        "timeout",
-        settings.read_duration("timeoutDuration").or(Some(SECOND)),
-    );
-    call.set(
-        "cancel",
-        settings.read_bool("cancelRunningFuture").or(Some(true)),
-    );
+    call.set("timeout", settings.read_duration("timeoutDuration").or(Some(SECOND)));
+    call.set("cancel", settings.read_bool("cancelRunningFuture").or(Some(true)));
 }
 
 fn read_bulkhead(settings: &InstanceSettings<'_>, call: &mut CallJson) {
     /// The longest queue that a scenario allows; resilience4j has no limit.
     const MAX_QUEUE_LENGTH: u32 = 1_000_000;
-    let wait = settings
-        .read_duration("maxWaitDuration")
-        .filter(|wait| *wait > Span::ZERO);
-    call.set(
-        "bulkhead.permits",
-        settings.read_count("maxConcurrentCalls").or(Some(25)),
-    );
+    let wait = settings.read_duration("maxWaitDuration").filter(|wait| *wait > Span::ZERO);
+    call.set("bulkhead.permits", settings.read_count("maxConcurrentCalls").or(Some(25)));
     call.set("bulkhead.queue", Some(wait.map_or(0, |_| MAX_QUEUE_LENGTH)));
     call.set("bulkhead.wait", wait);
 }
@@ -276,19 +234,13 @@ fn read_thread_pool(settings: &InstanceSettings<'_>, call: &mut CallJson) {
             "not set, and the default depends on the machine; no bulkhead is imported",
         );
     };
-    if settings
-        .read_count("coreThreadPoolSize")
-        .is_some_and(|core| core < threads)
-    {
+    if settings.read_count("coreThreadPoolSize").is_some_and(|core| core < threads) {
         settings.add_note(
             "coreThreadPoolSize",
             "not imported; the simulation uses all maxThreadPoolSize threads before it queues calls",
         );
     }
     call.set("bulkhead.permits", Some(threads));
-    call.set(
-        "bulkhead.queue",
-        settings.read_count("queueCapacity").or(Some(100)),
-    );
+    call.set("bulkhead.queue", settings.read_count("queueCapacity").or(Some(100)));
     call.set("bulkhead.wait", Some(MAX_DELAY));
 }

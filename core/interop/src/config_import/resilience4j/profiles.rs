@@ -17,25 +17,18 @@ pub(super) fn active_documents<'a>(
     chosen_profiles: Option<&str>,
     notes: &Notes,
 ) -> Result<Vec<&'a Document>, Refusal> {
-    let unconditional = documents
-        .iter()
-        .filter(|document| profile_expression(document).is_none());
+    let unconditional = documents.iter().filter(|document| profile_expression(document).is_none());
     let base_environment = Environment::of_documents(&unconditional.collect::<Vec<_>>());
-    let defined_profiles: BTreeSet<_> = documents
-        .iter()
-        .filter_map(profile_expression)
-        .flat_map(profile_names)
-        .collect();
+    let defined_profiles: BTreeSet<_> =
+        documents.iter().filter_map(profile_expression).flat_map(profile_names).collect();
     let choices = || defined_profiles.iter().copied().map(shorten).collect();
     let is_known = |name: &str| {
         name == "default"
             || defined_profiles.contains(name)
             || base_environment.get(&group_key(name)).is_some()
     };
-    if let Some(name) = chosen_profiles
-        .into_iter()
-        .flat_map(profile_names)
-        .find(|name| !is_known(name))
+    if let Some(name) =
+        chosen_profiles.into_iter().flat_map(profile_names).find(|name| !is_known(name))
     {
         let problem = format!("the file has no Spring profile \"{}\"", shorten(name));
         return Err(if defined_profiles.is_empty() {
@@ -45,10 +38,7 @@ pub(super) fn active_documents<'a>(
         });
     }
     let active_profile_lists = profile_lists(&base_environment, chosen_profiles);
-    let profiles = active_profile_lists
-        .iter()
-        .flat_map(|list| profile_names(list))
-        .collect();
+    let profiles = active_profile_lists.iter().flat_map(|list| profile_names(list)).collect();
 
     let (mut selected, mut skipped) = (Vec::new(), Vec::new());
     for document in documents {
@@ -61,10 +51,8 @@ pub(super) fn active_documents<'a>(
     }
     if !skipped.is_empty() && !selected.iter().copied().any(has_policies) {
         if let ([(expression, only_document)], None) = (&skipped[..], chosen_profiles) {
-            let problem = format!(
-                "imported {}, the only profile with policies",
-                shorten(expression)
-            );
+            let problem =
+                format!("imported {}, the only profile with policies", shorten(expression));
             notes.add(ON_PROFILE_KEY, &problem);
             selected.push(*only_document);
             return Ok(selected);
@@ -101,26 +89,18 @@ fn group_key(profile: &str) -> String {
 }
 
 fn has_policies(document: &Document) -> bool {
-    document
-        .iter()
-        .any(|(name, _)| normalize_name(name).starts_with("resilience4j"))
+    document.iter().any(|(name, _)| normalize_name(name).starts_with("resilience4j"))
 }
 
 /// The profile expression of a document. Before Spring Boot 2.4 its key was `spring.profiles`.
 fn profile_expression(document: &Document) -> Option<&str> {
     let keys = ["spring.config.activate.onprofile", "spring.profiles"];
-    let property = document
-        .iter()
-        .find(|(name, _)| keys.contains(&normalize_name(name).as_str()));
-    property
-        .map(|(_, value)| value.as_str())
-        .filter(|value| !value.is_empty())
+    let property = document.iter().find(|(name, _)| keys.contains(&normalize_name(name).as_str()));
+    property.map(|(_, value)| value.as_str()).filter(|value| !value.is_empty())
 }
 
 fn profile_names(expression: &str) -> impl Iterator<Item = &str> {
-    let names = expression
-        .split([',', '|', '&', '!', '(', ')'])
-        .map(str::trim);
+    let names = expression.split([',', '|', '&', '!', '(', ')']).map(str::trim);
     names.filter(|name| !name.is_empty())
 }
 
@@ -146,20 +126,13 @@ fn evaluate(expression: &str, profiles: &BTreeSet<&str>) -> bool {
         });
         if let Some((left, right)) = operands {
             let (left, right) = (evaluate(left, profiles), evaluate(right, profiles));
-            return if operator == '&' {
-                left && right
-            } else {
-                left || right
-            };
+            return if operator == '&' { left && right } else { left || right };
         }
     }
     if let Some(negated) = expression.strip_prefix('!') {
         return !evaluate(negated, profiles);
     }
-    match expression
-        .strip_prefix('(')
-        .and_then(|rest| rest.strip_suffix(')'))
-    {
+    match expression.strip_prefix('(').and_then(|rest| rest.strip_suffix(')')) {
         Some(inner) => evaluate(inner, profiles),
         None => profiles.contains(expression),
     }

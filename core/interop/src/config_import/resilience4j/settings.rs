@@ -48,10 +48,8 @@ impl InstanceSettings<'_> {
         parse: impl Fn(&str) -> Option<T>,
     ) -> Option<T> {
         let (_, raw_value) = self.property(key)?;
-        let value = self
-            .environment
-            .resolve_placeholders(raw_value)
-            .and_then(|text| parse(text.trim()));
+        let value =
+            self.environment.resolve_placeholders(raw_value).and_then(|text| parse(text.trim()));
         if value.is_none() {
             let found = shorten(raw_value);
             self.add_note(
@@ -76,20 +74,14 @@ impl InstanceSettings<'_> {
     }
 
     pub(super) fn read_duration(&self, key: &str) -> Option<Span> {
-        self.parse(
-            key,
-            "a duration such as 500ms or PT2S",
-            spring::parse_duration,
-        )
+        self.parse(key, "a duration such as 500ms or PT2S", spring::parse_duration)
     }
 
     pub(super) fn read_bool(&self, key: &str) -> Option<bool> {
-        self.parse(key, "true or false", |text| {
-            match normalize_name(text).as_str() {
-                "true" | "on" | "yes" | "1" => Some(true),
-                "false" | "off" | "no" | "0" => Some(false),
-                _ => None,
-            }
+        self.parse(key, "true or false", |text| match normalize_name(text).as_str() {
+            "true" | "on" | "yes" | "1" => Some(true),
+            "false" | "off" | "no" | "0" => Some(false),
+            _ => None,
         })
     }
 }

@@ -44,9 +44,7 @@ fn check_length(name: &str) -> Result<(), String> {
         return Ok(());
     }
     let name = shorten(name);
-    Err(format!(
-        "expected a property name of at most {MAX_NAME_BYTES} bytes, found \"{name}\""
-    ))
+    Err(format!("expected a property name of at most {MAX_NAME_BYTES} bytes, found \"{name}\""))
 }
 
 fn flatten(name: &str, value: &Value, document: &mut Document) -> Result<(), String> {
@@ -94,14 +92,8 @@ fn parse_properties(text: &str) -> Result<Vec<Document>, String> {
         let (name, value) = line.split_at(line.find(['=', ':', ' ', '\t']).unwrap_or(line.len()));
         check_length(name)?;
         let value = value.trim_start();
-        let value = value
-            .strip_prefix(['=', ':'])
-            .unwrap_or(value)
-            .trim()
-            .replace("\\:", ":");
-        let item = name
-            .strip_suffix(']')
-            .and_then(|name| name.rsplit_once('['));
+        let value = value.strip_prefix(['=', ':']).unwrap_or(value).trim().replace("\\:", ":");
+        let item = name.strip_suffix(']').and_then(|name| name.rsplit_once('['));
         match item.filter(|(_, index)| index.parse::<u32>().is_ok()) {
             Some((list, _)) if list_indices.contains_key(list) => {
                 document[list_indices[list]].1.extend([",", &value]);
@@ -147,11 +139,7 @@ impl<'a> Environment<'a> {
     /// Later documents override earlier ones.
     pub(super) fn of_documents(documents: &[&'a Document]) -> Self {
         let properties = documents.iter().copied().flatten();
-        Self(
-            properties
-                .map(|(name, value)| (normalize_name(name), value.as_str()))
-                .collect(),
-        )
+        Self(properties.map(|(name, value)| (normalize_name(name), value.as_str())).collect())
     }
 
     pub(super) fn get(&self, name: &str) -> Option<&'a str> {
@@ -182,10 +170,7 @@ impl<'a> Environment<'a> {
             Some((name, default)) => self.get(name).unwrap_or(default),
             None => self.get(placeholder)?,
         };
-        self.expand(
-            &format!("{prefix}{replacement}{}", &rest[end + 1..]),
-            budget,
-        )
+        self.expand(&format!("{prefix}{replacement}{}", &rest[end + 1..]), budget)
     }
 }
 
@@ -197,9 +182,7 @@ pub(super) fn parse_duration(text: &str) -> Option<Span> {
     };
     let (days, time) = iso.split_once('t').unwrap_or((iso, ""));
     let is_valid = (days.is_empty() || days.ends_with('d')) && iso.ends_with(['d', 'h', 'm', 's']);
-    let parts = days
-        .split_inclusive('d')
-        .chain(time.split_inclusive(['h', 'm', 's']));
+    let parts = days.split_inclusive('d').chain(time.split_inclusive(['h', 'm', 's']));
     let total: Option<f64> = parts.map(parse_seconds).sum();
     total.filter(|_| is_valid).map(Span::from_secs)
 }

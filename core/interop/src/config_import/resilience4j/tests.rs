@@ -34,10 +34,7 @@ resilience4j.circuitbreaker:
     let rate = json!({ "failures": "28%", "slow": "100%", "minimum": 30, "calls": 30 });
     let cart = json!({ "rate": rate, "slow": "2s", "open": "9s", "probes": 25, "successes": 19, "failed_probes": 7 });
     assert_eq!(import.policies["cart"]["breaker"], cart);
-    assert_eq!(
-        import.policies["plain"]["breaker"]["rate"]["failures"],
-        "50%"
-    );
+    assert_eq!(import.policies["plain"]["breaker"]["rate"]["failures"], "50%");
     assert_eq!((import.policies.len(), import.notes.len()), (2, 0));
 }
 
@@ -53,24 +50,15 @@ resilience4j.retry.instances.mail.max-attempts: 4
 spring: { profiles: test }
 resilience4j.retry.instances.mail.wait-duration: 5ms
 ";
-    for (profile, attempts, base) in [
-        (None, 4, "200ms"),
-        (Some("eu,test"), 6, "5ms"),
-        (Some("default"), 6, "200ms"),
-    ] {
+    for (profile, attempts, base) in
+        [(None, 4, "200ms"), (Some("eu,test"), 6, "5ms"), (Some("default"), 6, "200ms")]
+    {
         let import = import_with_profile(text, profile).unwrap();
         let retry = &import.policies["mail"]["retry"];
-        assert_eq!(
-            (&retry["attempts"], &retry["base"]),
-            (&json!(attempts), &json!(base))
-        );
+        assert_eq!((&retry["attempts"], &retry["base"]), (&json!(attempts), &json!(base)));
         assert_eq!(has_note(&import, "test is not active"), profile.is_none());
     }
-    assert!(
-        import_with_profile(text, Some("us"))
-            .unwrap_err()
-            .contains("--profile")
-    );
+    assert!(import_with_profile(text, Some("us")).unwrap_err().contains("--profile"));
 }
 
 #[test]
@@ -87,10 +75,7 @@ resilience4j.timelimiter.instances[a.b].timeoutDuration=${LIMIT}
 ";
     let import = import_with_profile(text, None).unwrap();
     let retry = &import.policies["a.b"]["retry"];
-    assert_eq!(
-        (&retry["attempts"], &retry["base"]),
-        (&json!(5), &json!("1.5s"))
-    );
+    assert_eq!((&retry["attempts"], &retry["base"]), (&json!(5), &json!("1.5s")));
     assert_eq!(retry["on"], json!(["refused", "bad gateway"]));
     assert!(has_note(&import, "Oops") && has_note(&import, "${LIMIT}"));
     assert_eq!(import.policies.len(), 1);
@@ -98,13 +83,9 @@ resilience4j.timelimiter.instances[a.b].timeoutDuration=${LIMIT}
 
 #[test]
 fn every_spring_duration_format_is_parsed() {
-    for (text, seconds) in [
-        ("750", 0.75),
-        ("2m", 120.0),
-        ("3S", 3.0),
-        ("PT1M30S", 90.0),
-        ("P1DT1H", 90_000.0),
-    ] {
+    for (text, seconds) in
+        [("750", 0.75), ("2m", 120.0), ("3S", 3.0), ("PT1M30S", 90.0), ("P1DT1H", 90_000.0)]
+    {
         assert_eq!(parse_duration(text).unwrap().as_secs(), seconds, "{text}");
     }
     for text in ["", "PT", "P1M", "PT5", "-1s", "5 weeks", "é"] {
@@ -122,40 +103,26 @@ resilience4j:
 ";
     let import = import_with_profile(text, None).unwrap();
     let call = &import.policies["a"];
-    assert_eq!(
-        (&call["timeout"], &call["cancel"]),
-        (&json!("1s"), &json!(true))
-    );
+    assert_eq!((&call["timeout"], &call["cancel"]), (&json!("1s"), &json!(true)));
     assert_eq!(
         call["limit"],
         json!({ "by": "token-bucket", "rate": "5/s", "burst": 10, "wait": "5s" })
     );
-    assert_eq!(
-        (&call["retry"]["base"], &call["retry"]["factor"]),
-        (&json!("500ms"), &json!(1.0))
-    );
+    assert_eq!((&call["retry"]["base"], &call["retry"]["factor"]), (&json!("500ms"), &json!(1.0)));
     assert!(has_note(&import, "no effect without waitDuration"));
 }
 
 #[test]
 fn broken_files_are_refused_with_the_cause() {
     for (text, cause) in [
-        (
-            "resilience4j.retry.instances.a.baseConfig=gone",
-            "no config named \"gone\"",
-        ),
+        ("resilience4j.retry.instances.a.baseConfig=gone", "no config named \"gone\""),
         ("resilience4j.retry.configs.a.baseConfig=a", "cycle"),
-        (
-            "spring.resilience4j.retry.instances.a.maxAttempts=2",
-            "top level",
-        ),
+        ("spring.resilience4j.retry.instances.a.maxAttempts=2", "top level"),
     ] {
         let refusal = import_with_profile(text, None).unwrap_err();
         assert!(refusal.contains(cause), "{refusal}");
     }
-    let cyclic_import = import_with_profile(
-        "a=${a}${a}\nresilience4j.retry.instances.x.maxAttempts=${a}",
-        None,
-    );
+    let cyclic_import =
+        import_with_profile("a=${a}${a}\nresilience4j.retry.instances.x.maxAttempts=${a}", None);
     assert!(has_note(&cyclic_import.unwrap(), "expected a whole number"));
 }

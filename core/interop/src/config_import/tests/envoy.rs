@@ -34,46 +34,25 @@ static_resources:
 fn routes_inherit_from_their_virtual_host_and_join_their_cluster() {
     let imported = detect_and_import(ENVOY_CONFIG);
     assert_eq!(policy_names(&imported), ["mail", "shop:/", "shop:/pay"]);
-    let (root, pay) = (
-        &imported.policies["shop:/"],
-        &imported.policies["shop:/pay"],
-    );
+    let (root, pay) = (&imported.policies["shop:/"], &imported.policies["shop:/pay"]);
     assert_eq!([&root["timeout"], &root["deadline"]], ["500ms", "15s"]);
     assert_eq!(root["retry"]["attempts"], 5);
-    assert_eq!(
-        root["retry"]["active"],
-        json!({ "share": "0%", "minimum": 3 })
-    );
-    assert_eq!(
-        root["bulkhead"],
-        json!({ "permits": 40, "queue": 6, "wait": "15s" })
-    );
-    assert_eq!(
-        pay["bulkhead"],
-        json!({ "permits": 500, "queue": 1024, "wait": "8s" })
-    );
+    assert_eq!(root["retry"]["active"], json!({ "share": "0%", "minimum": 3 }));
+    assert_eq!(root["bulkhead"], json!({ "permits": 40, "queue": 6, "wait": "15s" }));
+    assert_eq!(pay["bulkhead"], json!({ "permits": 500, "queue": 1024, "wait": "8s" }));
     assert_eq!(pay["retry"]["attempts"], 2);
     assert_eq!(pay["retry"]["on"], json!(["refused", "timeout"]));
     assert!(pay.get("timeout").is_none());
     assert_note(&imported, "retry_policy.num_retrys: not understood");
-    assert_note(
-        &imported,
-        "clusters[shop].lb_policy: MAGLEV is not modelled",
-    );
-    assert_note(
-        &imported,
-        "default: the route timeout is 15s (mail, shop:/)",
-    );
+    assert_note(&imported, "clusters[shop].lb_policy: MAGLEV is not modelled");
+    assert_note(&imported, "default: the route timeout is 15s (mail, shop:/)");
     assert!(!imported.notes.concat().contains("admin"));
 }
 
 #[test]
 fn ambiguous_routes_are_listed_and_can_be_selected() {
-    let choice = detect_and_import(ENVOY_CONFIG)
-        .settings_for("web->shop")
-        .unwrap_err()
-        .choice
-        .unwrap();
+    let choice =
+        detect_and_import(ENVOY_CONFIG).settings_for("web->shop").unwrap_err().choice.unwrap();
     assert_eq!(choice.option, "route");
     assert_eq!(choice.values, ["shop:/", "shop:/pay"]);
     for route_name in ["shop:/pay", "/pay"] {
@@ -81,12 +60,7 @@ fn ambiguous_routes_are_listed_and_can_be_selected() {
         assert_eq!(policy_names(&imported), ["shop:/pay"]);
         assert!(imported.settings_for("web->shop").is_ok());
     }
-    assert!(
-        import_with(ENVOY_CONFIG, &route_options("/nope"))
-            .unwrap_err()
-            .choice
-            .is_some()
-    );
+    assert!(import_with(ENVOY_CONFIG, &route_options("/nope")).unwrap_err().choice.is_some());
 }
 
 #[test]
@@ -109,10 +83,7 @@ fn config_dumps_join_dynamic_resources() {
         "timeout": "1.5s", "balance": "round-robin", "bulkhead": { "permits": 70, "queue": 0 },
         "limit": { "by": "token-bucket", "rate": "5/s", "burst": 30 }
     });
-    assert_eq!(
-        detect_and_import(&dump.to_string()).policies["shop"],
-        expected
-    );
+    assert_eq!(detect_and_import(&dump.to_string()).policies["shop"], expected);
 }
 
 #[test]
@@ -135,10 +106,7 @@ fn grpc_conditions_apply_only_to_an_http2_cluster() {
             ---\nclusters: [{{ name: a, {cluster} }}]"
         ));
         assert_note(&imported, "gRPC");
-        imported.policies["a"]["retry"]["on"]
-            .as_array()
-            .unwrap()
-            .len()
+        imported.policies["a"]["retry"]["on"].as_array().unwrap().len()
     };
     assert_eq!(count_retried_failures("type: STATIC"), 2);
     assert_eq!(count_retried_failures("http2_protocol_options: {}"), 4);

@@ -24,11 +24,7 @@ fn each_method_has_its_own_policy() {
     assert_eq!(list_policy["retry"]["attempts"], 5);
     assert_eq!(list_policy["retry"]["on"], json!(["error", "conflict"]));
     assert_note(&imported, "maxAttempts: found 7");
-    let choice = imported
-        .settings_for("web->shop")
-        .unwrap_err()
-        .choice
-        .unwrap();
+    let choice = imported.settings_for("web->shop").unwrap_err().choice.unwrap();
     assert_eq!((choice.option, choice.values.len()), ("method", 3));
 }
 
@@ -44,10 +40,8 @@ fn a_method_falls_back_to_its_service_and_then_to_the_default() {
         ("a.Mail/List", "/*"),
         ("/*", "/*"),
     ] {
-        let options = ImportOptions {
-            method: Some(requested_method.to_owned()),
-            ..ImportOptions::default()
-        };
+        let options =
+            ImportOptions { method: Some(requested_method.to_owned()), ..ImportOptions::default() };
         assert_eq!(
             policy_names(&import_with(CONFIG, &options).unwrap()),
             [expected_name],

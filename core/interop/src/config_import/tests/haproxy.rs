@@ -61,10 +61,7 @@ fn without_redispatch_a_retry_waits_and_goes_to_the_same_server() {
     let imported = import_with(HAPROXY_CONFIG, &route_options("mail")).unwrap();
     let call = &imported.policies["mail"];
     let retry = &call["retry"];
-    assert_eq!(
-        [&retry["host"], &retry["base"], &retry["cap"]],
-        ["same", "300ms", "300ms"]
-    );
+    assert_eq!([&retry["host"], &retry["base"], &retry["cap"]], ["same", "300ms", "300ms"]);
     assert_eq!(retry["on"], json!(["refused"]));
     assert_eq!(call["balance"], "least-outstanding");
     assert!(!imported.notes.concat().contains("slowstart"));
@@ -97,14 +94,8 @@ fn an_unnamed_defaults_section_resets_earlier_defaults() {
 #[test]
 fn errors_have_a_line_and_a_column() {
     for (text, problem) in [
-        (
-            "backend b\n  server a 'a:1",
-            "line 2, column 12: expected a closing quote",
-        ),
-        (
-            "backend b\n .if x",
-            "line 2, column 2: expected a matching .endif",
-        ),
+        ("backend b\n  server a 'a:1", "line 2, column 12: expected a closing quote"),
+        ("backend b\n .if x", "line 2, column 2: expected a matching .endif"),
     ] {
         let refusal = import_with(text, &ImportOptions::default()).unwrap_err();
         assert!(refusal.problem.starts_with(problem), "{refusal}");

@@ -38,28 +38,17 @@ spec:
     portLevelSettings: [{ port: { number: 81 }, loadBalancer: { simple: RANDOM } }]
 ",
     );
-    let expected = [
-        "shop.eu:canary:v2",
-        "shop.eu:default",
-        "shop.us",
-        "shop.us:port-81",
-    ];
+    let expected = ["shop.eu:canary:v2", "shop.eu:default", "shop.us", "shop.us:port-81"];
     assert_eq!(policy_names(&imported), expected);
     let [canary, default_route, us_policy, port_policy] =
         expected.map(|name| &imported.policies[name]);
-    assert_eq!(
-        canary["timeout"].as_str().unwrap().parse(),
-        "90s".parse::<Span>()
-    );
+    assert_eq!(canary["timeout"].as_str().unwrap().parse(), "90s".parse::<Span>());
     assert_eq!(canary["retry"], json!({ "attempts": 1 }));
     assert_eq!(canary["bulkhead"], json!({ "permits": 50, "queue": 0 }));
     assert_eq!(canary["eject"]["failures"], 6);
     assert_eq!(default_route["retry"]["attempts"], 3);
     assert_eq!(
-        [
-            &default_route["bulkhead"]["permits"],
-            &default_route["bulkhead"]["queue"]
-        ],
+        [&default_route["bulkhead"]["permits"], &default_route["bulkhead"]["queue"]],
         [8, 3]
     );
     assert_eq!(us_policy["eject"]["failures"], 9);

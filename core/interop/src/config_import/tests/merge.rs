@@ -9,15 +9,9 @@ use super::{change, detect, detect_and_import, document_with_call, first_call};
 fn assert_merged(text: &str, before: &Value, after: &Value) -> Vec<String> {
     let mut document = document_with_call(before);
     let (format, existing) = (detect(text).unwrap(), first_call(&document));
-    let merge = detect_and_import(text)
-        .merge(format, "web->shop", &existing)
-        .unwrap();
+    let merge = detect_and_import(text).merge(format, "web->shop", &existing).unwrap();
     change(&mut document, &merge.settings).unwrap();
-    assert_eq!(
-        first_call(&document),
-        first_call(&document_with_call(after)),
-        "{text}"
-    );
+    assert_eq!(first_call(&document), first_call(&document_with_call(after)), "{text}");
     merge.notes
 }
 
@@ -51,10 +45,7 @@ fn a_concurrency_limit_sets_the_size_of_a_connection_pool() {
     let text = "circuit_breakers: { thresholds: [{ max_connections: 7, max_retries: 1000000 }] }";
     let pool = |size| json!({ "connections": { "size": size } });
     let notes = assert_merged(text, &pool(4), &pool(7));
-    assert!(
-        notes[0].contains("sets the pool size (connections.size)"),
-        "{notes:?}"
-    );
+    assert!(notes[0].contains("sets the pool size (connections.size)"), "{notes:?}");
 }
 
 #[test]
@@ -73,18 +64,12 @@ fn an_existing_pool_or_channel_takes_only_the_connect_timeout() {
         document.get("calls.web->shop").unwrap().clone()
     };
     let pool = json!({ "size": 7, "connect_timeout": "2s" });
-    assert_eq!(
-        merge_twice(json!({ "connections": { "size": 4 } }))["connections"],
-        pool
-    );
+    assert_eq!(merge_twice(json!({ "connections": { "size": 4 } }))["connections"], pool);
     let channel = merge_twice(json!({ "reconnect": {} }));
     assert!(channel["reconnect"]["timeout"] == "2s" && channel["connections"].is_null());
     let default_call = merge_twice(json!({}));
     assert_eq!(
-        [
-            &default_call["bulkhead"]["permits"],
-            &default_call["connections"]["size"]
-        ],
+        [&default_call["bulkhead"]["permits"], &default_call["connections"]["size"]],
         [7, 10_000]
     );
 }

@@ -21,10 +21,7 @@ fn detect_and_import(text: &str) -> Import {
 }
 
 fn route_options(name: &str) -> ImportOptions {
-    ImportOptions {
-        route: Some(name.to_owned()),
-        ..ImportOptions::default()
-    }
+    ImportOptions { route: Some(name.to_owned()), ..ImportOptions::default() }
 }
 
 fn policy_names(import: &Import) -> Vec<&str> {
@@ -83,16 +80,8 @@ fn export_and_import_round_trip() {
         assert_eq!(imported.retry.attempts, 3, "{name}");
         assert_eq!(imported.retry.base, original.retry.base, "{name}");
         if format != Format::Grpc {
-            assert_eq!(
-                imported.timeout.or(imported.deadline),
-                original.timeout,
-                "{name}"
-            );
-            assert_eq!(
-                imported.bulkhead.map(|bulkhead| bulkhead.permits),
-                Some(20),
-                "{name}"
-            );
+            assert_eq!(imported.timeout.or(imported.deadline), original.timeout, "{name}");
+            assert_eq!(imported.bulkhead.map(|bulkhead| bulkhead.permits), Some(20), "{name}");
         }
     }
 }
@@ -106,9 +95,7 @@ fn exports_import_without_notes() {
         json!({ "breaker": {}, "hedge": {}, "timeout": "1s", "deadline": "3s", "retry": { "attempts": 3, "tokens": {} } }),
         json!({ "limit": { "by": "token-bucket" }, "retry": { "attempts": 9, "idempotent_only": true, "budget": {} } }),
     ];
-    let labs = presets::all()
-        .iter()
-        .map(netsplit_model::presets::Preset::document);
+    let labs = presets::all().iter().map(netsplit_model::presets::Preset::document);
     for document in labs.chain(calls.iter().map(document_with_call)) {
         for format in [Format::Envoy, Format::Istio, Format::Grpc] {
             let text = export(&document, format).unwrap().text;
@@ -118,11 +105,7 @@ fn exports_import_without_notes() {
                 reimported
                     .notes
                     .retain(|note| !note.starts_with("default: the connect timeout is"));
-                assert!(
-                    reimported.notes.is_empty(),
-                    "{:#?}\n{text}",
-                    reimported.notes
-                );
+                assert!(reimported.notes.is_empty(), "{:#?}\n{text}", reimported.notes);
             }
         }
     }
@@ -158,10 +141,7 @@ fn retry_hosts_ejection_rules_and_health_checks_round_trip() {
     for format in [Format::Envoy, Format::Istio] {
         let exported = export_call("web->shop", &original, format).text;
         let imported = merged_call(&json!({}), &detect_and_import(&exported));
-        assert_eq!(
-            (&imported.eject, imported.retry.host),
-            (&original.eject, original.retry.host)
-        );
+        assert_eq!((&imported.eject, imported.retry.host), (&original.eject, original.retry.host));
         let is_reported = exported.contains("health_check: no equivalent");
         assert_eq!(imported.health_check == original.health_check, !is_reported);
     }
@@ -170,20 +150,12 @@ fn retry_hosts_ejection_rules_and_health_checks_round_trip() {
 #[test]
 fn grpc_exports_warn_of_grpcio() {
     let has_warning = |call: Value, substring: &str| {
-        let notes = export(&document_with_call(&call), Format::Grpc)
-            .unwrap()
-            .notes;
+        let notes = export(&document_with_call(&call), Format::Grpc).unwrap().notes;
         notes.iter().any(|note| note.contains(substring))
     };
     assert!(has_warning(json!({ "timeout": "1s" }), "fails every call"));
-    assert!(!has_warning(
-        json!({ "timeout": "1001ms" }),
-        "fails every call"
-    ));
-    assert!(has_warning(
-        json!({ "balance": "two-choices" }),
-        "fall back to round robin"
-    ));
+    assert!(!has_warning(json!({ "timeout": "1001ms" }), "fails every call"));
+    assert!(has_warning(json!({ "balance": "two-choices" }), "fall back to round robin"));
 }
 
 #[test]
@@ -211,10 +183,7 @@ fn text_without_policies_is_refused_with_the_cause() {
     ] {
         for format in [Format::Envoy, Format::Istio] {
             let error = import(text, format).unwrap_err();
-            assert!(
-                error.contains(expected_error) && error.len() < 300,
-                "{text:.20}: {error}"
-            );
+            assert!(error.contains(expected_error) && error.len() < 300, "{text:.20}: {error}");
         }
         assert_eq!(detect(text).unwrap_err().choice.unwrap().option, "as");
     }
@@ -227,15 +196,9 @@ fn text_without_policies_is_refused_with_the_cause() {
 
 #[test]
 fn options_of_other_products_are_refused() {
-    let options = ImportOptions {
-        method: Some("Buy".to_owned()),
-        ..ImportOptions::default()
-    };
+    let options = ImportOptions { method: Some("Buy".to_owned()), ..ImportOptions::default() };
     let refusal = import_with("lb_policy: RANDOM", &options).unwrap_err();
-    assert_eq!(
-        refusal.problem,
-        "--method needs gRPC configuration, found Envoy"
-    );
+    assert_eq!(refusal.problem, "--method needs gRPC configuration, found Envoy");
 }
 
 #[test]

@@ -58,10 +58,7 @@ fn a_location_inherits_settings_regardless_of_order() {
     });
     assert_eq!(call["eject"], eject);
     assert_note(&imported, "upstream[cart].keepalive: not modelled");
-    assert_note(
-        &imported,
-        "no effect on calls: events, log_format, server_name",
-    );
+    assert_note(&imported, "no effect on calls: events, log_format, server_name");
 }
 
 #[test]
@@ -69,19 +66,13 @@ fn retry_conditions_decide_which_failures_count() {
     let imported = import_with(NGINX_CONFIG, &route_options("^/pay/[0-9]{4}")).unwrap();
     let call = imported.policies.values().next().unwrap();
     let lists_failure = |policy: &str, failure: &str| {
-        call[policy]["on"]
-            .as_array()
-            .unwrap()
-            .contains(&json!(failure))
+        call[policy]["on"].as_array().unwrap().contains(&json!(failure))
     };
     assert!(lists_failure("retry", "not found") && !lists_failure("eject", "not found"));
     assert!(!lists_failure("retry", "timeout") && lists_failure("eject", "timeout"));
     assert!(lists_failure("eject", "service unavailable"));
     assert_eq!([&call["timeout"], &call["deadline"]], ["400ms", "1.2s"]);
-    assert_eq!(
-        [&call["retry"]["attempts"], &call["bulkhead"]["permits"]],
-        [2, 5]
-    );
+    assert_eq!([&call["retry"]["attempts"], &call["bulkhead"]["permits"]], [2, 5]);
 }
 
 #[test]
@@ -94,22 +85,10 @@ fn a_single_server_is_neither_retried_nor_ejected() {
 #[test]
 fn errors_have_a_line_and_a_column() {
     for (text, problem) in [
-        (
-            "upstream u {\n  server a\n}",
-            "line 2, column 3: expected \";\" after server",
-        ),
-        (
-            "\n upstream u { server a;",
-            "line 2, column 2: expected \"}\"",
-        ),
-        (
-            "proxy_pass \"http://u;",
-            "line 1, column 12: expected a closing quote",
-        ),
-        (
-            "proxy_pass http://u; }",
-            "line 1, column 22: expected a directive",
-        ),
+        ("upstream u {\n  server a\n}", "line 2, column 3: expected \";\" after server"),
+        ("\n upstream u { server a;", "line 2, column 2: expected \"}\""),
+        ("proxy_pass \"http://u;", "line 1, column 12: expected a closing quote"),
+        ("proxy_pass http://u; }", "line 1, column 22: expected a directive"),
     ] {
         let refusal = import_with(text, &ImportOptions::default()).unwrap_err();
         assert!(refusal.problem.starts_with(problem), "{refusal}");
@@ -124,26 +103,11 @@ fn a_limit_key_is_followed_through_map_and_geo() {
     let geo = "geo $trusted { default 0; 10.0.0.0/8 1; }";
     let (per_user, shared) = (Some(true), Some(false));
     for (maps, expected) in [
-        (
-            "map $trusted $key { 0 $binary_remote_addr; 1 ''; }",
-            per_user,
-        ),
-        (
-            "map $trusted $key { default $binary_remote_addr; 1 partners; }",
-            per_user,
-        ),
-        (
-            "map $request_method $key { POST ${remote_addr}; }",
-            per_user,
-        ),
-        (
-            "map $http_x_forwarded_for $key { '~^([0-9.]+)' $1; }",
-            per_user,
-        ),
-        (
-            "map $trusted $key { 0 $server_name; 1 $remote_addr; }",
-            shared,
-        ),
+        ("map $trusted $key { 0 $binary_remote_addr; 1 ''; }", per_user),
+        ("map $trusted $key { default $binary_remote_addr; 1 partners; }", per_user),
+        ("map $request_method $key { POST ${remote_addr}; }", per_user),
+        ("map $http_x_forwarded_for $key { '~^([0-9.]+)' $1; }", per_user),
+        ("map $trusted $key { 0 $server_name; 1 $remote_addr; }", shared),
         ("geo $key { default remote_addr; }", shared),
         ("map $key $key { default $key$key; }", shared),
         ("map $http_user_agent $key { default ''; ~bot bots; }", None),
@@ -152,11 +116,7 @@ fn a_limit_key_is_followed_through_map_and_geo() {
             "http {{ limit_req_zone $key zone=z:1m rate=5r/s; {maps} {geo} limit_req zone=z; proxy_pass http://a; }}"
         ));
         let limit = imported.policies["a"].get("limit");
-        assert_eq!(
-            limit.map(|limit| limit["per_user"] == true),
-            expected,
-            "{maps}"
-        );
+        assert_eq!(limit.map(|limit| limit["per_user"] == true), expected, "{maps}");
         assert_note(&imported, "$key");
     }
 }
@@ -164,23 +124,11 @@ fn a_limit_key_is_followed_through_map_and_geo() {
 #[test]
 fn reuse_needs_a_protocol_that_keeps_the_connection_open() {
     for (server, location, closes_connections) in [
-        (
-            "",
-            "proxy_http_version 1.1; proxy_set_header Connection \"\"; proxy",
-            false,
-        ),
+        ("", "proxy_http_version 1.1; proxy_set_header Connection \"\"; proxy", false),
         ("proxy_set_header Connection Close;", "proxy", true),
-        (
-            "proxy_set_header Connection close;",
-            "proxy_set_header Host a; proxy",
-            false,
-        ),
+        ("proxy_set_header Connection close;", "proxy_set_header Host a; proxy", false),
         ("proxy_http_version 1.0;", "proxy", true),
-        (
-            "proxy_http_version 1.0;",
-            "proxy_set_header Connection keep-alive; proxy",
-            false,
-        ),
+        ("proxy_http_version 1.0;", "proxy_set_header Connection keep-alive; proxy", false),
         ("", "fastcgi", true),
         ("fastcgi_keep_conn on;", "fastcgi", false),
         ("", "uwsgi", true),

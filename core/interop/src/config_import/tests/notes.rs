@@ -30,40 +30,26 @@ fn assert_notes(
         assert_note(&imported, part);
     }
     for part in absent_notes {
-        assert!(
-            !imported.notes.concat().contains(part),
-            "{part}: {imported:#?}"
-        );
+        assert!(!imported.notes.concat().contains(part), "{part}: {imported:#?}");
     }
 }
 
 #[test]
 fn envoy_timeouts_and_limits_outside_routes_are_reported() {
     let imported = detect_and_import(ENVOY);
-    for key in [
-        "request_timeout",
-        "stream_idle_timeout",
-        "max_stream_duration",
-        "max_concurrent_streams",
-    ] {
+    for key in
+        ["request_timeout", "stream_idle_timeout", "max_stream_duration", "max_concurrent_streams"]
+    {
         assert_note(&imported, &format!("{key}: not modelled"));
     }
-    assert_note(
-        &imported,
-        "healthy_panic_threshold: the panic threshold is not modelled",
-    );
+    assert_note(&imported, "healthy_panic_threshold: the panic threshold is not modelled");
     assert!(!imported.notes.concat().contains("request_headers_timeout"));
 }
 
 #[test]
 fn an_envoy_route_has_only_its_own_notes() {
     let expected_notes = ["request_timeout", "route.idle_timeout", "clusters[a]"];
-    assert_notes(
-        ENVOY,
-        &route_options("/a"),
-        &expected_notes,
-        &["hash_policy", "clusters[c]"],
-    );
+    assert_notes(ENVOY, &route_options("/a"), &expected_notes, &["hash_policy", "clusters[c]"]);
 }
 
 #[test]
@@ -77,12 +63,7 @@ kind: DestinationRule
 spec: { host: b, trafficPolicy: { loadBalancer: { warmupDurationSecs: 5s } } }
 ";
     assert_notes(text, &route_options("a"), &["fault"], &["mirror", "warmup"]);
-    assert_notes(
-        text,
-        &route_options("b"),
-        &["mirror", "warmup"],
-        &["http[0]"],
-    );
+    assert_notes(text, &route_options("b"), &["mirror", "warmup"], &["http[0]"]);
 }
 
 #[test]
@@ -93,9 +74,6 @@ methodConfig:
 - { name: [{ service: a.B }], timeout: 1s, waitForReady: true }
 - { name: [{ service: a.B, method: Get }], timeout: 2s, retries: 1 }
 ";
-    let options = ImportOptions {
-        method: Some("a.B/Get".to_owned()),
-        ..ImportOptions::default()
-    };
+    let options = ImportOptions { method: Some("a.B/Get".to_owned()), ..ImportOptions::default() };
     assert_notes(text, &options, &["grpclb", "retries"], &["waitForReady"]);
 }

@@ -21,11 +21,7 @@ pub(in crate::latency_import) struct Column {
 
 impl Column {
     pub(in crate::latency_import) fn new(title: &str, values: Vec<RawLatency>) -> Self {
-        Self {
-            title: title.to_owned(),
-            name: TokenizedName::new(title),
-            preview_values: values,
-        }
+        Self { title: title.to_owned(), name: TokenizedName::new(title), preview_values: values }
     }
 
     /// Rejects unitless numbers under a title with an unknown unit, such as `Duration (ticks)`, unless `--unit` is given.
@@ -59,11 +55,7 @@ pub(super) fn selectable_titles(columns: &[Column]) -> Vec<String> {
     let titles: Vec<_> = columns.iter().map(|column| column.title.as_str()).collect();
     let titles = (1..).zip(number_duplicates(&titles));
     let title_or_position = |(position, title): (usize, String)| {
-        if title.is_empty() || title.starts_with(' ') {
-            position.to_string()
-        } else {
-            title
-        }
+        if title.is_empty() || title.starts_with(' ') { position.to_string() } else { title }
     };
     titles.map(title_or_position).collect()
 }
@@ -94,25 +86,17 @@ pub(super) fn choose_among(
         });
     }
     let has_one_candidate = exactly_one(&numeric_columns).is_some();
-    let heuristics: [&dyn Fn(&Column) -> bool; 3] = [
-        &|column| column.name.is_latency(),
-        &Column::may_hold_durations,
-        &|column| {
+    let heuristics: [&dyn Fn(&Column) -> bool; 3] =
+        [&|column| column.name.is_latency(), &Column::may_hold_durations, &|column| {
             has_one_candidate
                 && (columns.len() == 1
                     || column.name.has_any_word("value")
                     || !column.title.contains(char::is_alphabetic))
-        },
-    ];
+        }];
     for heuristic in heuristics {
         let is_match =
             |index: &usize| heuristic(&columns[*index]) && !columns[*index].name.is_non_latency();
-        match numeric_columns
-            .iter()
-            .copied()
-            .filter(is_match)
-            .collect::<Vec<_>>()[..]
-        {
+        match numeric_columns.iter().copied().filter(is_match).collect::<Vec<_>>()[..] {
             [] => {}
             [index] => return Ok(index),
             ref candidates => {
@@ -122,15 +106,9 @@ pub(super) fn choose_among(
         }
     }
     if numeric_columns.is_empty() {
-        return Err("the table has no numeric column to read latencies from"
-            .to_owned()
-            .into());
+        return Err("the table has no numeric column to read latencies from".to_owned().into());
     }
     let problem =
         "no column header identifies raw latency samples; use a header such as latency_ms";
-    Err(ambiguous(
-        problem.to_owned(),
-        "column",
-        titles_at(&numeric_columns),
-    ))
+    Err(ambiguous(problem.to_owned(), "column", titles_at(&numeric_columns)))
 }

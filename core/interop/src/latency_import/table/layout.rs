@@ -43,9 +43,7 @@ fn parse_cell(cell: &str) -> Option<RawLatency> {
 }
 
 fn has_number(cells: &[String]) -> bool {
-    cells
-        .iter()
-        .any(|cell| parse_cell(cell.trim_start_matches('-')).is_some())
+    cells.iter().any(|cell| parse_cell(cell.trim_start_matches('-')).is_some())
 }
 
 fn read_preview_rows(text: &str, delimiter: u8) -> Vec<Row> {
@@ -73,28 +71,14 @@ fn detect_delimiter(text: &str) -> Option<u8> {
         let (width, count) = most_common_width(&read_preview_rows(text, delimiter))?;
         (width > 1 || delimiter == SINGLE_COLUMN).then_some((delimiter, count))
     };
-    let scores: Vec<_> = [
-        BOX_DRAWING_DELIMITER,
-        b'\t',
-        b';',
-        b'|',
-        SINGLE_COLUMN,
-        b',',
-        b' ',
-    ]
-    .into_iter()
-    .filter_map(score)
-    .collect();
+    let scores: Vec<_> = [BOX_DRAWING_DELIMITER, b'\t', b';', b'|', SINGLE_COLUMN, b',', b' ']
+        .into_iter()
+        .filter_map(score)
+        .collect();
     let best_score = scores.iter().map(|(_, count)| *count).max()?;
     // Accept more than half of the best score: a wrong delimiter can score higher by splitting digits off rows that have no value.
-    let (candidate, _) = scores
-        .into_iter()
-        .find(|(_, count)| count * 2 > best_score)?;
-    Some(if candidate == SINGLE_COLUMN && has_two_columns(text) {
-        b','
-    } else {
-        candidate
-    })
+    let (candidate, _) = scores.into_iter().find(|(_, count)| count * 2 > best_score)?;
+    Some(if candidate == SINGLE_COLUMN && has_two_columns(text) { b',' } else { candidate })
 }
 
 /// Whether rows such as `1,31` are two columns rather than numbers with decimal commas. They are if every numeric row and any header contain a comma.
@@ -103,13 +87,8 @@ fn has_two_columns(text: &str) -> bool {
     let data_start = rows.iter().position(|(_, cells)| has_number(cells));
     let (titles, data) = rows.split_at(data_start.unwrap_or(0));
     let is_split = |(_, cells): &Row| cells.len() > 1 && parse_unit(&cells[1]).is_none();
-    let mut numeric_rows = data
-        .iter()
-        .map(|(_, cells)| cells)
-        .filter(|cells| has_number(cells));
-    let has_units = titles
-        .iter()
-        .any(|(_, cells)| cells.len() > 1 && is_unit_field(&cells[1]));
+    let mut numeric_rows = data.iter().map(|(_, cells)| cells).filter(|cells| has_number(cells));
+    let has_units = titles.iter().any(|(_, cells)| cells.len() > 1 && is_unit_field(&cells[1]));
     has_units || numeric_rows.all(|cells| cells.len() > 1) && titles.last().is_none_or(is_split)
 }
 
@@ -136,13 +115,9 @@ fn unit_word(cell: &str) -> &str {
 fn is_unit_row(cells: &[String]) -> bool {
     let is_unit = |cell: &String| parse_unit(unit_word(cell)).is_some();
     cells.iter().any(is_unit)
-        && cells
-            .iter()
-            .all(|cell| is_unit(cell) || TokenizedName::new(cell).percentile().is_none())
+        && cells.iter().all(|cell| is_unit(cell) || TokenizedName::new(cell).percentile().is_none())
         && !has_number(cells)
-        && cells
-            .iter()
-            .all(|cell| !TokenizedName::new(cell).is_latency())
+        && cells.iter().all(|cell| !TokenizedName::new(cell).is_latency())
 }
 
 /// Finds the index of the header: the row above the data with no numbers and the most non-empty cells. Title rows may contain numbers, such as a year.
@@ -191,9 +166,7 @@ impl Layout {
                 by_gaps.has_known_header && by_gaps.columns.len() > 1 && by_gaps.fits_header();
             is_table && layout.as_ref().is_none_or(differs)
         };
-        Self::with_delimiter(text, MULTI_SPACE_DELIMITER, request)
-            .filter(is_better)
-            .or(layout)
+        Self::with_delimiter(text, MULTI_SPACE_DELIMITER, request).filter(is_better).or(layout)
     }
 
     fn with_delimiter(text: &str, delimiter: u8, request: &ImportRequest<'_>) -> Option<Self> {
@@ -208,12 +181,7 @@ impl Layout {
         if is_prose || (count * 2 < data.len() && !has_known_header) {
             return None;
         }
-        let numbered_header = || {
-            (
-                0,
-                (1..=width).map(|position| position.to_string()).collect(),
-            )
-        };
+        let numbered_header = || (0, (1..=width).map(|position| position.to_string()).collect());
         let (mut header_line, mut titles) = rows.pop().unwrap_or_else(numbered_header);
         // Merge a row of units into the header. In a table with a unit column, such a row is instead a sample without a value.
         if header_index.is_some()
@@ -222,16 +190,9 @@ impl Layout {
         {
             let (line, units) = data.remove(0);
             for (title, unit) in titles.iter_mut().zip(units) {
-                format!(
-                    "{title} {}",
-                    if unit_word(&unit) == MINUTES {
-                        MINUTES
-                    } else {
-                        &unit
-                    }
-                )
-                .trim()
-                .clone_into(title);
+                format!("{title} {}", if unit_word(&unit) == MINUTES { MINUTES } else { &unit })
+                    .trim()
+                    .clone_into(title);
             }
             header_line = line;
         }
@@ -240,17 +201,10 @@ impl Layout {
         }
         let preview: Vec<_> = data.into_iter().map(|(_, cells)| cells).collect();
         let column = |(index, title): (usize, &String)| {
-            let values = preview
-                .iter()
-                .filter_map(|cells| parse_cell(cells.get(index)?));
+            let values = preview.iter().filter_map(|cells| parse_cell(cells.get(index)?));
             Column::new(title, values.collect())
         };
-        let columns = titles
-            .iter()
-            .enumerate()
-            .take(MAX_COLUMNS)
-            .map(column)
-            .collect();
+        let columns = titles.iter().enumerate().take(MAX_COLUMNS).map(column).collect();
         let unit_column = unit_column(&titles, &preview, request);
         Some(Self {
             delimiter,
@@ -300,31 +254,21 @@ impl Layout {
         (line, cells): (u64, &[&str]),
         column: usize,
     ) -> Result<Option<RawLatency>, String> {
-        let value = cells
-            .get(column)
-            .and_then(|cell| notation.parse_latency(cell));
-        let unit_text = self
-            .unit_column
-            .map(|index| cells.get(index).copied().unwrap_or_default());
+        let value = cells.get(column).and_then(|cell| notation.parse_latency(cell));
+        let unit_text = self.unit_column.map(|index| cells.get(index).copied().unwrap_or_default());
         let has_default = || self.has_requested_unit || self.columns[column].name.unit().is_some();
         let unit_text = unit_text.filter(|text| !(text.is_empty() && has_default()));
-        value
-            .map(|value| value.with_unit(line, unit_text))
-            .transpose()
+        value.map(|value| value.with_unit(line, unit_text)).transpose()
     }
 
     /// The column's cells in the preview rows.
     pub(super) fn preview_cells(&self, column: usize) -> impl Iterator<Item = &str> + Clone {
-        self.preview_rows
-            .iter()
-            .filter_map(move |cells| cells.get(column).map(String::as_str))
+        self.preview_rows.iter().filter_map(move |cells| cells.get(column).map(String::as_str))
     }
 
     /// The index of the column with this title, ignoring case.
     pub(super) fn find_column(&self, title: &str) -> Option<usize> {
-        self.columns
-            .iter()
-            .position(|column| column.title.eq_ignore_ascii_case(title))
+        self.columns.iter().position(|column| column.title.eq_ignore_ascii_case(title))
     }
 }
 

@@ -21,26 +21,11 @@ use rows::{RowReader, SINGLE_COLUMN, is_space_delimiter};
 use tools::Schema;
 
 /// Titles of a column that names the series of a row.
-const SERIES_TITLES: [&str; 8] = [
-    "name",
-    "label",
-    "endpoint",
-    "route",
-    "path",
-    "url",
-    "operation",
-    "transaction",
-];
+const SERIES_TITLES: [&str; 8] =
+    ["name", "label", "endpoint", "route", "path", "url", "operation", "transaction"];
 
 /// Titles of the second column of a histogram.
-const COUNT_TITLES: [&str; 6] = [
-    "count",
-    "counts",
-    "frequency",
-    "freq",
-    "requests",
-    "samples",
-];
+const COUNT_TITLES: [&str; 6] = ["count", "counts", "frequency", "freq", "requests", "samples"];
 
 /// The labels of summary rows that spreadsheets add below the data.
 const FOOTER_LABELS: [&str; 12] = [
@@ -110,9 +95,7 @@ fn infer_notation<'a>(
 }
 
 fn series_column(layout: &Layout) -> Option<usize> {
-    SERIES_TITLES
-        .iter()
-        .find_map(|title| layout.find_column(title))
+    SERIES_TITLES.iter().find_map(|title| layout.find_column(title))
 }
 
 /// Reads samples that are all on one line.
@@ -124,10 +107,8 @@ fn read_single_line_samples(
     const FORMAT: &str = "a list of samples";
     request.forbid_column(FORMAT)?;
     request.forbid_series(FORMAT)?;
-    let notation = infer_notation(
-        layout,
-        layout.preview_rows.iter().flatten().map(String::as_str),
-    )?;
+    let notation =
+        infer_notation(layout, layout.preview_rows.iter().flatten().map(String::as_str))?;
     let mut samples = SampleCollector::new(request.resolve_unit(None))?;
     for_each_data_row(layout, input, |line, cells| {
         for cell in cells.iter().filter(|cell| !cell.is_empty()) {
@@ -159,22 +140,11 @@ fn series_selector<'a>(
     }
     let column = schema.map_or_else(|| series_column(layout), |schema| schema.series_column);
     if let (None, Some(requested_series)) = (column, request.series) {
-        let examples = titles
-            .iter()
-            .zip(layout.preview_rows.first().into_iter().flatten());
+        let examples = titles.iter().zip(layout.preview_rows.first().into_iter().flatten());
         let examples = examples.map(|(title, cell)| format!("{title}={cell}"));
-        return Err(not_found_error(
-            "series",
-            requested_series,
-            examples.collect(),
-        ));
+        return Err(not_found_error("series", requested_series, examples.collect()));
     }
-    Ok((
-        column,
-        request
-            .series
-            .or(schema.and_then(|schema| schema.default_series)),
-    ))
+    Ok((column, request.series.or(schema.and_then(|schema| schema.default_series))))
 }
 
 /// Chooses the latency column of a table that matches no known tool's schema.
@@ -193,11 +163,7 @@ fn generic_column(layout: &Layout, request: &ImportRequest<'_>) -> Result<usize,
         let problem = format!(
             "the column \"{title}\" suggests that the table is a histogram, but each row is read as one request"
         );
-        return Err(ambiguous(
-            problem,
-            "column",
-            vec![layout.columns[column].title.clone()],
-        ));
+        return Err(ambiguous(problem, "column", vec![layout.columns[column].title.clone()]));
     }
     Ok(column)
 }
@@ -215,10 +181,7 @@ fn read_samples(
     };
     let (series_column, series) = series_selector(layout, schema, request)?;
     let notation = infer_notation(layout, layout.preview_cells(column))?;
-    let stated_unit = layout.columns[column]
-        .name
-        .unit()
-        .or(schema.map(|schema| schema.unit));
+    let stated_unit = layout.columns[column].name.unit().or(schema.map(|schema| schema.unit));
     let (width, mut first_short_line) = (layout.columns.len(), None);
     if layout.unit_column.is_none() {
         layout.columns[column].check_unit(request)?;
@@ -254,15 +217,11 @@ fn read_samples(
     let mut extracted =
         samples.finish(schema.map_or(format_name(layout), |schema| schema.format))?;
     if layout.header_line > 0 || width > 1 {
-        extracted
-            .selection
-            .push(quoted_label("column", &layout.columns[column].title));
+        extracted.selection.push(quoted_label("column", &layout.columns[column].title));
     }
     extracted.selection.extend(series);
     let comma_description = describe_commas(layout, column, notation);
-    extracted
-        .selection
-        .extend(comma_description.map(str::to_owned));
+    extracted.selection.extend(comma_description.map(str::to_owned));
     extracted.notes.extend(first_short_line.map(|line| {
         format!("Line {line} has fewer cells than the header; the missing cells are assumed to be the last ones.")
     }));

@@ -31,19 +31,13 @@ pub(super) fn choose_columns(
     layout: &Layout,
     request: &ImportRequest<'_>,
 ) -> Result<Option<Vec<PercentileColumn>>, Refusal> {
-    let names: Vec<_> = layout
-        .columns
-        .iter()
-        .map(|column| TokenizedName::new(&column.title))
-        .collect();
+    let names: Vec<_> =
+        layout.columns.iter().map(|column| TokenizedName::new(&column.title)).collect();
     let mut groups = percentile_groups(&names);
     for members in groups.values_mut() {
         // Locust has both a median and a 50% column, which it computes differently.
         let is_median = |index: usize| names[index].has_any_word("median med");
-        if members
-            .iter()
-            .any(|(index, quantile)| *quantile == 0.5 && !is_median(*index))
-        {
+        if members.iter().any(|(index, quantile)| *quantile == 0.5 && !is_median(*index)) {
             members.retain(|(index, _)| !is_median(*index));
         }
     }
@@ -59,9 +53,8 @@ pub(super) fn choose_columns(
             .iter()
             .any(|(index, _)| names[*index].unit().is_some() || names[*index].is_latency())
     };
-    let default_group = groups
-        .get(DEFAULT_SUBJECT)
-        .or_else(|| exactly_one(groups.values().filter(is_time)));
+    let default_group =
+        groups.get(DEFAULT_SUBJECT).or_else(|| exactly_one(groups.values().filter(is_time)));
     if default_group.is_some() || groups.is_empty() {
         return Ok(default_group.cloned());
     }
@@ -78,30 +71,18 @@ pub(super) fn read_columns(
 ) -> Result<ExtractedLatencies, Refusal> {
     let (format, is_locust, is_history) = detect_format(layout);
     let unit = common_unit(layout, members, request)?.or((format != FORMAT).then_some(MILLISECOND));
-    let notation = infer_notation(
-        layout,
-        members
-            .iter()
-            .flat_map(|(index, _)| layout.preview_cells(*index)),
-    )?;
+    let notation =
+        infer_notation(layout, members.iter().flat_map(|(index, _)| layout.preview_cells(*index)))?;
     let name_index = name_column(layout, members);
     let mean_column = find_mean_column(layout, members);
     let (mut rows, mut latest_by_name) = (Vec::new(), BTreeMap::new());
     for_each_data_row(layout, input, |line, cells| {
-        let name = name_index
-            .and_then(|index| cells.get(index))
-            .map_or(DEFAULT_SERIES_NAME, |name| name);
-        let mut series = Series::new(
-            &name.chars().take(300).collect::<String>(),
-            Vec::new(),
-            unit,
-        );
+        let name =
+            name_index.and_then(|index| cells.get(index)).map_or(DEFAULT_SERIES_NAME, |name| name);
+        let mut series = Series::new(&name.chars().take(300).collect::<String>(), Vec::new(), unit);
         add_row_percentiles(&mut series, layout, members, notation, (line, cells))?;
-        series.mean = mean_column.and_then(|index| {
-            layout
-                .parse_latency_cell(notation, (line, cells), index)
-                .ok()?
-        });
+        series.mean = mean_column
+            .and_then(|index| layout.parse_latency_cell(notation, (line, cells), index).ok()?);
         check_width(layout, line, cells, !series.percentiles.is_empty())?;
         if series.percentiles.is_empty() {
             check_repeated_header(members, line, cells)?;
@@ -120,12 +101,8 @@ pub(super) fn read_columns(
         Ok(())
     })?;
     rows.extend(latest_by_name.into_values());
-    let mut extracted = extract_series(
-        format,
-        &rows,
-        |name| TokenizedName::new(name).is_total(),
-        request,
-    )?;
+    let mut extracted =
+        extract_series(format, &rows, |name| TokenizedName::new(name).is_total(), request)?;
     if is_locust {
         extracted.widen_min_and_max();
     }
@@ -177,17 +154,13 @@ fn name_column(layout: &Layout, members: &[PercentileColumn]) -> Option<usize> {
             && layout.preview_cells(*index).any(|cell| !cell.is_empty())
     };
     let first_column = Some(0).filter(|first| members.iter().all(|(index, _)| index != first));
-    series_column(layout)
-        .or_else(|| (0..layout.columns.len()).find(is_text))
-        .or(first_column)
+    series_column(layout).or_else(|| (0..layout.columns.len()).find(is_text)).or(first_column)
 }
 
 /// Returns the format's name, whether Locust wrote the table, and whether the table is a Locust history (time series).
 fn detect_format(layout: &Layout) -> (&'static str, bool, bool) {
-    let is_history = layout
-        .find_column("User Count")
-        .and(layout.find_column("Total Request Count"))
-        .is_some();
+    let is_history =
+        layout.find_column("User Count").and(layout.find_column("Total Request Count")).is_some();
     let is_locust = is_history
         || ["Request Count", "# requests", "# reqs"]
             .iter()
@@ -210,9 +183,7 @@ fn common_unit(
     for (index, _) in members {
         layout.columns[*index].check_unit(request)?;
     }
-    let units = members
-        .iter()
-        .filter_map(|(index, _)| layout.columns[*index].name.unit());
+    let units = members.iter().filter_map(|(index, _)| layout.columns[*index].name.unit());
     if units.clone().min() != units.clone().max() {
         return Err(
             "the headers of the percentile columns use different units; use the same unit in all of them"
@@ -255,28 +226,22 @@ fn check_repeated_header(
 
 /// The column that names the percentile of each row.
 pub(super) fn label_column(layout: &Layout) -> Option<usize> {
-    (0..layout.columns.len())
-        .filter(|_| layout.columns.len() > 1)
-        .find(|index| {
-            let column = &layout.columns[*index];
-            let has_percentile_title = column
-                .name
-                .has_any_word("percentile percentiles quantile pct served")
-                || ["percent", "percentage", "%", "p"]
-                    .contains(&column.title.to_lowercase().as_str());
-            // Without a percentile title, cells such as `50%` are more likely utilisation figures, and `p1` or `p2` are more likely names.
-            let percentiles = layout
-                .preview_cells(*index)
-                .filter(|cell| !cell.ends_with('%'))
-                .filter_map(parse_percentile);
-            let has_percentile_labels = percentiles.filter(|quantile| *quantile >= 0.5).count()
-                >= 2
-                && layout.preview_rows.len() < 100;
-            (has_percentile_title
-                && column.name.percentile().is_none()
-                && !column.name.is_latency())
-                || has_percentile_labels
-        })
+    (0..layout.columns.len()).filter(|_| layout.columns.len() > 1).find(|index| {
+        let column = &layout.columns[*index];
+        let has_percentile_title = column
+            .name
+            .has_any_word("percentile percentiles quantile pct served")
+            || ["percent", "percentage", "%", "p"].contains(&column.title.to_lowercase().as_str());
+        // Without a percentile title, cells such as `50%` are more likely utilisation figures, and `p1` or `p2` are more likely names.
+        let percentiles = layout
+            .preview_cells(*index)
+            .filter(|cell| !cell.ends_with('%'))
+            .filter_map(parse_percentile);
+        let has_percentile_labels = percentiles.filter(|quantile| *quantile >= 0.5).count() >= 2
+            && layout.preview_rows.len() < 100;
+        (has_percentile_title && column.name.percentile().is_none() && !column.name.is_latency())
+            || has_percentile_labels
+    })
 }
 
 /// Reads a table with a row for each percentile.
@@ -290,10 +255,8 @@ pub(super) fn read_rows(
     let column = choose_value_column(layout, label, request)?;
     let notation = infer_notation(layout, layout.preview_cells(column))?;
     let parse_number = |cell: &str| Notation::DecimalPoint.parse_number(&cell.replace(',', "."));
-    let is_fraction = layout
-        .preview_cells(label)
-        .filter_map(parse_number)
-        .all(|number| number <= 1.0);
+    let is_fraction =
+        layout.preview_cells(label).filter_map(parse_number).all(|number| number <= 1.0);
     let scale = if is_fraction { 100.0 } else { 1.0 };
     let (mut values, mut skipped): (Vec<(f64, RawLatency)>, u64) = (Vec::new(), 0);
     let mut mean = None;
@@ -310,11 +273,7 @@ pub(super) fn read_rows(
         let latency = layout.parse_latency_cell(notation, (line, cells), column);
         match (
             row_quantile,
-            if row_quantile.is_some() {
-                latency?
-            } else {
-                latency.unwrap_or_default()
-            },
+            if row_quantile.is_some() { latency? } else { latency.unwrap_or_default() },
         ) {
             (Some(quantile), Some(value)) => values.push((quantile, value)),
             (Some(_), None) => {
@@ -331,21 +290,14 @@ pub(super) fn read_rows(
     })?;
     let column = &layout.columns[column];
     column.check_unit(request)?;
-    let unit_from_labels = || {
-        layout
-            .preview_cells(label)
-            .find_map(|cell| TokenizedName::new(cell).unit())
-    };
+    let unit_from_labels =
+        || layout.preview_cells(label).find_map(|cell| TokenizedName::new(cell).unit());
     let unit = request.resolve_unit(column.name.unit().or_else(unit_from_labels));
     let mut extracted = ExtractedLatencies::of_percentiles(FORMAT, &values, unit);
     extracted.stated_mean = mean.map(|mean| mean.span_with_default_unit(unit.span));
-    extracted
-        .selection
-        .push(quoted_label("column", &column.title));
-    extracted.count_summary = format!(
-        "{} used, {skipped} skipped",
-        counted(values.len() as u64, "row")
-    );
+    extracted.selection.push(quoted_label("column", &column.title));
+    extracted.count_summary =
+        format!("{} used, {skipped} skipped", counted(values.len() as u64, "row"));
     Ok(extracted)
 }
 
@@ -357,14 +309,12 @@ fn choose_value_column(
 ) -> Result<usize, Refusal> {
     let is_value =
         |index: &usize| *index != label && !layout.columns[*index].preview_values.is_empty();
-    Ok(
-        match exactly_one((0..layout.columns.len()).filter(is_value)) {
-            Some(column)
-                if request.column.is_none() && !layout.columns[column].name.is_non_latency() =>
-            {
-                column
-            }
-            _ => choose_among(&layout.columns, |index| index != label, request)?,
-        },
-    )
+    Ok(match exactly_one((0..layout.columns.len()).filter(is_value)) {
+        Some(column)
+            if request.column.is_none() && !layout.columns[column].name.is_non_latency() =>
+        {
+            column
+        }
+        _ => choose_among(&layout.columns, |index| index != label, request)?,
+    })
 }

@@ -37,14 +37,9 @@ impl<R: Read> RowReader<R> {
         // Append a newline, so that every row (including the last) ends on the line before the reader's position.
         let input = input.chain(&b"\n"[..]).take(0);
         let mut builder = ReaderBuilder::new();
-        builder
-            .has_headers(false)
-            .flexible(true)
-            .delimiter(delimiter);
+        builder.has_headers(false).flexible(true).delimiter(delimiter);
         Self {
-            reader: builder
-                .terminator(Terminator::Any(b'\n'))
-                .from_reader(input),
+            reader: builder.terminator(Terminator::Any(b'\n')).from_reader(input),
             record: StringRecord::new(),
             delimiter,
         }

@@ -23,57 +23,29 @@ fn schema(
     unit: Span,
     series_column: Option<usize>,
 ) -> Schema {
-    Schema {
-        format,
-        latency_column,
-        unit,
-        series_column,
-        default_series: None,
-    }
+    Schema { format, latency_column, unit, series_column, default_series: None }
 }
 
 /// The schema of the tool that wrote a table.
 pub(super) fn detect_schema(layout: &Layout) -> Option<Schema> {
     let find_column = |title: &str, required_title: &str| {
-        layout
-            .find_column(required_title)
-            .and(layout.find_column(title))
+        layout.find_column(required_title).and(layout.find_column(title))
     };
     if layout.header_line == 0 {
         return detect_headerless_schema(layout);
     }
 
     if let Some(column) = find_column("metric_value", "metric_name") {
-        let k6 = schema(
-            "k6 CSV output",
-            column,
-            MILLISECOND,
-            layout.find_column("metric_name"),
-        );
-        return Some(Schema {
-            default_series: Some(K6_REQUEST_METRICS[0]),
-            ..k6
-        });
+        let k6 = schema("k6 CSV output", column, MILLISECOND, layout.find_column("metric_name"));
+        return Some(Schema { default_series: Some(K6_REQUEST_METRICS[0]), ..k6 });
     }
     let jmeter_column =
         find_column("elapsed", "responseCode").or_else(|| find_column("elapsed", "threadName"));
     let known_tools = [
         (jmeter_column, "JMeter results", MILLISECOND),
-        (
-            find_column("ttime", "ctime"),
-            "ab gnuplot data",
-            MILLISECOND,
-        ),
-        (
-            find_column("response-time", "DNS+dialup"),
-            "hey CSV output",
-            SECOND,
-        ),
-        (
-            find_column("request-duration", "DNS+dialup"),
-            "oha CSV output",
-            SECOND,
-        ),
+        (find_column("ttime", "ctime"), "ab gnuplot data", MILLISECOND),
+        (find_column("response-time", "DNS+dialup"), "hey CSV output", SECOND),
+        (find_column("request-duration", "DNS+dialup"), "oha CSV output", SECOND),
     ];
     known_tools.into_iter().find_map(|(column, format, unit)| {
         Some(schema(format, column?, unit, layout.find_column("label")))
@@ -84,9 +56,7 @@ pub(super) fn detect_schema(layout: &Layout) -> Option<Schema> {
 fn detect_headerless_schema(layout: &Layout) -> Option<Schema> {
     let first_row = layout.preview_rows.first()?;
     let has_digits = |column: usize, count: usize| {
-        first_row
-            .get(column)
-            .is_some_and(|cell| cell.len() == count && cell.parse::<u64>().is_ok())
+        first_row.get(column).is_some_and(|cell| cell.len() == count && cell.parse::<u64>().is_ok())
     };
     // Headerless vegeta and JMeter rows start with a Unix timestamp: in nanoseconds for vegeta, in milliseconds for JMeter.
     if has_digits(0, 19) && first_row.len() >= 6 {
@@ -97,8 +67,6 @@ fn detect_headerless_schema(layout: &Layout) -> Option<Schema> {
             (first_row.len() > 10).then_some(10),
         ));
     }
-    let has_success = first_row
-        .get(7)
-        .is_some_and(|cell| cell == "true" || cell == "false");
+    let has_success = first_row.get(7).is_some_and(|cell| cell == "true" || cell == "false");
     (has_digits(0, 13) && has_success).then(|| schema("JMeter results", 1, MILLISECOND, Some(2)))
 }

@@ -35,11 +35,8 @@ pub(super) fn find_miss_path(
             |part: &ShapeStep| part.callees().iter().all(|callee| node_of(callee) == cache);
         // A lookup that is not followed by a write may be a session check or a rate limit.
         let refills_cache = extra_steps.iter().skip(1).any(is_cache);
-        let load_steps: Vec<_> = extra_steps
-            .iter()
-            .filter(|part| !is_cache(part))
-            .cloned()
-            .collect();
+        let load_steps: Vec<_> =
+            extra_steps.iter().filter(|part| !is_cache(part)).cloned().collect();
         let extra_self_nanos =
             (variant.self_times.quantile(0.5)).saturating_sub(hit.self_times.quantile(0.5));
         (refills_cache && !load_steps.is_empty()).then_some(CacheMissPath {

@@ -69,16 +69,11 @@ impl Capacity {
         let lowest_level = higher.remove(0);
         let higher_samples: Vec<_> = higher.iter().map(statistics_by_node).collect();
         let fit_node = |(key, baseline): (NodeKey, NodeStatistics)| {
-            let node_samples: Vec<_> = higher_samples
-                .iter()
-                .filter_map(|level| level.get(&key))
-                .collect();
+            let node_samples: Vec<_> =
+                higher_samples.iter().filter_map(|level| level.get(&key)).collect();
             Some((key, fit_limit(&baseline, &node_samples, key.1)?))
         };
-        let limits = statistics_by_node(&lowest_level)
-            .into_iter()
-            .filter_map(fit_node)
-            .collect();
+        let limits = statistics_by_node(&lowest_level).into_iter().filter_map(fit_node).collect();
         *visits = lowest_level.visits;
         Self {
             lowest_rate: Some(lowest_level.rate),
@@ -112,15 +107,8 @@ impl Moments {
         let seconds: Vec<_> = nanos.map(|nanos| nanos as f64 / 1e9).collect();
         let count = seconds.len() as f64;
         let mean = seconds.iter().sum::<f64>() / count;
-        let sum_of_squares: f64 = seconds
-            .iter()
-            .map(|time| (time - mean) * (time - mean))
-            .sum();
-        Self {
-            count,
-            mean,
-            variance: sum_of_squares / count,
-        }
+        let sum_of_squares: f64 = seconds.iter().map(|time| (time - mean) * (time - mean)).sum();
+        Self { count, mean, variance: sum_of_squares / count }
     }
 }
 
@@ -145,14 +133,9 @@ fn statistics_by_node(level: &LoadLevel) -> BTreeMap<NodeKey, NodeStatistics> {
     let rate_per_trace = level.rate / visits.roots().count() as f64;
     let node_statistics = |ids: &[VisitId]| {
         let node_visits = || ids.iter().map(|id| &visits[*id]);
-        let local_times: Vec<_> = node_visits()
-            .map(|visit| local_time(visit, visits))
-            .collect();
+        let local_times: Vec<_> = node_visits().map(|visit| local_time(visit, visits)).collect();
         let operation_moments = |(name, indices): (Name, Vec<usize>)| {
-            (
-                name,
-                Moments::of(indices.iter().map(|index| local_times[*index])),
-            )
+            (name, Moments::of(indices.iter().map(|index| local_times[*index])))
         };
         let operations = group_visits(node_visits().map(|visit| visit.operation).enumerate());
         NodeStatistics {
@@ -170,11 +153,8 @@ fn statistics_by_node(level: &LoadLevel) -> BTreeMap<NodeKey, NodeStatistics> {
                 / 1e9,
         }
     };
-    let visits_by_node = group_visits(
-        visits
-            .iter()
-            .map(|(id, visit)| (id, (visit.node, visit.role))),
-    );
+    let visits_by_node =
+        group_visits(visits.iter().map(|(id, visit)| (id, (visit.node, visit.role))));
     (visits_by_node.into_iter())
         .filter(|((_, role), ids)| *role != Role::Broker && ids.len() >= MIN_VISITS)
         .map(|(key, ids)| (key, node_statistics(&ids)))
@@ -224,10 +204,8 @@ fn fit_limit(
     role: Role,
 ) -> Option<CapacityLimit> {
     let lowest_demand = estimate_demand(baseline, baseline);
-    let higher_demands: Vec<_> = higher_samples
-        .iter()
-        .map(|sample| estimate_demand(sample, baseline))
-        .collect();
+    let higher_demands: Vec<_> =
+        higher_samples.iter().map(|sample| estimate_demand(sample, baseline)).collect();
     let levels = higher_demands.iter().zip(higher_samples);
     let (peak_demand, peak_sample) = levels
         .max_by(|(left, _), (right, _)| left.rate_per_replica.total_cmp(&right.rate_per_replica))?;
@@ -240,16 +218,11 @@ fn fit_limit(
         let is_visible = is_significant && peak_demand.self_time_growth > MIN_GROWTH * holding_time;
         is_visible.then(|| Resource::best_fit(candidates, &lowest_demand, &higher_demands))?
     };
-    let threads = best_fit(
-        Resource::thread_candidates(peak_demand),
-        lowest_demand.total_time,
-    );
+    let threads = best_fit(Resource::thread_candidates(peak_demand), lowest_demand.total_time);
     let no_wait_probability =
         threads.map_or(1.0, |threads| 1.0 - threads.wait_probability(peak_demand));
-    let expected_fast_time = baseline
-        .quantiles
-        .quantile(FAST_QUANTILE / no_wait_probability.max(FAST_QUANTILE))
-        as f64;
+    let expected_fast_time =
+        baseline.quantiles.quantile(FAST_QUANTILE / no_wait_probability.max(FAST_QUANTILE)) as f64;
     let is_gradual = peak_sample.quantiles.quantile(FAST_QUANTILE) as f64
         > GRADUAL_SLOWDOWN * expected_fast_time;
     let resource = if is_gradual && role == Role::Service {
@@ -264,10 +237,7 @@ fn fit_limit(
     Some(CapacityLimit {
         resource,
         service_time_fractions: [
-            service_fraction(
-                lowest_demand.self_time - time_before_span,
-                wait - time_before_span,
-            ),
+            service_fraction(lowest_demand.self_time - time_before_span, wait - time_before_span),
             service_fraction(time_before_span, wait),
         ],
     })

@@ -65,19 +65,11 @@ fn with_scaled_rates(document: &Document, factor: f64) -> Result<Document, Issue
 
 /// Sets each service's replica count to the count observed in `visits`, unless the manifests determine it.
 fn set_replicas(document: &mut Document, fit: TraceFit<'_>, visits: &Visits) -> Result<(), Issues> {
-    let mut visits_by_node = group_visits(
-        visits
-            .iter()
-            .map(|(id, visit)| (id, (visit.node, visit.role))),
-    );
+    let mut visits_by_node =
+        group_visits(visits.iter().map(|(id, visit)| (id, (visit.node, visit.role))));
     for endpoint in &fit.graph.endpoints {
-        let (node, visit) = (
-            &fit.graph.nodes[endpoint.node],
-            &fit.visits[endpoint.visits[0]],
-        );
-        let node_visits = visits_by_node
-            .remove(&(visit.node, visit.role))
-            .unwrap_or_default();
+        let (node, visit) = (&fit.graph.nodes[endpoint.node], &fit.visits[endpoint.visits[0]]);
+        let node_visits = visits_by_node.remove(&(visit.node, visit.role)).unwrap_or_default();
         let replica_count = replicas::peak_instance_count(&node_visits, visits).min(MAX_REPLICAS);
         let settings = &document.value()["nodes"][&node.id];
         if replica_count > 0
@@ -106,31 +98,20 @@ fn compare_at_level(
     let roots = group_visits(visits.roots().map(|(id, root)| (id, operation(root))));
     let entry = |entry: &EntryPoint| {
         let endpoint = &fit.graph.endpoints[entry.endpoint];
-        let operations: BTreeSet<_> = (entry.roots.iter())
-            .map(|root| operation(&fit.visits[*root]))
-            .collect();
-        let entry_visits = operations
-            .iter()
-            .filter_map(|operation| roots.get(operation))
-            .flatten();
+        let operations: BTreeSet<_> =
+            (entry.roots.iter()).map(|root| operation(&fit.visits[*root])).collect();
+        let entry_visits = operations.iter().filter_map(|operation| roots.get(operation)).flatten();
         let durations: Vec<_> = entry_visits.map(|root| visits[*root].duration).collect();
         let (traces, observed) = (durations.len() as u64, SortedSamples::of(durations));
-        let simulated = latencies_by_type
-            .remove(&endpoint.id)
-            .map(SortedSamples::of);
+        let simulated = latencies_by_type.remove(&endpoint.id).map(SortedSamples::of);
         let seconds = |nanos: u64| nanos as f64 / 1e9;
         let quantile = |probability| QuantileFit {
             probability,
             observed: seconds(observed.quantile(probability)),
             interval: observed.confidence_interval(probability).map(seconds),
-            simulated: simulated
-                .as_ref()
-                .map(|latencies| seconds(latencies.quantile(probability))),
+            simulated: simulated.as_ref().map(|latencies| seconds(latencies.quantile(probability))),
         };
-        let mut name = format!(
-            "{} {}",
-            fit.graph.nodes[endpoint.node].label, endpoint.label
-        );
+        let mut name = format!("{} {}", fit.graph.nodes[endpoint.node].label, endpoint.label);
         // Redaction can make two names identical, so append the unique endpoint id.
         if endpoint.label.contains(Vocabulary::HIDDEN) {
             name = format!("{name} as {}", endpoint.id);
@@ -165,24 +146,16 @@ fn simulate_latencies(
         ))
         .into());
     }
-    let (facts, types) = (
-        Facts::new(&run.plan, &run.recording),
-        scenario.requests.keys(),
-    );
+    let (facts, types) = (Facts::new(&run.plan, &run.recording), scenario.requests.keys());
     let types: Vec<_> = types.collect();
     let (from, to) = facts.window();
     let mut latencies: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (request, kind) in run.recording.operations.iter().zip(&run.recording.kinds) {
-        let name = usize::from(kind.0)
-            .checked_sub(1)
-            .and_then(|index| types.get(index));
+        let name = usize::from(kind.0).checked_sub(1).and_then(|index| types.get(index));
         if let Some(name) = name.filter(|_| (from..to).contains(&request.arrived)) {
             let latency =
                 request.latency_until(netsplit_base::time::Instant((duration * 1e9) as u64));
-            latencies
-                .entry((*name).clone())
-                .or_default()
-                .push(latency.0);
+            latencies.entry((*name).clone()).or_default().push(latency.0);
         }
     }
     Ok(latencies)

@@ -75,9 +75,8 @@ impl FailureHandling {
         for (endpoint, endpoint_calls) in
             group_visits(calls.iter().map(|id| (*id, caller_endpoint(*id))))
         {
-            let requests: Vec<_> = endpoint_calls
-                .chunk_by(|a, b| caller_of(*a) == caller_of(*b))
-                .collect();
+            let requests: Vec<_> =
+                endpoint_calls.chunk_by(|a, b| caller_of(*a) == caller_of(*b)).collect();
             repeats.extend(retries::find_retries(&requests, visits));
             if is_optional(&requests, timeout, visits) {
                 self.optional_dependencies.insert((endpoint, link.1));
@@ -88,9 +87,7 @@ impl FailureHandling {
         for id in calls.iter().copied().filter(|id| visits[*id].is_error) {
             let is_explained = visits[caller_of(id)].is_error
                 || retry.is_some() && repeats.contains_key(&id)
-                || self
-                    .optional_dependencies
-                    .contains(&(caller_endpoint(id), link.1))
+                || self.optional_dependencies.contains(&(caller_endpoint(id), link.1))
                     && visits[id].role != Role::Cache;
             let rewrite = match timeout {
                 _ if !is_explained || !is_reproduced => {
@@ -133,10 +130,7 @@ impl FailureHandling {
                 let mut pending_visits = vec![id];
                 while let Some(id) = pending_visits.pop() {
                     let link = [visits[id].caller.unwrap_or(id), id].map(|id| graph.node_of(id));
-                    let timeout = self
-                        .policies
-                        .get(&link.into())
-                        .and_then(|policy| policy.timeout);
+                    let timeout = self.policies.get(&link.into()).and_then(|policy| policy.timeout);
                     let max_duration = timeout.map_or(u64::MAX, |timeout| timeout - timeout / 10);
                     if visits[id].caller_duration > max_duration {
                         self.timed_out_visits.extend(visits.subtree(id));
@@ -188,11 +182,7 @@ fn hit_timeout(id: VisitId, timeout: u64, visits: &Visits) -> bool {
 /// durations, and a few successful calls may exceed it.
 fn infer_timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
     let attempts = || calls.iter().map(|id| &visits[*id]);
-    let successes = || {
-        attempts()
-            .filter(|call| !call.is_error)
-            .map(|call| call.caller_duration)
-    };
+    let successes = || attempts().filter(|call| !call.is_error).map(|call| call.caller_duration);
     let success_times = SortedSamples::of(successes());
     let (median, p95) = (success_times.quantile(0.5), success_times.quantile(0.95));
     let min_timeout = median.max(p95 / 3 * 2).max(MIN_TIMEOUT);

@@ -88,9 +88,7 @@ impl Graph {
     ) -> Self {
         let (nodes, node_of) = build_nodes(visits, names, capacity);
         let key = |(id, visit): (VisitId, &Visit)| {
-            let broker = visit
-                .caller
-                .filter(|caller| visits[*caller].role == Role::Broker);
+            let broker = visit.caller.filter(|caller| visits[*caller].role == Role::Broker);
             EndpointKey {
                 node: node_of[id],
                 operation: visits[broker.unwrap_or(id)].operation,
@@ -151,9 +149,7 @@ impl Graph {
     /// self time.
     pub(super) fn queue_time_before_span(&self, id: VisitId, visits: &Visits) -> u64 {
         let node = self.node_of(id);
-        let caller = visits[id]
-            .caller
-            .filter(|_| self.nodes[node].capacity_limit.is_some());
+        let caller = visits[id].caller.filter(|_| self.nodes[node].capacity_limit.is_some());
         caller.map_or(0, |caller| {
             let network = self.network_time(self.node_of(caller), id);
             visits[id].caller_overhead().saturating_sub(network)
@@ -185,18 +181,12 @@ fn build_nodes(
     names: &NameInterner,
     capacity: &Capacity,
 ) -> (Vec<Node>, Vec<NodeId>) {
-    let groups = group_visits(
-        visits
-            .iter()
-            .map(|(id, visit)| (id, (visit.node, visit.role))),
-    );
+    let groups = group_visits(visits.iter().map(|(id, visit)| (id, (visit.node, visit.role))));
     let (mut nodes, mut node_of) = (Vec::new(), vec![0; visits.0.len()]);
     let mut slugs = SlugAllocator::default();
     for (((name, address), role), node_visits) in &groups {
         let mut same_name_groups = groups.range(((*name, Name::default()), Role::Service)..);
-        let is_ambiguous = same_name_groups
-            .nth(1)
-            .is_some_and(|(key, _)| key.0.0 == *name);
+        let is_ambiguous = same_name_groups.nth(1).is_some_and(|(key, _)| key.0.0 == *name);
         let label = match &names[*address] {
             address if is_ambiguous && !address.is_empty() => {
                 format!("{} {address}", &names[*name])
@@ -245,11 +235,7 @@ fn merge_rare_operations(keys: &mut [EndpointKey], visits: &Visits, names: &mut 
     let mut operations: Vec<_> = groups(keys).into_iter().collect();
     operations.sort_by_key(|(key, ids)| (key.node, usize::MAX - ids.len()));
     for node_operations in operations.chunk_by(|(left, _), (right, _)| left.node == right.node) {
-        for visit in node_operations
-            .iter()
-            .skip(MAX_OPERATIONS)
-            .flat_map(|rare| &rare.1)
-        {
+        for visit in node_operations.iter().skip(MAX_OPERATIONS).flat_map(|rare| &rare.1) {
             keys[*visit].operation = names.intern("other");
         }
     }
@@ -271,15 +257,8 @@ fn split_by_entry(keys: &mut [EndpointKey], visits: &Visits) {
         group_visits(indexed_keys.filter(|(id, key)| may_split(&visits[*id], *key))).into_values()
     {
         let overall_median = median(&endpoint_visits) as f64;
-        let with_entry_point = |id: &VisitId| {
-            (
-                *id,
-                (
-                    keys[visits[*id].root].node,
-                    keys[visits[*id].root].operation,
-                ),
-            )
-        };
+        let with_entry_point =
+            |id: &VisitId| (*id, (keys[visits[*id].root].node, keys[visits[*id].root].operation));
         for (entry, entry_visits) in group_visits(endpoint_visits.iter().map(with_entry_point)) {
             if entry_visits.len() >= MIN_SPLIT_VISITS
                 && (median(&entry_visits) as f64 - overall_median).abs()
@@ -296,9 +275,7 @@ fn split_by_entry(keys: &mut [EndpointKey], visits: &Visits) {
 /// Gives endpoints that call each other in a cycle one handler per call depth, so that every request ends.
 fn split_recursion(keys: &mut [EndpointKey], visits: &Visits) {
     let call = |(id, visit): (VisitId, &Visit)| Some((keys[visit.caller?], keys[id]));
-    let calls = visits
-        .iter()
-        .filter(|(_, visit)| visit.role != Role::Broker);
+    let calls = visits.iter().filter(|(_, visit)| visit.role != Role::Broker);
     let mut calls: BTreeSet<_> = calls.filter_map(call).collect();
     let cyclic_keys = loop {
         let (callers, callees): (BTreeSet<_>, BTreeSet<_>) = calls.iter().copied().unzip();
@@ -338,23 +315,12 @@ fn build_endpoints(
     let mut slugs_by_node = BTreeMap::new();
     let endpoint = |(key, visits): (EndpointKey, Vec<VisitId>)| {
         let label = vocabulary.redact(&names[key.operation]);
-        let lookup_key = EndpointKey {
-            node: key.broker.unwrap_or(key.node),
-            broker: None,
-            ..key
-        };
+        let lookup_key = EndpointKey { node: key.broker.unwrap_or(key.node), broker: None, ..key };
         let id = global_ids.get(&lookup_key).cloned().unwrap_or_else(|| {
-            let slugs = slugs_by_node
-                .entry(key.node)
-                .or_insert_with(|| global_slugs.clone());
+            let slugs = slugs_by_node.entry(key.node).or_insert_with(|| global_slugs.clone());
             slugs.allocate(&redacted_name(&key))
         });
-        Endpoint {
-            node: key.node,
-            id,
-            label,
-            visits,
-        }
+        Endpoint { node: key.node, id, label, visits }
     };
     groups.into_iter().map(endpoint).collect()
 }
@@ -365,13 +331,7 @@ fn estimate_link_latencies(visits: &Visits, node_of: &[NodeId]) -> BTreeMap<(Nod
     let link = |(id, visit): (VisitId, &Visit)| Some((id, (node_of[visit.caller?], node_of[id])));
     let latency = |(link, calls): (_, Vec<VisitId>)| {
         let excess = |id: &VisitId| visits[*id].caller_overhead() / 2;
-        (
-            link,
-            rounded_span(SortedSamples::of(calls.iter().map(excess)).quantile(0.25)).0,
-        )
+        (link, rounded_span(SortedSamples::of(calls.iter().map(excess)).quantile(0.25)).0)
     };
-    group_visits(visits.iter().filter_map(link))
-        .into_iter()
-        .map(latency)
-        .collect()
+    group_visits(visits.iter().filter_map(link)).into_iter().map(latency).collect()
 }

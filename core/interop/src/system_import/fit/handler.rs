@@ -40,9 +40,8 @@ pub(super) fn format_percent(share: f64) -> String {
 impl<'a> Handlers<'a> {
     pub(super) fn new(visits: &'a Visits, graph: &'a Graph) -> Self {
         let endpoints = graph.endpoints.iter();
-        let variants: Vec<_> = endpoints
-            .map(|endpoint| variants::for_endpoint(endpoint, visits, graph))
-            .collect();
+        let variants: Vec<_> =
+            endpoints.map(|endpoint| variants::for_endpoint(endpoint, visits, graph)).collect();
         Self {
             correlations: variants::correlations(&variants, visits, graph),
             visits,
@@ -61,11 +60,7 @@ impl<'a> Handlers<'a> {
         let caller = self.caller_context(endpoint);
         let steps = |variant: &Variant| {
             let mut steps = vec![self.self_time_step(endpoint, variant)];
-            for (part, miss) in variant
-                .shape
-                .iter()
-                .zip(self.cache_miss_paths(endpoint, variant))
-            {
+            for (part, miss) in variant.shape.iter().zip(self.cache_miss_paths(endpoint, variant)) {
                 steps.push(match miss {
                     Some(miss) => self.cache_lookup_step(&miss, &caller),
                     None => self.step_json(part, &caller),
@@ -103,9 +98,7 @@ impl<'a> Handlers<'a> {
             json!({ kind: self.graph.fit_distribution(&variant.self_times, ids).to_string() });
         let entries =
             (variant.visits.iter()).map(|(id, _)| self.graph.endpoint_of[self.visits[*id].root]);
-        let correlation_sum: f64 = entries
-            .filter_map(|entry| self.correlations.get(&entry))
-            .sum();
+        let correlation_sum: f64 = entries.filter_map(|entry| self.correlations.get(&entry)).sum();
         let correlation = (correlation_sum / variant.visits.len() as f64 * 100.0).round() / 100.0;
         if correlation >= MIN_CORRELATION && variant.visits.len() > 1 {
             step["correlation"] = format_percent(correlation).into();
@@ -133,9 +126,8 @@ impl<'a> Handlers<'a> {
         let optional =
             (graph.failure_handling.optional_dependencies).range((endpoint, 0)..(endpoint + 1, 0));
         let variants = self.variants[endpoint].iter();
-        let misses = variants
-            .flat_map(|variant| self.cache_miss_paths(endpoint, variant))
-            .flatten();
+        let misses =
+            variants.flat_map(|variant| self.cache_miss_paths(endpoint, variant)).flatten();
         let is_write = |id: VisitId| match visits[id].caller {
             Some(_) => visits[id].role == Role::Broker,
             None => operation_for_method(&graph.endpoints[graph.endpoint_of[id]].label) == "write",
@@ -164,27 +156,18 @@ impl<'a> Handlers<'a> {
     }
 
     fn steps_json(&self, parts: &[ShapeStep], caller: &CallerContext) -> Vec<Value> {
-        parts
-            .iter()
-            .map(|part| self.step_json(part, caller))
-            .collect()
+        parts.iter().map(|part| self.step_json(part, caller)).collect()
     }
 
     fn step_json(&self, part: &ShapeStep, caller: &CallerContext) -> Value {
         match part {
             ShapeStep::Call(callee)
-                if caller
-                    .optional_callees
-                    .contains(&self.graph.endpoints[*callee].node) =>
+                if caller.optional_callees.contains(&self.graph.endpoints[*callee].node) =>
             {
                 json!({ "try": [self.call_step(*callee, caller)], "degraded": false })
             }
             ShapeStep::Call(callee) => self.call_step(*callee, caller),
-            ShapeStep::Repeat {
-                count,
-                concurrency,
-                body,
-            } => {
+            ShapeStep::Repeat { count, concurrency, body } => {
                 let mut step = json!({ "repeat": count, "do": self.steps_json(body, caller) });
                 if *concurrency > 1 {
                     step["concurrency"] = json!(concurrency);
@@ -192,21 +175,14 @@ impl<'a> Handlers<'a> {
                 step
             }
             ShapeStep::Parallel(lanes) => {
-                let lanes: Vec<_> = lanes
-                    .iter()
-                    .map(|lane| self.steps_json(lane, caller))
-                    .collect();
+                let lanes: Vec<_> =
+                    lanes.iter().map(|lane| self.steps_json(lane, caller)).collect();
                 json!({ "parallel": lanes })
             }
             ShapeStep::Async(parts) => {
                 let optional = BTreeSet::new();
-                let steps = self.steps_json(
-                    parts,
-                    &CallerContext {
-                        optional_callees: optional,
-                        ..*caller
-                    },
-                );
+                let steps = self
+                    .steps_json(parts, &CallerContext { optional_callees: optional, ..*caller });
                 json!({ "async": steps.chunks(1).collect::<Vec<_>>() })
             }
         }

@@ -41,10 +41,7 @@ pub(super) fn idle_timeout(visits: &Visits, node_of: &[NodeId]) -> Option<u64> {
         is_request.then_some((id, ((node_of[caller], node_of[id]), instances)))
     });
     let pairs = group_visits(pairs);
-    let pairs: Vec<_> = pairs
-        .into_values()
-        .map(|ids| calls_with_idle_times(ids, visits))
-        .collect();
+    let pairs: Vec<_> = pairs.into_values().map(|ids| calls_with_idle_times(ids, visits)).collect();
     let timeouts = std::iter::successors(Some(MIN_TIMEOUT), |time| Some(time + time / 4));
     let is_significant = |time: &u64| z_score(&pairs, *time) > MIN_Z_SCORE;
     let timeouts = timeouts.take(CANDIDATE_COUNT).filter(is_significant);
@@ -78,14 +75,11 @@ fn calls_with_idle_times(mut ids: Vec<VisitId>, visits: &Visits) -> Vec<Call> {
 /// their side.
 fn step_function_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
     let deviations = |calls: &[Call], is_after_timeout: bool| -> f64 {
-        let side_calls = calls
-            .iter()
-            .filter(|call| (call.idle_nanos > timeout) == is_after_timeout);
+        let side_calls =
+            calls.iter().filter(|call| (call.idle_nanos > timeout) == is_after_timeout);
         let excesses = side_calls.map(|call| call.log_excess);
         let median = excesses.clone().nth(excesses.clone().count() / 2);
-        excesses
-            .map(|excess| (excess - median.unwrap_or(excess)).abs())
-            .sum()
+        excesses.map(|excess| (excess - median.unwrap_or(excess)).abs()).sum()
     };
     let pair_error = |calls: &Vec<Call>| deviations(calls, false) + deviations(calls, true);
     pairs.iter().map(pair_error).sum()

@@ -32,11 +32,8 @@ struct FileGroup {
 impl FileGroup {
     fn of(roots: &[VisitId], visits: &Visits, sampling: f64) -> Self {
         let gaps = interarrival_times(roots.iter().map(|root| visits[*root].start).collect());
-        let weight = |root: &VisitId| {
-            1.0 / visits[*root]
-                .sampling_probability
-                .map_or(sampling, f64::from)
-        };
+        let weight =
+            |root: &VisitId| 1.0 / visits[*root].sampling_probability.map_or(sampling, f64::from);
         let total_weight: f64 = roots.iter().map(weight).sum();
         Self {
             files: roots.iter().map(|root| visits[*root].file_index).collect(),
@@ -73,10 +70,8 @@ pub(super) fn split_by_load(visits: &Visits, sampling: f64) -> (Vec<LoadLevel>, 
     if levels.len() < 2 || 4 * omitted_traces > visits.roots().count() {
         return (Vec::new(), 0);
     }
-    let level = |files: &FileGroup| LoadLevel {
-        visits: visits.of_files(&files.files),
-        rate: files.rate(),
-    };
+    let level =
+        |files: &FileGroup| LoadLevel { visits: visits.of_files(&files.files), rate: files.rate() };
     (levels.iter().map(level).collect(), omitted_traces)
 }
 

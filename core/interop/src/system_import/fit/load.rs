@@ -58,23 +58,13 @@ impl Load {
         let (trace_count, gaps) = (starts.len(), interarrival_times(starts));
         let seconds = gaps.iter().sum::<u64>() as f64 / 1e9;
         let is_measured = seconds > 0.0;
-        let trace_rate = if is_measured {
-            gaps.len() as f64 / seconds
-        } else {
-            ASSUMED_RATE
-        };
+        let trace_rate = if is_measured { gaps.len() as f64 / seconds } else { ASSUMED_RATE };
         let entry = |(endpoint, roots): (EndpointId, Vec<VisitId>)| {
             let weight = |root: &VisitId| {
-                1.0 / visits[*root]
-                    .sampling_probability
-                    .map_or(sampling, f64::from)
+                1.0 / visits[*root].sampling_probability.map_or(sampling, f64::from)
             };
             let requests: f64 = roots.iter().map(weight).sum();
-            EntryPoint {
-                endpoint,
-                roots,
-                rate: trace_rate * requests / trace_count as f64,
-            }
+            EntryPoint { endpoint, roots, rate: trace_rate * requests / trace_count as f64 }
         };
         let entries = group_visits(visits.roots().map(|(id, _)| (id, graph.endpoint_of[id])));
         let mut entries: Vec<_> = entries.into_iter().map(entry).collect();
@@ -90,9 +80,7 @@ impl Load {
             omitted_entry_count: omitted,
             pause_count: trace_count - 1 - gaps.len(),
             is_measured,
-            knows_sampling: visits
-                .roots()
-                .any(|(_, root)| root.sampling_probability.is_some()),
+            knows_sampling: visits.roots().any(|(_, root)| root.sampling_probability.is_some()),
         }
     }
 

@@ -112,9 +112,7 @@ impl Resource {
         };
         let options = [None].into_iter().chain(candidates.into_iter().map(Some));
         let errors = options.map(|resource| (resource, error(resource)));
-        errors
-            .min_by(|(_, left), (_, right)| left.total_cmp(right))?
-            .0
+        errors.min_by(|(_, left), (_, right)| left.total_cmp(right))?.0
     }
 }
 
@@ -140,10 +138,8 @@ fn queue_wait(
     if utilisation >= 1.0 {
         return f64::INFINITY;
     }
-    let (total_scv, regularity) = (
-        arrival_scv + service_scv,
-        (1.0 - arrival_scv) * (1.0 - arrival_scv),
-    );
+    let (total_scv, regularity) =
+        (arrival_scv + service_scv, (1.0 - arrival_scv) * (1.0 - arrival_scv));
     let correction =
         libm::exp(-2.0 * (1.0 - utilisation) * regularity / (3.0 * utilisation * total_scv));
     erlang_c(threads, offered_load) * service_time / (thread_count - offered_load) * total_scv / 2.0

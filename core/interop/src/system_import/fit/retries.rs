@@ -57,10 +57,7 @@ pub(super) fn find_retries(requests: &[&[VisitId]], visits: &Visits) -> RetriedA
     if 2.0 * extra_calls < previous_attempts.len() as f64 {
         previous_attempts.clear();
     }
-    previous_attempts
-        .into_iter()
-        .map(|(next, id)| (id, next))
-        .collect()
+    previous_attempts.into_iter().map(|(next, id)| (id, next)).collect()
 }
 
 impl Retry {
@@ -74,9 +71,7 @@ impl Retry {
         for (id, next) in repeats {
             let attempt_number: usize = attempt_numbers.get(id).copied().unwrap_or(1);
             attempt_numbers.insert(*next, attempt_number + 1);
-            let end = visits[*id]
-                .start
-                .saturating_add(visits[*id].caller_duration);
+            let end = visits[*id].start.saturating_add(visits[*id].caller_duration);
             if let Some(delays) = delays.get_mut(attempt_number - 1) {
                 delays.push(visits[*next].start.saturating_sub(end));
             }
@@ -84,11 +79,8 @@ impl Retry {
         let max_attempts = *attempt_numbers.values().max()?;
         let error_count = attempts.iter().filter(|id| visits[**id].is_error).count();
         let call_count = (attempts.len() - repeats.len()) as f64;
-        let expected_failures = call_count
-            * libm::pow(
-                error_count as f64 / attempts.len() as f64,
-                max_attempts as f64,
-            );
+        let expected_failures =
+            call_count * libm::pow(error_count as f64 / attempts.len() as f64, max_attempts as f64);
         let (failed_calls, tolerance) = match error_count - repeats.len() {
             0 => (0.0, 1.0),
             count => (count as f64, 1.0 + 2.0 * expected_failures.sqrt()),

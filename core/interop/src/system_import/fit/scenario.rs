@@ -45,10 +45,7 @@ impl<'a> TraceFit<'a> {
         let (mut draft, mut by_node) = (ScenarioDraft::default(), BTreeMap::<_, Vec<_>>::new());
         let calls = self.reachable_call_graph(&handlers);
         for endpoint in calls.keys() {
-            by_node
-                .entry(self.graph.endpoints[*endpoint].node)
-                .or_default()
-                .push(*endpoint);
+            by_node.entry(self.graph.endpoints[*endpoint].node).or_default().push(*endpoint);
         }
         for (node, endpoints) in &by_node {
             self.add_node(&mut draft, &self.graph.nodes[*node], endpoints, &handlers);
@@ -74,11 +71,7 @@ impl<'a> TraceFit<'a> {
         };
         let path = |key: &str| format!("calls.{from}->{to}.{key}");
         if let Some(timeout) = policy.timeout {
-            draft.set(
-                &path("timeout"),
-                json!(rounded_span(timeout).to_string()),
-                Measured,
-            );
+            draft.set(&path("timeout"), json!(rounded_span(timeout).to_string()), Measured);
         }
         if let Some(retry) = policy.retry {
             let provenance = if retry.is_limit { Measured } else { Assumed };
@@ -91,12 +84,8 @@ impl<'a> TraceFit<'a> {
         self,
         handlers: &Handlers<'_>,
     ) -> BTreeMap<EndpointId, BTreeSet<EndpointId>> {
-        let mut pending_endpoints: Vec<_> = self
-            .load
-            .entry_points
-            .iter()
-            .map(|entry| entry.endpoint)
-            .collect();
+        let mut pending_endpoints: Vec<_> =
+            self.load.entry_points.iter().map(|entry| entry.endpoint).collect();
         let mut calls = BTreeMap::new();
         while let Some(endpoint) = pending_endpoints.pop() {
             calls.entry(endpoint).or_insert_with(|| {
@@ -109,38 +98,25 @@ impl<'a> TraceFit<'a> {
     }
 
     fn visits_of(self, endpoints: &'a [EndpointId]) -> impl Iterator<Item = &'a Visit> {
-        let ids = endpoints
-            .iter()
-            .flat_map(move |endpoint| &self.graph.endpoints[*endpoint].visits);
+        let ids =
+            endpoints.iter().flat_map(move |endpoint| &self.graph.endpoints[*endpoint].visits);
         ids.map(move |id| &self.visits[*id])
     }
 
     fn service_time(self, endpoints: &[EndpointId]) -> String {
-        let ids = endpoints
-            .iter()
-            .flat_map(|id| &self.graph.endpoints[*id].visits);
-        let durations = ids.clone().map(|id| {
-            self.graph
-                .service_time(*id, self.visits[*id].duration, self.visits)
-        });
+        let ids = endpoints.iter().flat_map(|id| &self.graph.endpoints[*id].visits);
+        let durations = ids
+            .clone()
+            .map(|id| self.graph.service_time(*id, self.visits[*id].duration, self.visits));
         let durations = SortedSamples::of(durations);
-        self.graph
-            .fit_distribution(&durations, ids.copied())
-            .to_string()
+        self.graph.fit_distribution(&durations, ids.copied()).to_string()
     }
 
     /// The assumed thread count: ten times the mean number of requests in service (Little's law), so that the model does not add queueing of its own.
     fn assumed_thread_count(self, endpoints: &[EndpointId]) -> u32 {
-        let busy_seconds: f64 = self
-            .visits_of(endpoints)
-            .map(|visit| visit.duration as f64 / 1e9)
-            .sum();
-        let trace_count: usize = self
-            .load
-            .entry_points
-            .iter()
-            .map(|entry| entry.roots.len())
-            .sum();
+        let busy_seconds: f64 =
+            self.visits_of(endpoints).map(|visit| visit.duration as f64 / 1e9).sum();
+        let trace_count: usize = self.load.entry_points.iter().map(|entry| entry.roots.len()).sum();
         let in_service = busy_seconds / trace_count as f64
             * self.load.total_rate()
             * self.capacity.peak_load_factor();
@@ -153,11 +129,7 @@ impl<'a> TraceFit<'a> {
         if let Some(Resource::Threads(threads)) = resource {
             return draft.set(&path("concurrency"), json!(threads), Measured);
         }
-        draft.set(
-            &path("concurrency"),
-            json!(self.assumed_thread_count(endpoints)),
-            Assumed,
-        );
+        draft.set(&path("concurrency"), json!(self.assumed_thread_count(endpoints)), Assumed);
         if resource.is_some() {
             draft.set(&path("cpu"), json!({ "cores": 1 }), Measured);
         }
@@ -192,9 +164,8 @@ impl<'a> TraceFit<'a> {
                 let topic = |id| {
                     let consumers = handlers.callees(id).into_iter();
                     let node = |consumer: EndpointId| self.graph.endpoints[consumer].node;
-                    let mut subscribers: Vec<_> = consumers
-                        .map(|consumer| &*self.graph.nodes[node(consumer)].id)
-                        .collect();
+                    let mut subscribers: Vec<_> =
+                        consumers.map(|consumer| &*self.graph.nodes[node(consumer)].id).collect();
                     subscribers.extend(placeholder.filter(|_| subscribers.is_empty()));
                     json!({ "to": subscribers, "parallel": MIN_THREADS as u32 })
                 };
@@ -218,10 +189,7 @@ impl<'a> TraceFit<'a> {
             let replicas = node.instance_count.clamp(1, MAX_REPLICAS);
             return draft.set(&format!("{path}.replicas"), json!(replicas), provenance);
         }
-        let error_count = self
-            .visits_of(endpoints)
-            .filter(|visit| visit.is_error)
-            .count();
+        let error_count = self.visits_of(endpoints).filter(|visit| visit.is_error).count();
         if error_count > 0 {
             let error_percent =
                 format_percent(error_count as f64 / self.visits_of(endpoints).count() as f64);
@@ -241,16 +209,9 @@ impl<'a> TraceFit<'a> {
     fn add_workloads(self, draft: &mut ScenarioDraft) {
         let mut by_node: BTreeMap<NodeId, Vec<_>> = BTreeMap::new();
         for entry in &self.load.entry_points {
-            by_node
-                .entry(self.graph.endpoints[entry.endpoint].node)
-                .or_default()
-                .push(entry);
+            by_node.entry(self.graph.endpoints[entry.endpoint].node).or_default().push(entry);
         }
-        let provenance = if self.load.is_measured {
-            Measured
-        } else {
-            Assumed
-        };
+        let provenance = if self.load.is_measured { Measured } else { Assumed };
         let has_one_client = by_node.len() == 1;
         for (node, entries) in by_node {
             let target = &self.graph.nodes[node].id;
@@ -277,18 +238,10 @@ impl<'a> TraceFit<'a> {
             let rate = format!("{}/s", round_significant(rate.clamp(0.001, 1e6)));
             let workload =
                 json!({ "loop": "open", "to": target, "mix": { "requests": request_types } });
-            draft.set(
-                &format!("nodes.{client}"),
-                json!({ "kind": "client" }),
-                Measured,
-            );
+            draft.set(&format!("nodes.{client}"), json!({ "kind": "client" }), Measured);
             draft.set(&format!("workload.{client}"), workload, Measured);
             draft.set(&format!("workload.{client}.rate"), json!(rate), provenance);
-            draft.set(
-                &format!("network.links.{client}->{target}.latency"),
-                json!("0s"),
-                Assumed,
-            );
+            draft.set(&format!("network.links.{client}->{target}.latency"), json!("0s"), Assumed);
         }
     }
 
@@ -297,13 +250,9 @@ impl<'a> TraceFit<'a> {
         let latencies = SortedSamples::of(self.visits.roots().map(|(_, root)| root.duration));
         let min_requests = (5.0 * VISIT_BUDGET / self.visits_per_request()).clamp(20.0, 500.0);
         let requests = (VISIT_BUDGET / self.visits_per_request()).clamp(min_requests, 3000.0);
-        let cool_down = (2.0 * latencies.quantile(0.99) as f64 / 1e9)
-            .ceil()
-            .clamp(1.0, 7200.0);
-        let duration = (requests / self.load.total_rate())
-            .ceil()
-            .clamp(4.0 * cool_down, 70_000.0)
-            + cool_down;
+        let cool_down = (2.0 * latencies.quantile(0.99) as f64 / 1e9).ceil().clamp(1.0, 7200.0);
+        let duration =
+            (requests / self.load.total_rate()).ceil().clamp(4.0 * cool_down, 70_000.0) + cool_down;
         draft.scenario["duration"] = json!(format!("{duration}s"));
         draft.scenario["cool_down"] = json!(format!("{cool_down}s"));
         let slos = self.slos(&latencies).into_iter();
@@ -313,23 +262,12 @@ impl<'a> TraceFit<'a> {
 
     /// The visits of the traces that the model was fitted to.
     pub(crate) fn fitted_visits(self) -> impl Iterator<Item = &'a Visit> {
-        let entries: BTreeSet<_> = self
-            .load
-            .entry_points
-            .iter()
-            .map(|entry| entry.endpoint)
-            .collect();
+        let entries: BTreeSet<_> =
+            self.load.entry_points.iter().map(|entry| entry.endpoint).collect();
         let is_kept = move |visit: &&Visit| entries.contains(&self.graph.endpoint_of[visit.root]);
-        let higher_load_visits = self
-            .capacity
-            .higher_levels
-            .iter()
-            .flat_map(|level| &level.visits.0);
-        self.visits
-            .0
-            .iter()
-            .filter(is_kept)
-            .chain(higher_load_visits)
+        let higher_load_visits =
+            self.capacity.higher_levels.iter().flat_map(|level| &level.visits.0);
+        self.visits.0.iter().filter(is_kept).chain(higher_load_visits)
     }
 
     pub(super) fn visits_per_request(self) -> f64 {
@@ -339,19 +277,11 @@ impl<'a> TraceFit<'a> {
 
 /// The operation of a request type, by its HTTP method.
 pub(super) fn operation_for_method(label: &str) -> &'static str {
-    if has_method(label, &WRITE_METHODS) {
-        "write"
-    } else {
-        "read"
-    }
+    if has_method(label, &WRITE_METHODS) { "write" } else { "read" }
 }
 
 fn has_method(label: &str, methods: &[&str]) -> bool {
-    let is_method = |word: &str| {
-        methods
-            .iter()
-            .any(|method| word.eq_ignore_ascii_case(method))
-    };
+    let is_method = |word: &str| methods.iter().any(|method| word.eq_ignore_ascii_case(method));
     label.split(' ').any(is_method)
 }
 

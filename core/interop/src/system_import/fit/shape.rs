@@ -18,11 +18,7 @@ pub(crate) const MAX_ITERATIONS: usize = 1000;
 #[derive(Clone, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub(super) enum ShapeStep {
     Call(EndpointId),
-    Repeat {
-        count: usize,
-        concurrency: usize,
-        body: Vec<ShapeStep>,
-    },
+    Repeat { count: usize, concurrency: usize, body: Vec<ShapeStep> },
     Parallel(Vec<Vec<ShapeStep>>),
     Async(Vec<ShapeStep>),
 }
@@ -63,8 +59,7 @@ struct AwaitedCall {
 impl AwaitedCall {
     /// The time from which another call counts as sequential. It is 10 % early, because rounded timestamps make sequential calls overlap slightly.
     fn end(&self) -> u64 {
-        self.start
-            .saturating_add(self.observed_duration - self.observed_duration / 10)
+        self.start.saturating_add(self.observed_duration - self.observed_duration / 10)
     }
 }
 
@@ -89,11 +84,7 @@ pub(super) fn shape_and_self_time(
     if !counts.is_empty() {
         let concurrent_calls = |(endpoint, count)| repeated_call(endpoint, count, count);
         parts.push(ShapeStep::Async(
-            counts
-                .into_iter()
-                .take(MAX_STEPS)
-                .map(concurrent_calls)
-                .collect(),
+            counts.into_iter().take(MAX_STEPS).map(concurrent_calls).collect(),
         ));
     }
     let self_time = visits[id].duration.saturating_sub(wait_time);
@@ -172,28 +163,20 @@ fn stage_step(calls: &[AwaitedCall]) -> (ShapeStep, u64) {
         |lane: &Vec<AwaitedCall>| saturating_sum(lane.iter().map(|call| call.modelled_duration));
     let longest_duration = lanes.iter().map(duration).max().unwrap_or_default();
     let steps = |lane: &Vec<AwaitedCall>| {
-        let calls: Vec<_> = lane
-            .iter()
-            .map(|call| ShapeStep::Call(call.endpoint))
-            .collect();
+        let calls: Vec<_> = lane.iter().map(|call| ShapeStep::Call(call.endpoint)).collect();
         collapse_loops(&calls)
     };
     let mut lanes: Vec<_> = lanes.iter().map(steps).collect();
     lanes.sort();
-    let merged_lanes = lanes
-        .chunk_by(PartialEq::eq)
-        .map(|equal_lanes| match equal_lanes {
-            [lane] => lane.clone(),
-            _ => vec![ShapeStep::Repeat {
-                count: equal_lanes.len(),
-                concurrency: equal_lanes.len(),
-                body: equal_lanes[0].clone(),
-            }],
-        });
-    (
-        ShapeStep::Parallel(merged_lanes.collect()),
-        longest_duration,
-    )
+    let merged_lanes = lanes.chunk_by(PartialEq::eq).map(|equal_lanes| match equal_lanes {
+        [lane] => lane.clone(),
+        _ => vec![ShapeStep::Repeat {
+            count: equal_lanes.len(),
+            concurrency: equal_lanes.len(),
+            body: equal_lanes[0].clone(),
+        }],
+    });
+    (ShapeStep::Parallel(merged_lanes.collect()), longest_duration)
 }
 
 /// The time that calls take if each starts as soon as one of `concurrency` workers is free.
@@ -224,19 +207,13 @@ fn collapse_loops(mut parts: &[ShapeStep]) -> Vec<ShapeStep> {
     while let Some(first) = parts.first() {
         let find_repetition = |period: usize| {
             let chunks = parts.chunks_exact(period).take(MAX_ITERATIONS);
-            let count = chunks
-                .take_while(|chunk| *chunk == &parts[..period])
-                .count();
+            let count = chunks.take_while(|chunk| *chunk == &parts[..period]).count();
             (count > 1).then_some((period, count))
         };
         let (period, count) = (1..=MAX_PERIOD).find_map(find_repetition).unwrap_or((1, 1));
         result.push(match count {
             1 => first.clone(),
-            _ => ShapeStep::Repeat {
-                count,
-                concurrency: 1,
-                body: parts[..period].to_vec(),
-            },
+            _ => ShapeStep::Repeat { count, concurrency: 1, body: parts[..period].to_vec() },
         });
         parts = &parts[period * count..];
     }

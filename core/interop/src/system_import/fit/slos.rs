@@ -17,13 +17,11 @@ impl TraceFit<'_> {
     pub(super) fn slos(self, latencies: &SortedSamples) -> Vec<String> {
         let overall_target = self.availability_slo();
         let entries = self.load.entry_points.iter().take(MAX_ENTRIES);
-        let entry_slos = entries
-            .filter(|_| overall_target.is_none())
-            .filter_map(|entry| {
-                let name = &self.graph.endpoints[entry.endpoint].id;
-                let target = self.availability_target(&entry.roots)?;
-                Some(format!("availability of {name} >= {target}%"))
-            });
+        let entry_slos = entries.filter(|_| overall_target.is_none()).filter_map(|entry| {
+            let name = &self.graph.endpoints[entry.endpoint].id;
+            let target = self.availability_target(&entry.roots)?;
+            Some(format!("availability of {name} >= {target}%"))
+        });
         let mut slos: Vec<_> = entry_slos.collect();
         if slos.is_empty() {
             let target = overall_target.unwrap_or(DEFAULT_AVAILABILITY);

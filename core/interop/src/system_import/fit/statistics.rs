@@ -4,9 +4,8 @@ use netsplit_base::luck::Distribution;
 use netsplit_base::time::Span;
 
 /// The probabilities at which a distribution may have a point.
-const PROBABILITIES: [f64; 16] = [
-    0.0, 0.02, 0.1, 0.25, 0.4, 0.5, 0.6, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998, 0.9995, 1.0,
-];
+const PROBABILITIES: [f64; 16] =
+    [0.0, 0.02, 0.1, 0.25, 0.4, 0.5, 0.6, 0.75, 0.9, 0.95, 0.98, 0.99, 0.995, 0.998, 0.9995, 1.0];
 
 /// A point is omitted if interpolating its neighbours has at most this error, relative to the larger of the point's value and the median.
 const TOLERANCE: f64 = 0.03;
@@ -84,20 +83,16 @@ impl SortedSamples {
             return self.fit_distribution();
         };
         // Probabilities are in millionths, and must increase.
-        let split_millionths = (1e6 * gap as f64 / self.0.len() as f64)
-            .round()
-            .clamp(100.0, 999_900.0);
+        let split_millionths =
+            (1e6 * gap as f64 / self.0.len() as f64).round().clamp(100.0, 999_900.0);
         let (fast, slow) = self.0.split_at(gap);
         let mut points = Vec::new();
-        for (samples, from, to) in [
-            (fast, 0.0, split_millionths),
-            (slow, split_millionths + 1.0, 1e6),
-        ] {
+        for (samples, from, to) in
+            [(fast, 0.0, split_millionths), (slow, split_millionths + 1.0, 1e6)]
+        {
             let mode_points = match Self(samples.to_vec()).fit_distribution() {
                 Distribution::Quantiles(quantiles) => quantiles,
-                _ => [0.0, 1.0]
-                    .map(|probability| (probability, rounded_span(samples[0])))
-                    .to_vec(),
+                _ => [0.0, 1.0].map(|probability| (probability, rounded_span(samples[0]))).to_vec(),
             };
             let rescale = |(fraction, time): (f64, Span)| {
                 ((from + fraction * (to - from)).round() as u32, time)
@@ -105,9 +100,8 @@ impl SortedSamples {
             points.extend(mode_points.into_iter().map(rescale));
         }
         points.dedup_by_key(|point| point.0);
-        let points = points
-            .into_iter()
-            .map(|(millionths, time)| (f64::from(millionths) / 1e6, time));
+        let points =
+            points.into_iter().map(|(millionths, time)| (f64::from(millionths) / 1e6, time));
         Distribution::Quantiles(points.collect())
     }
 
@@ -142,9 +136,6 @@ mod tests {
     #[test]
     fn the_median_of_100_samples_lies_between_ranks_41_and_60() {
         // 50 +- 1.96 * sqrt(100 / 4) = 40.2 and 59.8.
-        assert_eq!(
-            SortedSamples::of(1..=100).confidence_interval(0.5),
-            [41, 60]
-        );
+        assert_eq!(SortedSamples::of(1..=100).confidence_interval(0.5), [41, 60]);
     }
 }

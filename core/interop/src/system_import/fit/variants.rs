@@ -31,11 +31,7 @@ pub(super) struct Variant {
 impl Variant {
     fn new(shape: Vec<ShapeStep>, visits: Vec<(VisitId, u64)>) -> Self {
         let self_times = SortedSamples::of(visits.iter().map(|visit| visit.1));
-        Self {
-            shape,
-            visits,
-            self_times,
-        }
+        Self { shape, visits, self_times }
     }
 }
 
@@ -50,11 +46,8 @@ pub(super) fn for_endpoint(endpoint: &Endpoint, visits: &Visits, graph: &Graph) 
     // The simulation already aborts a request when a call fails, so visits aborted by a failed call must not form their own variant.
     let mut complete_visits = endpoint.visits.clone();
     complete_visits.retain(|id| !inherits_error(*id, visits));
-    let visits_to_fit = if complete_visits.is_empty() {
-        &endpoint.visits
-    } else {
-        &complete_visits
-    };
+    let visits_to_fit =
+        if complete_visits.is_empty() { &endpoint.visits } else { &complete_visits };
     let mut by_shape: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for id in visits_to_fit {
         let (shape, self_time) = shape::shape_and_self_time(*id, visits, graph);
@@ -67,18 +60,10 @@ pub(super) fn for_endpoint(endpoint: &Endpoint, visits: &Visits, graph: &Graph) 
         step_count += shape::size(shape);
         step_count <= MAX_STEPS
     };
-    let kept_count = shapes
-        .iter()
-        .take(MAX_SHAPES)
-        .take_while(fits_budget)
-        .count();
+    let kept_count = shapes.iter().take(MAX_SHAPES).take_while(fits_budget).count();
     let rare_shapes = shapes.split_off(kept_count);
-    let frequent_variants = shapes
-        .into_iter()
-        .map(|(shape, members)| Variant::new(shape, members));
-    frequent_variants
-        .chain(stratify_rare_shapes(&rare_shapes, visits))
-        .collect()
+    let frequent_variants = shapes.into_iter().map(|(shape, members)| Variant::new(shape, members));
+    frequent_variants.chain(stratify_rare_shapes(&rare_shapes, visits)).collect()
 }
 
 /// A shape, and its visits with their self times.
@@ -89,10 +74,7 @@ fn stratify_rare_shapes(rare_shapes: &[ShapeGroup], visits: &Visits) -> Vec<Vari
         .flat_map(|(shape, members)| members.iter().map(move |visit| (shape, *visit)));
     let mut members: Vec<_> = members.collect();
     members.sort_by_key(|(_, (id, _))| visits[*id].duration);
-    let max_shape_size = rare_shapes
-        .iter()
-        .map(|(shape, _)| shape::size(shape))
-        .max();
+    let max_shape_size = rare_shapes.iter().map(|(shape, _)| shape::size(shape)).max();
     let stratum_count =
         (MAX_STEPS / max_shape_size.unwrap_or_default().max(1)).clamp(1, MAX_STRATA);
     let stratum = |members: &[(&Vec<ShapeStep>, (VisitId, u64))]| {
@@ -113,10 +95,9 @@ struct CorrelationSums {
 
 impl CorrelationSums {
     fn add(&mut self, spread: f64, score: f64) {
-        for (sum, value) in [
-            (&mut self.spreads, spread),
-            (&mut self.weighted_scores, spread * score),
-        ] {
+        for (sum, value) in
+            [(&mut self.spreads, spread), (&mut self.weighted_scores, spread * score)]
+        {
             *sum = [sum[0] + value, sum[1] + value * value];
         }
     }
@@ -141,18 +122,13 @@ pub(super) fn correlations(
             if visit.role == Role::Service && (!visit.is_async || visit.caller.is_none()) {
                 let score =
                     (variant.self_times.percentile_rank(*self_time) - 0.5) * 12.0_f64.sqrt();
-                sums_by_request
-                    .entry(visit.root)
-                    .or_default()
-                    .add(spread, score);
+                sums_by_request.entry(visit.root).or_default().add(spread, score);
             }
         }
     }
     let mut totals_by_entry_point: BTreeMap<_, (usize, f64, f64)> = BTreeMap::new();
     for (root, sums) in sums_by_request {
-        let entry = totals_by_entry_point
-            .entry(graph.endpoint_of[root])
-            .or_default();
+        let entry = totals_by_entry_point.entry(graph.endpoint_of[root]).or_default();
         *entry = (
             entry.0 + 1,
             entry.1 + pairwise_product_sum(sums.weighted_scores),

@@ -45,14 +45,8 @@ impl Workload {
         let tokens =
             value.split(|letter: char| letter.is_whitespace() || "=,;\"'[]".contains(letter));
         for token in tokens.filter(|token| !token.is_empty()) {
-            let has_address_key = ends_with_any(
-                if is_simple_variable {
-                    key
-                } else {
-                    previous_token
-                },
-                ADDRESS_KEYS,
-            );
+            let has_address_key =
+                ends_with_any(if is_simple_variable { key } else { previous_token }, ADDRESS_KEYS);
             let allows_bare_name =
                 has_address_key || is_simple_variable && !ends_with_any(key, NON_ADDRESS_KEYS);
             if let Some(mut address) = parse_address(token, has_address_key, allows_bare_name) {
@@ -75,11 +69,7 @@ fn ends_with_any(key: &str, words: &str) -> bool {
 /// Parses `scheme://user:password@name.namespace.svc.cluster.local:port/path`, of which only the name is required.
 fn parse_address(token: &str, has_address_key: bool, allows_bare_name: bool) -> Option<Address> {
     let (scheme, rest) = token.split_once("://").unwrap_or(("", token));
-    let rest = if scheme == "dns" {
-        rest.trim_start_matches('/')
-    } else {
-        rest
-    };
+    let rest = if scheme == "dns" { rest.trim_start_matches('/') } else { rest };
     let rest = rest.rsplit('@').next()?;
     let rest = rest.strip_prefix("tcp(").unwrap_or(rest);
     let authority = rest.split(['/', '?', ')']).next()?;
@@ -122,14 +112,10 @@ impl DeclaredSystem {
                     let can_check_namespace = service.id.namespace.is_some() || address.is_certain;
                     let namespace_matches = match namespace {
                         Some(namespace) if !can_check_namespace => namespace == "default",
-                        _ => service
-                            .id
-                            .may_be_in_namespace(namespace.or(caller_namespace)),
+                        _ => service.id.may_be_in_namespace(namespace.or(caller_namespace)),
                     };
                     let is_pod = namespace == Some(service.id.name.as_str())
-                        && address
-                            .name
-                            .ends_with(|letter: char| letter.is_ascii_digit());
+                        && address.name.ends_with(|letter: char| letter.is_ascii_digit());
                     is_pod
                         || namespace_matches
                             && (has_name(&service.id.name) || service.aliases.iter().any(has_name))

@@ -12,10 +12,7 @@ use super::system::{DeclaredSystem, Notes, Workload, list_items, printable, whol
 pub(super) fn apply_autoscalers(autoscalers: &[Value], system: &mut DeclaredSystem) {
     let mut by_target = BTreeMap::<_, Vec<_>>::new();
     for autoscaler in autoscalers {
-        let (id, target) = (
-            resource_name(autoscaler),
-            &autoscaler["spec"]["scaleTargetRef"],
-        );
+        let (id, target) = (resource_name(autoscaler), &autoscaler["spec"]["scaleTargetRef"]);
         let field = |key: &str| printable(target[key].as_str().unwrap_or_default());
         let (kind, name) = (field("kind"), field("name"));
         let is_target = |workload: &Workload| {
@@ -24,10 +21,9 @@ pub(super) fn apply_autoscalers(autoscalers: &[Value], system: &mut DeclaredSyst
                 && workload.id.may_be_in_namespace(id.namespace.as_deref())
         };
         match system.workloads.iter().position(is_target) {
-            Some(workload) => by_target
-                .entry(workload)
-                .or_default()
-                .push((id.name, &autoscaler["spec"])),
+            Some(workload) => {
+                by_target.entry(workload).or_default().push((id.name, &autoscaler["spec"]))
+            }
             None => system.notes.add_mistake(&format!(
                 "autoscaler {} targets {kind} {name}, which does not exist in these files",
                 id.name
@@ -40,10 +36,7 @@ pub(super) fn apply_autoscalers(autoscalers: &[Value], system: &mut DeclaredSyst
             apply_autoscaler(name, spec, workload, &mut system.notes);
             continue;
         }
-        let names: Vec<_> = target_autoscalers
-            .iter()
-            .map(|(name, _)| name.as_str())
-            .collect();
+        let names: Vec<_> = target_autoscalers.iter().map(|(name, _)| name.as_str()).collect();
         system.notes.add_mistake(&format!(
             "the autoscalers {} share the target {}; they conflict, so none is simulated",
             names.join(" and "),
@@ -83,11 +76,8 @@ fn read_scaling_target(
     notes: &mut Notes,
 ) -> Option<(&'static str, Value)> {
     let metrics = list_items(&spec["metrics"]);
-    let resources = metrics.iter().map(|metric| {
-        metric
-            .get("containerResource")
-            .unwrap_or(&metric["resource"])
-    });
+    let resources =
+        metrics.iter().map(|metric| metric.get("containerResource").unwrap_or(&metric["resource"]));
     let mut cpu_metrics: Vec<_> = resources.filter(|metric| metric["name"] == "cpu").collect();
     let lag_targets: Vec<_> = metrics.iter().filter_map(lag::target_per_replica).collect();
     if metrics.is_empty() {
@@ -115,10 +105,8 @@ fn cpu_target(
     let (requests, target) = (&workload.cpu_requests, &workload.id.name);
     let mut measured_request = requests.pod_total;
     if let Some(container) = metric["container"].as_str() {
-        let Some((_, request)) = requests
-            .containers
-            .iter()
-            .find(|(candidate, _)| candidate == container)
+        let Some((_, request)) =
+            requests.containers.iter().find(|(candidate, _)| candidate == container)
         else {
             let container = printable(container);
             notes.add_mistake(&format!(
@@ -139,15 +127,9 @@ fn cpu_target(
         &metric["targetAverageUtilization"],
         &spec["targetCPUUtilizationPercentage"],
     ];
-    let percent = f64::from(
-        utilization_fields
-            .into_iter()
-            .find_map(whole_number)
-            .unwrap_or(80),
-    );
-    let relative_target = measured_request
-        .filter(|request| *request > 0.0)
-        .map(|request| request * percent / 100.0);
+    let percent = f64::from(utilization_fields.into_iter().find_map(whole_number).unwrap_or(80));
+    let relative_target =
+        measured_request.filter(|request| *request > 0.0).map(|request| request * percent / 100.0);
     let Some(usage) = absolute_target.or(relative_target) else {
         notes.add_mistake(&format!(
             "autoscaler {name} cannot scale, because a container of {target} has no CPU request"
@@ -155,10 +137,7 @@ fn cpu_target(
         return None;
     };
     // If the workload has no CPU settings, use the target usage as its CPU request, which makes the target 100 %.
-    let cpu = workload
-        .settings
-        .entry("cpu")
-        .or_insert_with(|| json!({ "request": usage }));
+    let cpu = workload.settings.entry("cpu").or_insert_with(|| json!({ "request": usage }));
     let request = cpu["request"].as_f64().or(cpu["limit"].as_f64())?;
     if absolute_target.is_none() && measured_request > Some(request) {
         notes.add_to_list("Kubernetes measures utilisation against the CPU requests of all containers. Sidecars are assumed to be idle, so the target is converted to a higher percentage of the main container's request for these autoscalers", name);
@@ -180,19 +159,14 @@ fn read_scaling_limits(rules: &Value, name: &str, notes: &mut Notes) -> Value {
     }
     for policy in list_items(&rules["policies"]) {
         let count = whole_number(&policy["value"]).unwrap_or(0);
-        let period = json!(format!(
-            "{}s",
-            whole_number(&policy["periodSeconds"]).unwrap_or(15)
-        ));
+        let period = json!(format!("{}s", whole_number(&policy["periodSeconds"]).unwrap_or(15)));
         let (field, value) = if policy["type"] == "Pods" {
             ("pods", json!(count))
         } else {
             ("percent", json!(format!("{count}%")))
         };
         if limits.get(field).is_some()
-            || limits
-                .get("period")
-                .is_some_and(|existing| *existing != period)
+            || limits.get("period").is_some_and(|existing| *existing != period)
         {
             let introduction = "An autoscaler's `scaleUp` and `scaleDown` each support one Pods and one Percent policy with the same `periodSeconds`, so other policies are ignored for";
             notes.add_to_list(introduction, name);

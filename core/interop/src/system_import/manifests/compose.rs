@@ -13,27 +13,17 @@ const MAX_EXTENDS: usize = 32;
 
 /// The services of a document, if it is a Compose file. The first version of the format has them at the top level.
 pub(super) fn extract_services(document: &Value) -> Option<Value> {
-    let mut services = document
-        .get("services")
-        .unwrap_or(document)
-        .as_object()?
-        .clone();
+    let mut services = document.get("services").unwrap_or(document).as_object()?.clone();
     let is_service =
         |service: &Value| service["image"].is_string() || service.get("build").is_some();
     let is_compose = match document.get("services") {
-        Some(_) => services
-            .values()
-            .all(|service| service.is_object() || service.is_null()),
+        Some(_) => services.values().all(|service| service.is_object() || service.is_null()),
         None => services.values().all(is_service),
     };
     for service in services.values_mut().filter(|_| is_compose) {
         if let Some(Value::Array(list)) = service.get("environment") {
-            let pairs = list
-                .iter()
-                .filter_map(|variable| variable.as_str()?.split_once('='));
-            let map: Map<_, _> = pairs
-                .map(|(key, value)| (key.to_owned(), json!(value)))
-                .collect();
+            let pairs = list.iter().filter_map(|variable| variable.as_str()?.split_once('='));
+            let map: Map<_, _> = pairs.map(|(key, value)| (key.to_owned(), json!(value))).collect();
             service["environment"] = map.into();
         }
     }
@@ -91,11 +81,7 @@ fn resolve_extends(
             chain.push(next);
             continue;
         };
-        notes.add_mistake(&format!(
-            "{} extends {problem}: {}",
-            printable(name),
-            printable(next)
-        ));
+        notes.add_mistake(&format!("{} extends {problem}: {}", printable(name), printable(next)));
         break;
     }
     let mut service = Value::Null;
@@ -127,10 +113,7 @@ pub(super) fn add_services(services: &Value, override_mask: &Value, system: &mut
 fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
     let deploy = &service["deploy"];
     let mut workload = Workload {
-        id: NamespacedName {
-            name: name.to_owned(),
-            namespace: None,
-        },
+        id: NamespacedName { name: name.to_owned(), namespace: None },
         kind: "Compose service".to_owned(),
         role: images::infer_role(service["image"].as_str().unwrap_or_default(), name),
         replicas: whole_number(&deploy["replicas"]).or_else(|| whole_number(&service["scale"])),
@@ -142,47 +125,33 @@ fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
     let quota = whole_number(&service["cpu_quota"]);
     let quota = json!(quota.map(|quota| f64::from(quota) / f64::from(period.unwrap_or(100_000))));
     let limit = resources["limits"].get("cpus").or(service.get("cpus"));
-    pod::set_cpu(
-        &resources["reservations"]["cpus"],
-        limit.unwrap_or(&quota),
-        &mut workload,
-        notes,
-    );
+    pod::set_cpu(&resources["reservations"]["cpus"], limit.unwrap_or(&quota), &mut workload, notes);
     for (key, value) in scalar_entries(&service["environment"]) {
         workload.collect_addresses(&key, &value);
     }
     for key in ["entrypoint", "command"] {
         let words = list_items(&service[key]).iter().chain([&service[key]]);
-        words
-            .filter_map(scalar_text)
-            .for_each(|word| workload.record_launch_words("", &word));
+        words.filter_map(scalar_text).for_each(|word| workload.record_launch_words("", &word));
     }
     let check = &service["healthcheck"];
     if check.is_object() && check["disable"] != true && check["test"][0] != "NONE" {
         let [period, timeout] =
             ["interval", "timeout"].map(|key| convert_duration(&check[key], 30, name, notes));
-        let failures = whole_number(&check["retries"])
-            .filter(|count| *count > 0)
-            .unwrap_or(3);
+        let failures = whole_number(&check["retries"]).filter(|count| *count > 0).unwrap_or(3);
         let probe = json!({ "period": period, "timeout": timeout, "failures": failures });
         workload.settings.insert("readiness", probe);
         notes.add_to_list("The health checks of these services are simulated as readiness probes, so unhealthy containers get no traffic, although Docker Compose without Swarm keeps routing to them", name);
     }
     let grace = convert_duration(&service["stop_grace_period"], 10, name, notes);
-    workload
-        .settings
-        .insert("shutdown", json!({ "grace": grace }));
+    workload.settings.insert("shutdown", json!({ "grace": grace }));
     let update = &deploy["update_config"];
     if update.is_object() {
         let batch = match whole_number(&update["parallelism"]).unwrap_or(1) {
             0 => workload.initial_replicas().max(1),
             batch => batch,
         };
-        let (surge, unavailable) = if update["order"] == "start-first" {
-            (batch, 0)
-        } else {
-            (0, batch)
-        };
+        let (surge, unavailable) =
+            if update["order"] == "start-first" { (batch, 0) } else { (0, batch) };
         let rollout =
             json!({ "strategy": "rolling", "max_surge": surge, "max_unavailable": unavailable });
         workload.settings.insert("rollout", rollout);
@@ -253,13 +222,7 @@ fn parse_millis(text: &str) -> Option<u64> {
         let (number, tail) = rest.split_at(rest.find(is_unit)?);
         let (unit, tail) =
             tail.split_at(tail.find(|letter| !is_unit(letter)).unwrap_or(tail.len()));
-        let units = [
-            ("us", 1e-3),
-            ("ms", 1.0),
-            ("s", 1e3),
-            ("m", 6e4),
-            ("h", 3.6e6),
-        ];
+        let units = [("us", 1e-3), ("ms", 1.0), ("s", 1e3), ("m", 6e4), ("h", 3.6e6)];
         sum += number.parse::<f64>().ok()? * units.iter().find(|(name, _)| *name == unit)?.1;
         rest = tail;
     }
@@ -271,18 +234,10 @@ fn interpolate_variables(value: &mut Value, notes: &mut Notes) {
     match value {
         Value::String(text) if text.contains('$') => {
             let text = substitute_defaults(text, notes);
-            *value = if text.is_empty() {
-                Value::Null
-            } else {
-                text.into()
-            };
+            *value = if text.is_empty() { Value::Null } else { text.into() };
         }
-        Value::Array(items) => items
-            .iter_mut()
-            .for_each(|item| interpolate_variables(item, notes)),
-        Value::Object(map) => map
-            .values_mut()
-            .for_each(|item| interpolate_variables(item, notes)),
+        Value::Array(items) => items.iter_mut().for_each(|item| interpolate_variables(item, notes)),
+        Value::Object(map) => map.values_mut().for_each(|item| interpolate_variables(item, notes)),
         _ => {}
     }
 }

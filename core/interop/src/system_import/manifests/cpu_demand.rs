@@ -34,10 +34,8 @@ impl DeclaredSystem {
         pool: &ServicePool,
         usage: CpuUsage,
     ) -> bool {
-        let (traced_node, node) = (
-            &fit.graph.nodes[pool.traced_node],
-            &draft.scenario["nodes"][&pool.name],
-        );
+        let (traced_node, node) =
+            (&fit.graph.nodes[pool.traced_node], &draft.scenario["nodes"][&pool.name]);
         let limit = node["cpu"]["limit"].as_f64();
         let skip_reason = if node["kind"] != "service" {
             Some(
@@ -102,21 +100,11 @@ impl DeclaredSystem {
         }
         if node["cpu"]["limit"].is_null() {
             let request = node["cpu"]["request"].as_f64().unwrap_or_default();
-            let cores = (2.0 * usage.cores / usage.pod_count)
-                .max(request)
-                .ceil()
-                .clamp(4.0, 1024.0);
-            draft.set(
-                &format!("nodes.{name}.cpu.cores"),
-                json!(cores as u32),
-                Assumed,
-            );
+            let cores =
+                (2.0 * usage.cores / usage.pod_count).max(request).ceil().clamp(4.0, 1024.0);
+            draft.set(&format!("nodes.{name}.cpu.cores"), json!(cores as u32), Assumed);
         }
-        draft.set(
-            &format!("nodes.{name}.replicas"),
-            json!(pods as u32),
-            Measured,
-        );
+        draft.set(&format!("nodes.{name}.replicas"), json!(pods as u32), Measured);
     }
 }
 
@@ -127,20 +115,13 @@ fn set_cpu_demand(draft: &mut ScenarioDraft, fit: TraceFit<'_>, pool: &ServicePo
     let mean_work = |cap: Span| -> f64 {
         let capped_mean =
             |self_time: &Distribution| map_times(self_time, &|time| time.min(cap))?.mean();
-        times
-            .iter()
-            .filter_map(|(share, self_time)| Some(share * capped_mean(self_time)?))
-            .sum()
+        times.iter().filter_map(|(share, self_time)| Some(share * capped_mean(self_time)?)).sum()
     };
     let (mut low, mut cap) = (Span::ZERO, Span(1 << BISECTIONS));
     let non_cpu_time = mean_work(cap) - demand;
     for _ in 0..BISECTIONS {
         let middle = Span(u64::midpoint(low.0, cap.0));
-        *(if mean_work(middle) < demand {
-            &mut low
-        } else {
-            &mut cap
-        }) = middle;
+        *(if mean_work(middle) < demand { &mut low } else { &mut cap }) = middle;
     }
     // The traced times already include waiting for the CPU. Subtract it, because the simulation adds it again.
     let delay = cpu_delay(node, pool.rate(fit), demand).unwrap_or_default();
@@ -152,10 +133,7 @@ fn set_cpu_demand(draft: &mut ScenarioDraft, fit: TraceFit<'_>, pool: &ServicePo
     });
     let background_work = whole_micros(-non_cpu_time);
     let handlers = draft.scenario["nodes"][&pool.name]["handlers"].as_object_mut();
-    let handlers = handlers
-        .filter(|_| background_work > Span::ZERO)
-        .into_iter()
-        .flatten();
+    let handlers = handlers.filter(|_| background_work > Span::ZERO).into_iter().flatten();
     for steps in handlers.filter_map(|(_, steps)| steps.as_array_mut()) {
         steps.push(json!({ "async": [[{ "work": background_work.to_string() }]] }));
     }
@@ -172,19 +150,12 @@ fn weighted_work_times(
     fit: TraceFit<'_>,
     pool: &ServicePool,
 ) -> Vec<(f64, Distribution)> {
-    let endpoints = || {
-        fit.graph
-            .endpoints
-            .iter()
-            .filter(|endpoint| endpoint.node == pool.traced_node)
-    };
+    let endpoints =
+        || fit.graph.endpoints.iter().filter(|endpoint| endpoint.node == pool.traced_node);
     let visit_count: usize = endpoints().map(|endpoint| endpoint.visits.len()).sum();
     let mut pending_steps: Vec<_> = endpoints()
         .map(|endpoint| {
-            (
-                endpoint.visits.len() as f64 / visit_count as f64,
-                &node["handlers"][&endpoint.id],
-            )
+            (endpoint.visits.len() as f64 / visit_count as f64, &node["handlers"][&endpoint.id])
         })
         .collect();
     let mut times = Vec::new();
@@ -194,10 +165,7 @@ fn weighted_work_times(
             let weight = |arm: &Value| arm["weight"].as_f64().unwrap_or(1.0);
             let arms = list_items(&step["branch"]);
             let total: f64 = arms.iter().map(weight).sum();
-            pending_steps.extend(
-                arms.iter()
-                    .map(|arm| (share * weight(arm) / total, &arm["do"])),
-            );
+            pending_steps.extend(arms.iter().map(|arm| (share * weight(arm) / total, &arm["do"])));
         }
     }
     times

@@ -31,35 +31,26 @@ impl Workload {
             let text = format!("{key} {value}").to_ascii_lowercase();
             let words = text
                 .split(|letter: char| !letter.is_ascii_alphanumeric() && !"-_".contains(letter));
-            self.launch_words
-                .extend(words.filter(|word| !word.is_empty()).map(str::to_owned));
+            self.launch_words.extend(words.filter(|word| !word.is_empty()).map(str::to_owned));
         }
     }
 
     /// Whether the workload is launched with an option whose name ends in `key` and whose value is `value`.
     fn has_option(&self, key: &str, value: &str) -> bool {
-        self.launch_words
-            .windows(2)
-            .any(|pair| pair[0].ends_with(key) && pair[1] == value)
+        self.launch_words.windows(2).any(|pair| pair[0].ends_with(key) && pair[1] == value)
     }
 
     /// Whether the member votes; `None` if its manifest does not say.
     fn is_voter(&self, product: ConsensusProduct) -> Option<bool> {
-        let has_any = |words: &[&str]| {
-            self.launch_words
-                .iter()
-                .any(|word| words.contains(&word.as_str()))
-        };
+        let has_any =
+            |words: &[&str]| self.launch_words.iter().any(|word| words.contains(&word.as_str()));
         let name_contains = |part| self.id.name.contains(part);
         let is_stateful = self.kind == "StatefulSet";
         match product {
             ConsensusProduct::Etcd => {
                 let is_client = has_any(&["etcdctl"])
                     && !is_stateful
-                    && !self
-                        .launch_words
-                        .iter()
-                        .any(|word| word.contains("advertise"));
+                    && !self.launch_words.iter().any(|word| word.contains("advertise"));
                 Some(
                     !is_client && !has_any(&["grpc-proxy"]) && !self.has_option("gateway", "start"),
                 )
@@ -128,11 +119,9 @@ impl DisjointClusters {
 
 impl DeclaredSystem {
     pub(super) fn find_ensembles(&mut self) {
-        for product in [
-            ConsensusProduct::Etcd,
-            ConsensusProduct::Consul,
-            ConsensusProduct::ZooKeeper,
-        ] {
+        for product in
+            [ConsensusProduct::Etcd, ConsensusProduct::Consul, ConsensusProduct::ZooKeeper]
+        {
             let mut agents = Vec::new();
             for workloads in self.group_into_clusters(product) {
                 let members_with_vote = |vote| -> Vec<_> {
@@ -147,11 +136,7 @@ impl DeclaredSystem {
                     .into_iter()
                     .find(|voters| !voters.is_empty())
                 {
-                    Some(voters) => self.ensembles.push(Ensemble {
-                        product,
-                        workloads,
-                        voters,
-                    }),
+                    Some(voters) => self.ensembles.push(Ensemble { product, workloads, voters }),
                     None => agents.extend(workloads),
                 }
             }
@@ -173,9 +158,7 @@ impl DeclaredSystem {
             let names: BTreeSet<_> = member.peer_names(product).collect();
             let is_peer_name = |name: &String| names.contains(name.to_ascii_lowercase().as_str());
             let services = self.services.iter().filter(|service| {
-                service
-                    .id
-                    .may_be_in_namespace(member.id.namespace.as_deref())
+                service.id.may_be_in_namespace(member.id.namespace.as_deref())
                     && (is_peer_name(&service.id.name) || service.aliases.iter().any(is_peer_name))
             });
             for peer in services.flat_map(|service| &service.workloads) {
@@ -197,10 +180,8 @@ impl DeclaredSystem {
 
     /// Adds agents that refer to no server to the product's cluster, provided that there is exactly one cluster.
     fn attach_agents(&mut self, product: ConsensusProduct, agents: Vec<WorkloadId>) {
-        let mut ensembles = self
-            .ensembles
-            .iter_mut()
-            .filter(|ensemble| ensemble.product == product);
+        let mut ensembles =
+            self.ensembles.iter_mut().filter(|ensemble| ensemble.product == product);
         if let (Some(ensemble), None) = (ensembles.next(), ensembles.next()) {
             ensemble.workloads.extend(agents);
             return ensemble.workloads.sort_unstable();
@@ -214,67 +195,42 @@ impl DeclaredSystem {
     }
 
     pub(super) fn ensemble_of(&self, id: WorkloadId) -> Option<&Ensemble> {
-        self.ensembles
-            .iter()
-            .find(|ensemble| ensemble.workloads.contains(&id))
+        self.ensembles.iter().find(|ensemble| ensemble.workloads.contains(&id))
     }
 
     /// The first workload of the consensus cluster that `id` belongs to, or `id` itself if it is in no cluster.
     pub(super) fn cluster_representative(&self, id: WorkloadId) -> WorkloadId {
-        self.ensemble_of(id)
-            .map_or(id, |ensemble| ensemble.workloads[0])
+        self.ensemble_of(id).map_or(id, |ensemble| ensemble.workloads[0])
     }
 
     /// The name of a workload's node. Cluster members share one name: `etcd-1` and `etcd-2` both yield `etcd`.
     pub(super) fn node_label(&self, id: WorkloadId) -> String {
-        let Some(Ensemble {
-            product, voters, ..
-        }) = self.ensemble_of(id)
-        else {
+        let Some(Ensemble { product, voters, .. }) = self.ensemble_of(id) else {
             return self.workload_label(id);
         };
         if let [only_voter] = voters[..] {
             return self.workload_label(only_voter);
         }
-        let stems: BTreeSet<_> = voters
-            .iter()
-            .map(|id| strip_ordinal(&self.workloads[*id].id.name))
-            .collect();
-        let shared_stem = stems
-            .first()
-            .filter(|stem| stems.len() == 1 && !stem.is_empty());
+        let stems: BTreeSet<_> =
+            voters.iter().map(|id| strip_ordinal(&self.workloads[*id].id.name)).collect();
+        let shared_stem = stems.first().filter(|stem| stems.len() == 1 && !stem.is_empty());
         shared_stem.unwrap_or(&product.name()).to_ascii_lowercase()
     }
 
     /// Adds a store for each cluster, and reports the assumptions.
     pub(super) fn add_ensembles(&mut self, draft: &mut ScenarioDraft) {
-        for Ensemble {
-            product,
-            workloads,
-            voters,
-        } in &self.ensembles
-        {
+        for Ensemble { product, workloads, voters } in &self.ensembles {
             let Some(node) = &self.workloads[voters[0]].node_name else {
                 continue;
             };
-            let declared_count: u64 = voters
-                .iter()
-                .map(|id| u64::from(self.workloads[*id].initial_replicas()))
-                .sum();
+            let declared_count: u64 =
+                voters.iter().map(|id| u64::from(self.workloads[*id].initial_replicas())).sum();
             let replicas = declared_count.min(MAX_VOTERS);
             let store =
                 json!({ "kind": "store", "replication": default_replication(*product, replicas) });
             draft.set(&format!("nodes.{node}"), store, Assumed);
-            let provenance = if replicas == declared_count {
-                Declared
-            } else {
-                Assumed
-            };
-            draft.set(
-                &format!("nodes.{node}.replication.replicas"),
-                json!(replicas),
-                provenance,
-            );
+            let provenance = if replicas == declared_count { Declared } else { Assumed };
+            draft.set(&format!("nodes.{node}.replication.replicas"), json!(replicas), provenance);
             if replicas < declared_count {
                 self.notes.add_to_list(
                     "A store has at most 9 replicas, so further members are left out of",
@@ -301,17 +257,11 @@ impl DeclaredSystem {
 
 /// The product's default replication settings. The cluster starts with a leader, because the real one is already running.
 fn default_replication(product: ConsensusProduct, replicas: u64) -> Value {
-    let source = if product == ConsensusProduct::ZooKeeper {
-        ConsensusProduct::Etcd
-    } else {
-        product
-    };
-    let product_default = node_defaults()
-        .into_iter()
-        .find(|default| default.product == source.name());
-    let mut value = product_default
-        .map(|default| default.value)
-        .unwrap_or_default();
+    let source =
+        if product == ConsensusProduct::ZooKeeper { ConsensusProduct::Etcd } else { product };
+    let product_default =
+        node_defaults().into_iter().find(|default| default.product == source.name());
+    let mut value = product_default.map(|default| default.value).unwrap_or_default();
     value["first_leader"] = json!(1);
     if replicas == 1
         && let Some(keys) = value.as_object_mut()
@@ -362,18 +312,13 @@ mod tests {
   green: *member
   blue: *member";
         let model = import(&[file]).unwrap();
-        assert_note(
-            &model,
-            "etcd is assumed to be one etcd cluster (blue, green",
-        );
+        assert_note(&model, "etcd is assumed to be one etcd cluster (blue, green");
         let steps = node(&model, "shop")["handlers"]["any"].as_array().unwrap();
         assert_eq!(steps[2..], [json!({ "call": "etcd" })]);
         let availability = |targets: &[&str]| {
             let mut document = model.document.clone();
             let crash = |target| json!({ "fault": "crash", "at": "1s", "target": target });
-            document
-                .set("faults", targets.iter().map(crash).collect())
-                .unwrap();
+            document.set("faults", targets.iter().map(crash).collect()).unwrap();
             let summary = runner::run(&document, 1).unwrap().summary;
             summary.metric("availability").unwrap().value.unwrap()
         };
@@ -419,10 +364,7 @@ mod tests {
   etcd2: {build: .}
   etcd3: {image: etcd, command: etcd grpc-proxy start}";
         assert_eq!(imported_store_sizes(file), "consul=3 etcd=2");
-        assert_note(
-            &import(&[file]).unwrap(),
-            "their consensus store: client, etcd3",
-        );
+        assert_note(&import(&[file]).unwrap(), "their consensus store: client, etcd3");
         let agent = "services: {agent: {image: consul}}";
         assert_note(&import(&[agent]).unwrap(), "stateless service: agent");
     }

@@ -34,11 +34,9 @@ impl ConsensusProduct {
     /// Recognises the product in a name such as `cp-zookeeper` or `etcd2`. Related tools such as `consul-template` do not match.
     fn from_name(name: &str) -> Option<Self> {
         let name = name.to_ascii_lowercase();
-        let mut words = name
-            .split(|letter: char| !letter.is_ascii_alphabetic())
-            .filter(|word| {
-                !word.is_empty() && !EDITION_WORDS.split(' ').any(|edition| edition == *word)
-            });
+        let mut words = name.split(|letter: char| !letter.is_ascii_alphabetic()).filter(|word| {
+            !word.is_empty() && !EDITION_WORDS.split(' ').any(|edition| edition == *word)
+        });
         let word = words.next().filter(|_| words.next().is_none())?;
         [Self::Etcd, Self::Consul, Self::ZooKeeper]
             .into_iter()
@@ -65,10 +63,7 @@ const ROLE_KEYWORDS: [(Role, &str); 6] = [
         "express ui admin commander console connect rest proxy operator service api client consumer producer worker",
     ),
     (Role::Cache, "redis valkey memcached keydb dragonfly"),
-    (
-        Role::Broker,
-        "kafka redpanda rabbitmq nats activemq pulsar mosquitto",
-    ),
+    (Role::Broker, "kafka redpanda rabbitmq nats activemq pulsar mosquitto"),
     (
         Role::Database,
         "postgres postgresql postgis timescaledb mysql mariadb mongo mongodb cassandra scylla cockroach couchdb couchbase mssql \
@@ -85,9 +80,7 @@ fn contains_keyword(name: &str, words: &str) -> bool {
 }
 
 fn role_by_keyword(name: &str) -> Option<Role> {
-    let entry = ROLE_KEYWORDS
-        .iter()
-        .find(|(_, words)| contains_keyword(name, words));
+    let entry = ROLE_KEYWORDS.iter().find(|(_, words)| contains_keyword(name, words));
     entry.map(|(role, _)| *role)
 }
 

@@ -41,11 +41,7 @@ impl DeclaredSystem {
                 used_policies.insert(*name);
             }
         }
-        for name in import
-            .policies
-            .keys()
-            .filter(|name| !used_policies.contains(name))
-        {
+        for name in import.policies.keys().filter(|name| !used_policies.contains(name)) {
             let introduction = "These Istio policies are not simulated, because no call targets their host or because another route takes precedence";
             self.notes.add_to_list(introduction, name);
         }
@@ -56,10 +52,8 @@ impl DeclaredSystem {
     /// Applies an Istio policy to a call. A timeout inferred from traces takes precedence. So does an inferred retry policy, unless Istio also retries
     /// errors.
     fn set_policy(&mut self, draft: &mut ScenarioDraft, call: &str, policy: &Value) {
-        let (path, traced_policy) = (
-            format!("calls.{call}"),
-            draft.scenario["calls"][call].clone(),
-        );
+        let (path, traced_policy) =
+            (format!("calls.{call}"), draft.scenario["calls"][call].clone());
         if traced_policy.is_null() {
             return draft.set(&path, policy.clone(), Declared);
         }
@@ -72,8 +66,7 @@ impl DeclaredSystem {
                 draft.set(&format!("{path}.{key}"), value.clone(), Declared);
             } else {
                 let introduction = "These policies are taken from the traces instead of from Istio";
-                self.notes
-                    .add_to_list(introduction, &format!("{key} of {call}"));
+                self.notes.add_to_list(introduction, &format!("{key} of {call}"));
             }
         }
     }
@@ -94,29 +87,19 @@ impl DeclaredSystem {
         }
         // A traced service may have rules but no manifest.
         hosts.extend([to, to.strip_suffix("-default").unwrap_or(to)].map(str::to_owned));
-        let callers = self
-            .workloads
-            .iter()
-            .filter(|workload| workload.node_name.as_deref() == Some(from));
+        let callers =
+            self.workloads.iter().filter(|workload| workload.node_name.as_deref() == Some(from));
         let callers = callers.filter_map(|workload| workload.labels.get("app"));
-        let prefixes = callers
-            .map(|app| format!("{app}-to-"))
-            .chain([String::new()]);
+        let prefixes = callers.map(|app| format!("{app}-to-")).chain([String::new()]);
         let mut candidates = prefixes.map(|prefix| {
             let is_for_host = |name: &&String| {
-                let host = name
-                    .split(':')
-                    .next()
-                    .and_then(|callee| callee.strip_prefix(prefix.as_str()));
-                hosts
-                    .iter()
-                    .any(|candidate| Some(candidate.as_str()) == host)
+                let host =
+                    name.split(':').next().and_then(|callee| callee.strip_prefix(prefix.as_str()));
+                hosts.iter().any(|candidate| Some(candidate.as_str()) == host)
             };
             policies.keys().filter(is_for_host).collect::<Vec<_>>()
         });
-        candidates
-            .find(|names| !names.is_empty())
-            .unwrap_or_default()
+        candidates.find(|names| !names.is_empty()).unwrap_or_default()
     }
 
     /// Reports conflicting rules, and any routing that the scenario cannot express.
@@ -153,11 +136,7 @@ impl DeclaredSystem {
                             .as_str()
                             .or(destination["host"].as_str())
                             .unwrap_or_default();
-                        format!(
-                            "{} {} %",
-                            printable(name),
-                            route["weight"].as_u64().unwrap_or(0)
-                        )
+                        format!("{} {} %", printable(name), route["weight"].as_u64().unwrap_or(0))
                     });
                     let (name, weights) = (&id.name, weights.collect::<Vec<_>>().join(", "));
                     self.notes.general.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead. Traffic weights are simulated only on a default route with one simulated workload per destination, and only if the service has no capacity estimated from traces and consumes no topic."));
@@ -169,12 +148,7 @@ impl DeclaredSystem {
                     self.notes.add_to_list(introduction, &id.name);
                 }
             }
-            if routes
-                .iter()
-                .rev()
-                .skip(1)
-                .any(|route| list_items(&route["match"]).is_empty())
-            {
+            if routes.iter().rev().skip(1).any(|route| list_items(&route["match"]).is_empty()) {
                 let name = &id.name;
                 self.notes.add_mistake(&format!(
                     "VirtualService {name} has an unreachable route, because an earlier route matches every request"

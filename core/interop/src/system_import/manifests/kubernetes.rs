@@ -24,9 +24,7 @@ pub(super) fn kind(resource: &Value) -> &str {
 }
 
 fn has_kind(resource: &Value, kinds: &str) -> bool {
-    kinds
-        .split_whitespace()
-        .any(|candidate| candidate == kind(resource))
+    kinds.split_whitespace().any(|candidate| candidate == kind(resource))
 }
 
 pub(super) fn resource_name(resource: &Value) -> NamespacedName {
@@ -57,17 +55,12 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
         .partition(|resource| is_transient_hook(resource));
     for hook in hooks {
         let introduction = "These Helm tests and hooks are not part of the running system, so they are not imported";
-        system
-            .notes
-            .add_to_list(introduction, &resource_name(hook).name);
+        system.notes.add_to_list(introduction, &resource_name(hook).name);
     }
     let (mut services, mut autoscalers, mut specs) = (Vec::new(), Vec::new(), BTreeMap::new());
-    let rollouts = manifests
-        .iter()
-        .filter(|resource| kind(resource) == "Rollout");
-    let templates: Vec<_> = rollouts
-        .filter_map(|rollout| referenced_deployment(&manifests, rollout))
-        .collect();
+    let rollouts = manifests.iter().filter(|resource| kind(resource) == "Rollout");
+    let templates: Vec<_> =
+        rollouts.filter_map(|rollout| referenced_deployment(&manifests, rollout)).collect();
     for resource in manifests.iter().copied() {
         let api_version = resource["apiVersion"].as_str().unwrap_or_default();
         if has_kind(resource, WORKLOAD_KINDS) {
@@ -96,9 +89,7 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
             system.istio_resources.push(resource.clone());
         } else if !has_kind(resource, PASSIVE_KINDS) {
             let name = printable(kind(resource));
-            system
-                .notes
-                .add_to_list("Resources of these kinds are not modelled", &name);
+            system.notes.add_to_list("Resources of these kinds are not modelled", &name);
         }
     }
     autoscaler::apply_autoscalers(&autoscalers, system);
@@ -124,9 +115,7 @@ fn deduplicate<'a>(resources: &'a [Value], system: &mut DeclaredSystem) -> Vec<&
     let (mut latest_versions, mut indices) = (Vec::new(), BTreeMap::new());
     for resource in resources {
         let (kind, id) = (kind(resource), resource_name(resource));
-        let index = *indices
-            .entry((kind, id.clone()))
-            .or_insert(latest_versions.len());
+        let index = *indices.entry((kind, id.clone())).or_insert(latest_versions.len());
         if index == latest_versions.len() {
             latest_versions.push(resource);
             continue;
@@ -159,16 +148,16 @@ fn add_workload(
     };
     let name = id.name.clone();
     if list_items(&template["spec"]["containers"]).is_empty() {
-        system.notes.add_mistake(&format!(
-            "{kind} {name} has no containers, so it is not imported"
-        ));
+        system
+            .notes
+            .add_mistake(&format!("{kind} {name} has no containers, so it is not imported"));
         return None;
     }
     let mut replicas = whole_number(&spec["replicas"]);
     if replicas.is_none() && !spec["replicas"].is_null() {
-        system.notes.add_mistake(&format!(
-            "`spec.replicas` of {kind} {name} is not a whole number"
-        ));
+        system
+            .notes
+            .add_mistake(&format!("`spec.replicas` of {kind} {name} is not a whole number"));
     }
     if kind == "DaemonSet" {
         replicas = whole_number(&resource["status"]["desiredNumberScheduled"]);
@@ -185,12 +174,7 @@ fn add_workload(
         labels: scalar_entries(&template["metadata"]["labels"]),
         ..Workload::default()
     };
-    pod::read_spec(
-        &template["spec"],
-        manifests,
-        &mut workload,
-        &mut system.notes,
-    );
+    pod::read_spec(&template["spec"], manifests, &mut workload, &mut system.notes);
     system.workloads.push(workload);
     Some(system.workloads.len() - 1)
 }
@@ -239,10 +223,7 @@ fn has_label(workload: &Workload, key: &str, value: &str) -> bool {
             .ok()
             .and_then(|ordinal| ordinal.checked_sub(workload.first_ordinal));
         index.is_some_and(|index| {
-            index
-                < workload
-                    .autoscale_bounds()
-                    .map_or(workload.initial_replicas(), |(_, max)| max)
+            index < workload.autoscale_bounds().map_or(workload.initial_replicas(), |(_, max)| max)
         })
     };
     match (workload.kind.as_str(), key) {

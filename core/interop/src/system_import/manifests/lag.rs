@@ -13,9 +13,8 @@ pub(super) const NO_SUBSCRIPTION_NOTE: &str = "These services scale on consumer 
 const BACKLOG_WORDS: [&str; 5] = ["lag", "backlog", "undelivered", "queue", "kafka"];
 
 /// Words in the names of metrics that are times or rates.
-const NON_BACKLOG_WORDS: [&str; 8] = [
-    "seconds", "second", "ms", "age", "time", "latency", "rate", "bytes",
-];
+const NON_BACKLOG_WORDS: [&str; 8] =
+    ["seconds", "second", "ms", "age", "time", "latency", "rate", "bytes"];
 
 /// The values that `autoscale.lag` accepts.
 const VALID_LAG_RANGE: std::ops::RangeInclusive<u32> = 1..=1_000_000_000;
@@ -38,13 +37,10 @@ pub(super) fn target_per_replica(metric: &Value) -> Option<u32> {
     let name = scalar_text(&metric_source["metric"]["name"])
         .or_else(|| scalar_text(&metric_source["metricName"]))?;
     let name_has_any = |words: &[&str]| {
-        name.split(|c: char| !c.is_alphanumeric())
-            .any(|word| words.contains(&word))
+        name.split(|c: char| !c.is_alphanumeric()).any(|word| words.contains(&word))
     };
     let value = scalar_text(
-        metric_source
-            .get("targetAverageValue")
-            .unwrap_or(&metric_source["target"]["averageValue"]),
+        metric_source.get("targetAverageValue").unwrap_or(&metric_source["target"]["averageValue"]),
     )?;
     let lag = value.replace('k', "000").parse().ok()?;
     (VALID_LAG_RANGE.contains(&lag)
@@ -62,9 +58,7 @@ pub(super) fn scaled_object_to_hpa(scaled_object: &Value, notes: &mut Notes) -> 
             &resource_name(scaled_object).name,
         );
     }
-    let kind = spec["scaleTargetRef"]["kind"]
-        .as_str()
-        .unwrap_or("Deployment");
+    let kind = spec["scaleTargetRef"]["kind"].as_str().unwrap_or("Deployment");
     json!({
         "metadata": scaled_object["metadata"],
         "spec": {
@@ -81,22 +75,15 @@ fn trigger_to_metric(trigger: &Value) -> Value {
     let settings = &trigger["metadata"];
     let metric_type = trigger.get("metricType").unwrap_or(&settings["type"]);
     if trigger["type"] == "cpu" {
-        let key = if metric_type == "AverageValue" {
-            "averageValue"
-        } else {
-            "averageUtilization"
-        };
+        let key = if metric_type == "AverageValue" { "averageValue" } else { "averageUtilization" };
         return json!({ "resource": { "name": "cpu", "container": settings["containerName"], "target": { key: settings["value"] } } });
     }
-    let mut matching_triggers = BACKLOG_TRIGGERS
-        .iter()
-        .filter(|(name, ..)| trigger["type"] == *name);
+    let mut matching_triggers =
+        BACKLOG_TRIGGERS.iter().filter(|(name, ..)| trigger["type"] == *name);
     let lag = matching_triggers
         .find_map(|(_, key, default)| settings.get(key).map_or(*default, whole_number));
-    let is_average_length = metric_type != "Value"
-        && settings
-            .get("mode")
-            .is_none_or(|mode| mode == "QueueLength");
+    let is_average_length =
+        metric_type != "Value" && settings.get("mode").is_none_or(|mode| mode == "QueueLength");
     json!({ "external": { "metricName": "lag", "targetAverageValue": lag.filter(|_| is_average_length) } })
 }
 
@@ -107,15 +94,10 @@ impl DeclaredSystem {
             Some(&self.workloads[id]).filter(|workload| workload.role == Role::Service)?;
         workload.settings.get("autoscale")?.get("lag")?;
         let is_broker = |id: &WorkloadId| self.workloads[*id].role == Role::Broker;
-        let outgoing_edges = self
-            .service_references
-            .iter()
-            .filter(|(from, _)| *from == id);
+        let outgoing_edges = self.service_references.iter().filter(|(from, _)| *from == id);
         let mut dependencies =
             outgoing_edges.flat_map(|(_, to)| self.services[*to].workloads.iter().copied());
         let mut brokers = (0..self.workloads.len()).filter(is_broker);
-        dependencies
-            .find(is_broker)
-            .or(brokers.next().filter(|_| brokers.next().is_none()))
+        dependencies.find(is_broker).or(brokers.next().filter(|_| brokers.next().is_none()))
     }
 }

@@ -26,9 +26,7 @@ fn normalize_name(name: &str) -> String {
     let letters = name.chars().filter(char::is_ascii_alphanumeric);
     let name = letters.collect::<String>().to_ascii_lowercase();
     let stem = name.strip_suffix("service").or(name.strip_suffix("svc"));
-    stem.filter(|stem| !stem.is_empty())
-        .unwrap_or(&name)
-        .to_owned()
+    stem.filter(|stem| !stem.is_empty()).unwrap_or(&name).to_owned()
 }
 
 impl DeclaredSystem {
@@ -47,9 +45,8 @@ impl DeclaredSystem {
             .collect();
         // Match exact names first, so that a fuzzy match cannot claim another service's workload.
         for is_exact in [true, false] {
-            for (_, node, matched_workloads) in nodes
-                .iter_mut()
-                .filter(|(_, _, workloads)| workloads.is_empty())
+            for (_, node, matched_workloads) in
+                nodes.iter_mut().filter(|(_, _, workloads)| workloads.is_empty())
             {
                 *matched_workloads = self.matching_workloads(node, is_exact);
                 for id in matched_workloads {
@@ -65,11 +62,7 @@ impl DeclaredSystem {
             } else if !pools.iter().any(|pool| pool.traced_node == traced) {
                 self.attach_workloads(draft, node, &matched_workloads);
                 let (name, share) = (node.id.clone(), 1.0);
-                pools.push(ServicePool {
-                    name,
-                    traced_node: traced,
-                    traffic_ratio: share,
-                });
+                pools.push(ServicePool { name, traced_node: traced, traffic_ratio: share });
             }
         }
         for id in 0..self.workloads.len() {
@@ -144,18 +137,11 @@ impl DeclaredSystem {
 
     /// Finds the unassigned workloads that match a traced node, trying the most reliable kind of name first.
     fn matching_workloads(&self, node: &Node, is_exact: bool) -> Vec<WorkloadId> {
-        let label = node
-            .label
-            .strip_prefix("unknown_service:")
-            .unwrap_or(&node.label);
+        let label = node.label.strip_prefix("unknown_service:").unwrap_or(&node.label);
         let mut parts = label.split(['.', ':', '/']);
         let name_and_namespace = (parts.next().unwrap_or_default(), parts.next());
         let is_traced = node.role == traces::Role::Service && node.instance_count > 0;
-        let host = node
-            .address
-            .split(['.', ':', ' '])
-            .next()
-            .unwrap_or_default();
+        let host = node.address.split(['.', ':', ' ']).next().unwrap_or_default();
         let is_store =
             |id: &WorkloadId| matches!(self.workloads[*id].role, Role::Database | Role::Cache);
         let is_available = |id: &WorkloadId| {
@@ -171,16 +157,13 @@ impl DeclaredSystem {
                 other == name || !is_exact && normalize_name(other) == normalize_name(name)
             };
             let workloads_where = |predicate: &dyn Fn(&Workload) -> bool| -> Vec<_> {
-                (0..self.workloads.len())
-                    .filter(|id| predicate(&self.workloads[*id]))
-                    .collect()
+                (0..self.workloads.len()).filter(|id| predicate(&self.workloads[*id])).collect()
             };
             let services = self.services.iter().filter(|service| {
                 is_match(&service.id.name) || service.aliases.iter().any(is_match)
             });
-            let selected_workloads: BTreeSet<_> = services
-                .flat_map(|service| service.workloads.iter().copied())
-                .collect();
+            let selected_workloads: BTreeSet<_> =
+                services.flat_map(|service| service.workloads.iter().copied()).collect();
             let by_name = [
                 workloads_where(&|workload| workload.traced_as.iter().any(is_match)),
                 selected_workloads.into_iter().collect(),

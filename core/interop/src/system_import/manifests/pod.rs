@@ -47,12 +47,9 @@ pub(super) fn read_spec(
     let is_main = |container: &&Value| {
         !images::is_sidecar(&field(container, "image"), &field(container, "name"))
     };
-    let same_name_container = containers
-        .iter()
-        .find(|container| container["name"] == name);
-    let main_container = same_name_container
-        .or_else(|| containers.iter().find(is_main))
-        .unwrap_or(&containers[0]);
+    let same_name_container = containers.iter().find(|container| container["name"] == name);
+    let main_container =
+        same_name_container.or_else(|| containers.iter().find(is_main)).unwrap_or(&containers[0]);
     workload.role = images::infer_role(&field(main_container, "image"), &name);
     resources::read_cpu_resources(pod, main_container, manifests, workload, notes);
     if !main_container["resources"]["limits"]["memory"].is_null() {
@@ -66,13 +63,9 @@ pub(super) fn read_spec(
         for (key, value) in resolve_environment(container, manifests, workload) {
             workload.collect_addresses(&key, &value);
         }
-        let words = list_items(&container["command"])
-            .iter()
-            .chain(list_items(&container["args"]));
-        workload.collect_addresses(
-            "",
-            &words.filter_map(scalar_text).collect::<Vec<_>>().join(" "),
-        );
+        let words = list_items(&container["command"]).iter().chain(list_items(&container["args"]));
+        workload
+            .collect_addresses("", &words.filter_map(scalar_text).collect::<Vec<_>>().join(" "));
     }
     for (field, key) in [
         ("startup", "startupProbe"),
@@ -80,18 +73,14 @@ pub(super) fn read_spec(
         ("liveness", "livenessProbe"),
     ] {
         if main_container[key].is_object() {
-            workload.settings.insert(
-                field,
-                convert_probe(&main_container[key], field == "startup"),
-            );
+            workload
+                .settings
+                .insert(field, convert_probe(&main_container[key], field == "startup"));
             notes.add_to_list("Manifests do not state how long a pod takes to boot or to answer a probe, so these times are assumed for", &name);
         }
     }
     // Disable the startup probe explicitly, so that setting a boot time later does not enable one.
-    workload
-        .settings
-        .entry("startup")
-        .or_insert_with(|| json!({ "takes": "0s", "probe": false }));
+    workload.settings.entry("startup").or_insert_with(|| json!({ "takes": "0s", "probe": false }));
     workload.settings.insert("remove_exited", json!(true));
     let shutdown = read_shutdown(pod, main_container, &name, notes);
     workload.settings.insert("shutdown", shutdown);
@@ -136,14 +125,11 @@ fn resolve_environment(
             scalar_text(&config_map_data(reference)?[reference["key"].as_str()?])
         };
         let from_label = || {
-            let key = source["fieldRef"]["fieldPath"]
-                .as_str()?
-                .strip_prefix("metadata.labels['")?;
+            let key =
+                source["fieldRef"]["fieldPath"].as_str()?.strip_prefix("metadata.labels['")?;
             workload.labels.get(key.strip_suffix("']")?).cloned()
         };
-        let value = scalar_text(&variable["value"])
-            .or_else(from_map)
-            .or_else(from_label);
+        let value = scalar_text(&variable["value"]).or_else(from_map).or_else(from_label);
         variables.extend(scalar_text(&variable["name"]).zip(value));
     }
     variables
@@ -178,48 +164,28 @@ fn convert_probe(spec: &Value, is_startup: bool) -> Value {
 fn is_local_command(exec: &Value) -> bool {
     const NETWORK_CLIENT_MARKERS: [&str; 6] =
         ["curl", "wget", "grpc", "fcgi", "http://", "https://"];
-    let mut words = list_items(&exec["command"])
-        .iter()
-        .filter_map(Value::as_str);
+    let mut words = list_items(&exec["command"]).iter().filter_map(Value::as_str);
     exec.is_object()
-        && !words.any(|word| {
-            NETWORK_CLIENT_MARKERS
-                .iter()
-                .any(|client| word.contains(client))
-        })
+        && !words.any(|word| NETWORK_CLIENT_MARKERS.iter().any(|client| word.contains(client)))
 }
 
 /// The seconds for which a hook sleeps while the application still accepts requests.
 fn pre_stop_delay(hook: &Value) -> Option<f64> {
-    const STOP_OR_LOOP_WORDS: [&str; 8] = [
-        "kill",
-        "pkill",
-        "killall",
-        "quit",
-        "stop",
-        "graceful-stop",
-        "while",
-        "until",
-    ];
-    whole_number(&hook["sleep"]["seconds"])
-        .map(f64::from)
-        .or_else(|| {
-            let command: Vec<_> = list_items(&hook["exec"]["command"])
-                .iter()
-                .filter_map(scalar_text)
-                .collect();
-            let command = command.join(" ");
-            let words = command
-                .split([' ', ';', '&', '\n'])
-                .filter(|word| !word.is_empty());
-            let words = words.filter_map(|word| word.rsplit('/').next());
-            let mut words = words.take_while(|word| !STOP_OR_LOOP_WORDS.contains(word));
-            words.find(|word| *word == "sleep")?;
-            let time = words.next()?;
-            let unit = if time.ends_with('m') { 60.0 } else { 1.0 };
-            let count: f64 = time.trim_end_matches(['s', 'm']).parse().ok()?;
-            (count >= 0.0).then_some(count * unit)
-        })
+    const STOP_OR_LOOP_WORDS: [&str; 8] =
+        ["kill", "pkill", "killall", "quit", "stop", "graceful-stop", "while", "until"];
+    whole_number(&hook["sleep"]["seconds"]).map(f64::from).or_else(|| {
+        let command: Vec<_> =
+            list_items(&hook["exec"]["command"]).iter().filter_map(scalar_text).collect();
+        let command = command.join(" ");
+        let words = command.split([' ', ';', '&', '\n']).filter(|word| !word.is_empty());
+        let words = words.filter_map(|word| word.rsplit('/').next());
+        let mut words = words.take_while(|word| !STOP_OR_LOOP_WORDS.contains(word));
+        words.find(|word| *word == "sleep")?;
+        let time = words.next()?;
+        let unit = if time.ends_with('m') { 60.0 } else { 1.0 };
+        let count: f64 = time.trim_end_matches(['s', 'm']).parse().ok()?;
+        (count >= 0.0).then_some(count * unit)
+    })
 }
 
 /// Reads the update strategy in the `spec` of a workload.
@@ -227,9 +193,7 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
     let strategy = spec.get("updateStrategy").unwrap_or(&spec["strategy"]);
     let (name, replicas) = (&workload.id.name, f64::from(workload.initial_replicas()));
     let pod_count = |value: &Value, round: fn(f64) -> f64| {
-        let percent = value
-            .as_str()
-            .and_then(|text| text.strip_suffix('%')?.parse::<f64>().ok());
+        let percent = value.as_str().and_then(|text| text.strip_suffix('%')?.parse::<f64>().ok());
         whole_number(value).or(percent.map(|percent| round(replicas * percent / 100.0) as u32))
     };
     let limits = strategy.get("canary").unwrap_or(&strategy["rollingUpdate"]);
@@ -293,10 +257,7 @@ pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut N
 
 /// Keeps `maxSurge` and `maxUnavailable` as percentages, because an autoscaler may change the replica count before the rollout.
 fn keep_percentages(limits: &Value, rollout: &mut Value) {
-    for (field, key) in [
-        ("max_surge", "maxSurge"),
-        ("max_unavailable", "maxUnavailable"),
-    ] {
+    for (field, key) in [("max_surge", "maxSurge"), ("max_unavailable", "maxUnavailable")] {
         let is_percentage = limits[key].as_str().is_some_and(|text| text.ends_with('%'));
         if is_percentage && rollout.get(field).is_some() {
             rollout[field] = limits[key].clone();

@@ -67,10 +67,7 @@ pub(crate) fn is_manifest(prefix: &[u8]) -> bool {
 impl Manifests {
     pub(crate) fn is_empty(&self) -> bool {
         self.resources.is_empty()
-            && self
-                .compose_layers
-                .iter()
-                .all(|layer| layer.services.is_empty())
+            && self.compose_layers.iter().all(|layer| layer.services.is_empty())
     }
 
     /// Adds a file, and describes its contents.
@@ -94,19 +91,13 @@ impl Manifests {
             }
         })?;
         let (mut resources, mut layers) = (Vec::new(), Vec::new());
-        let has_include = documents
-            .iter()
-            .any(|(document, _)| document.get("include").is_some());
+        let has_include = documents.iter().any(|(document, _)| document.get("include").is_some());
         for (document, mask) in documents {
             let (mut services, mask) = (Vec::new(), mask["services"].clone());
             classify_documents(vec![document], &mut resources, &mut services);
             if !is_helm_values(stem) && (!services.is_empty() || !mask.is_null()) {
                 let stem = stem.to_owned();
-                layers.push(ComposeLayer {
-                    file_stem: stem,
-                    services,
-                    override_mask: mask,
-                });
+                layers.push(ComposeLayer { file_stem: stem, services, override_mask: mask });
             }
         }
         let service_count: usize = layers
@@ -137,10 +128,7 @@ impl Manifests {
     /// Inserts a base file before its overrides: `compose.override.yaml` sorts before `compose.yaml` in a folder or glob.
     fn insert_compose_layers(&mut self, stem: &str, layers: Vec<ComposeLayer>) {
         let overrides_this_file = |layer: &ComposeLayer| {
-            layer
-                .file_stem
-                .strip_prefix(stem)
-                .is_some_and(|rest| rest.starts_with(['.', '-']))
+            layer.file_stem.strip_prefix(stem).is_some_and(|rest| rest.starts_with(['.', '-']))
         };
         let index = self
             .compose_layers
@@ -168,16 +156,10 @@ impl Manifests {
 
     /// A note on the order of the Compose files, unless they are what Compose reads by default: a base file and its override.
     fn merge_order_note(&self) -> Option<String> {
-        let mut stems: Vec<_> = self
-            .compose_layers
-            .iter()
-            .map(|layer| layer.file_stem.as_str())
-            .collect();
+        let mut stems: Vec<_> =
+            self.compose_layers.iter().map(|layer| layer.file_stem.as_str()).collect();
         stems.dedup();
-        let has_variant = stems
-            .iter()
-            .skip(1)
-            .any(|stem| !stem.ends_with(".override"));
+        let has_variant = stems.iter().skip(1).any(|stem| !stem.ends_with(".override"));
         has_variant.then(|| format!(
             "These Compose files were merged, each overriding the earlier ones: {}. To leave one out, name the files instead of their folder.",
             listed(stems)

@@ -30,18 +30,10 @@ pub(super) fn read_cpu_resources(
         kind(resource) == "LimitRange" && resource_name(resource).may_be_in_namespace(namespace)
     });
     let ranges = ranges.flat_map(|resource| list_items(&resource["spec"]["limits"]));
-    let ranges: Vec<_> = ranges
-        .filter(|range| range["type"] == "Container")
-        .collect();
-    let ([request, limit], [pod_request, pod_limit]) = (
-        cpu_request_and_limit(main, &ranges),
-        cpu_request_and_limit(pod, &[]),
-    );
-    let request = if limit.is_null() {
-        non_null_or(request, pod_request)
-    } else {
-        request
-    };
+    let ranges: Vec<_> = ranges.filter(|range| range["type"] == "Container").collect();
+    let ([request, limit], [pod_request, pod_limit]) =
+        (cpu_request_and_limit(main, &ranges), cpu_request_and_limit(pod, &[]));
+    let request = if limit.is_null() { non_null_or(request, pod_request) } else { request };
     set_cpu(request, non_null_or(limit, pod_limit), workload, notes);
     let name = |container: &Value| scalar_text(&container["name"]).unwrap_or_default();
     let sidecars = list_items(&pod["initContainers"])
@@ -55,17 +47,11 @@ pub(super) fn read_cpu_resources(
         })
         .collect();
     if containers.len() > 1 {
-        notes.add_to_list(
-            "Only the main container of these pods is modelled",
-            &workload.id.name,
-        );
+        notes.add_to_list("Only the main container of these pods is modelled", &workload.id.name);
     }
     let sum: Option<f64> = containers.iter().map(|(_, request)| *request).sum();
-    workload.cpu_requests = CpuRequests {
-        main: name(main),
-        pod_total: parse_cores(pod_request).or(sum),
-        containers,
-    };
+    workload.cpu_requests =
+        CpuRequests { main: name(main), pod_total: parse_cores(pod_request).or(sum), containers };
 }
 
 fn non_null_or<'a>(value: &'a Value, default: &'a Value) -> &'a Value {
@@ -80,16 +66,12 @@ fn cpu_request_and_limit<'a>(container: &'a Value, ranges: &[&'a Value]) -> [&'a
         return [request, limit];
     }
     let default = |keys: &[&str]| {
-        let quantity = ranges
-            .iter()
-            .find_map(|range| keys.iter().find_map(|key| range[*key].get("cpu")));
+        let quantity =
+            ranges.iter().find_map(|range| keys.iter().find_map(|key| range[*key].get("cpu")));
         quantity.unwrap_or(&Value::Null)
     };
     [
-        non_null_or(
-            request,
-            default(&["defaultRequest", "default", "max", "min"]),
-        ),
+        non_null_or(request, default(&["defaultRequest", "default", "max", "min"])),
         default(&["default", "max"]),
     ]
 }

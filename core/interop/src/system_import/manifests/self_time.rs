@@ -31,11 +31,8 @@ pub(super) struct ServicePool {
 impl ServicePool {
     /// The pool's visits per second at the scenario's load.
     pub(super) fn rate(&self, fit: TraceFit<'_>) -> f64 {
-        let endpoints = fit
-            .graph
-            .endpoints
-            .iter()
-            .filter(|endpoint| endpoint.node == self.traced_node);
+        let endpoints =
+            fit.graph.endpoints.iter().filter(|endpoint| endpoint.node == self.traced_node);
         let visit_count: usize = endpoints.map(|endpoint| endpoint.visits.len()).sum();
         self.traffic_ratio * fit.load.total_rate() * visit_count as f64
             / fit.visits.roots().count() as f64
@@ -52,22 +49,11 @@ pub(super) fn split_by_assumption(
     pool: &ServicePool,
 ) -> bool {
     let (name, id) = (&pool.name, pool.traced_node);
-    let endpoints = fit
-        .graph
-        .endpoints
-        .iter()
-        .filter(|endpoint| endpoint.node == id);
+    let endpoints = fit.graph.endpoints.iter().filter(|endpoint| endpoint.node == id);
     let visits: Vec<_> = endpoints.flat_map(|endpoint| &endpoint.visits).collect();
-    let mut roots: Vec<_> = visits
-        .iter()
-        .map(|visit| fit.visits[**visit].root)
-        .collect();
+    let mut roots: Vec<_> = visits.iter().map(|visit| fit.visits[**visit].root).collect();
     roots.sort_unstable();
-    let max_visits_per_request = roots
-        .chunk_by(|a, b| a == b)
-        .map(<[_]>::len)
-        .max()
-        .unwrap_or(1);
+    let max_visits_per_request = roots.chunk_by(|a, b| a == b).map(<[_]>::len).max().unwrap_or(1);
     let rate = pool.rate(fit) * fit.capacity.peak_load_factor();
     let node = &draft.scenario["nodes"][name];
     let max_work_nanos = (max_work(node, rate, max_visits_per_request as f64) * 1e6) as u64 * 1000;
@@ -87,12 +73,7 @@ pub(super) fn split_service_work(
 ) -> bool {
     let mut changed_paths = Vec::new();
     let handlers = &mut draft.scenario["nodes"][name]["handlers"];
-    split_steps(
-        handlers,
-        &format!("nodes.{name}.handlers"),
-        splitter,
-        &mut changed_paths,
-    );
+    split_steps(handlers, &format!("nodes.{name}.handlers"), splitter, &mut changed_paths);
     for path in &changed_paths {
         draft.record_provenance(path, provenance);
     }
@@ -103,10 +84,7 @@ pub(super) fn split_service_work(
 /// number of visits that one request makes.
 fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
     let (cpu, autoscale) = (&node["cpu"], &node["autoscale"]);
-    let replicas = autoscale["min"]
-        .as_f64()
-        .or(node["replicas"].as_f64())
-        .unwrap_or(1.0);
+    let replicas = autoscale["min"].as_f64().or(node["replicas"].as_f64()).unwrap_or(1.0);
     let (rate, limit) = ((rate / replicas).max(1e-9), cpu["limit"].as_f64());
     // The CFS quota must cover a busy period: the mean number of visits, plus three standard deviations, plus one more request.
     let mean_visits = rate * CFS_PERIOD;
@@ -114,9 +92,7 @@ fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
     let throttling_bound = limit.unwrap_or(4.0) * CFS_PERIOD / peak_visits;
     // Keep the usage at one core or half the CPU limit, whichever is higher, so that visits rarely share a core.
     let sharing_bound = limit.map_or(1.0, |limit| (limit / 2.0).max(1.0)) / rate;
-    let target = autoscale["target"]
-        .as_str()
-        .and_then(|text| text.parse::<Share>().ok());
+    let target = autoscale["target"].as_str().and_then(|text| text.parse::<Share>().ok());
     let request = cpu["request"].as_f64().or(limit).unwrap_or(1.0);
     let autoscaling_bound = target.map_or(f64::MAX, |Share(share)| 0.7 * share * request / rate);
     throttling_bound.min(sharing_bound).min(autoscaling_bound)
@@ -178,10 +154,8 @@ pub(super) fn map_times(
     match distribution {
         Distribution::Constant(time) => Some(Distribution::Constant(map(*time))),
         Distribution::Quantiles(points) => {
-            let points: Vec<_> = points
-                .iter()
-                .map(|(probability, time)| (*probability, map(*time)))
-                .collect();
+            let points: Vec<_> =
+                points.iter().map(|(probability, time)| (*probability, map(*time))).collect();
             let (min, max) = (points.first()?.1, points.last()?.1);
             Some(if min == max {
                 Distribution::Constant(min)

@@ -31,10 +31,7 @@ impl DeclaredSystem {
     pub(crate) fn into_model(mut self, files: Vec<FileRead>) -> Result<Model, Issues> {
         let document = self.draft_without_traces().document()?;
         runner::plan(&document)?;
-        let mut report = FitReport {
-            files,
-            ..FitReport::default()
-        };
+        let mut report = FitReport { files, ..FitReport::default() };
         self.add_to_report(&mut report);
         Ok(Model { document, report })
     }
@@ -55,13 +52,8 @@ impl DeclaredSystem {
         }
         self.add_ensembles(&mut draft);
         let entry_node = entry.and_then(|id| {
-            let split = self
-                .traffic_splits
-                .iter()
-                .find(|split| split.workloads.contains(&id));
-            split
-                .map(|split| split.balancer_node.clone())
-                .or(self.workloads[id].node_name.clone())
+            let split = self.traffic_splits.iter().find(|split| split.workloads.contains(&id));
+            split.map(|split| split.balancer_node.clone()).or(self.workloads[id].node_name.clone())
         });
         let entry_node = entry_node.unwrap_or_else(|| {
             let name = draft.unused_node_name("app");
@@ -75,18 +67,10 @@ impl DeclaredSystem {
             ));
             name
         });
-        draft.set(
-            &format!("nodes.{CLIENT}"),
-            json!({ "kind": "client" }),
-            Assumed,
-        );
+        draft.set(&format!("nodes.{CLIENT}"), json!({ "kind": "client" }), Assumed);
         let load = json!({ "loop": "open", "to": entry_node, "rate": "10/s" });
         draft.set(&format!("workload.{CLIENT}"), load, Assumed);
-        draft.set(
-            "objectives",
-            json!([{ "want": "availability >= 99%" }]),
-            Assumed,
-        );
+        draft.set("objectives", json!([{ "want": "availability >= 99%" }]), Assumed);
         let mut call_pairs = BTreeSet::from([(CLIENT.to_owned(), entry_node)]);
         for (from, groups) in &calls {
             let node = |id: &WorkloadId| self.workloads[*id].node_name.clone();
@@ -128,10 +112,8 @@ impl DeclaredSystem {
         let (mut reachable, mut pending) = (BTreeSet::new(), Vec::from_iter(entry));
         while let Some(id) = pending.pop() {
             if reachable.insert(id) {
-                let splits = self
-                    .traffic_splits
-                    .iter()
-                    .filter(|split| split.workloads.contains(&id));
+                let splits =
+                    self.traffic_splits.iter().filter(|split| split.workloads.contains(&id));
                 pending.extend(splits.flat_map(|split| &split.workloads));
                 pending.extend(calls.get(&id).into_iter().flatten().flatten());
                 pending.extend(ids.clone().filter(|other| brokers[*other] == Some(id)));
@@ -166,20 +148,14 @@ impl DeclaredSystem {
         let services = services.filter(|id| self.workloads[*id].role == Role::Service);
         services.rev().max_by_key(|id| {
             let selects = |service: usize| self.services[service].workloads.contains(id);
-            let is_called = self
-                .service_references
-                .iter()
-                .any(|(from, to)| is_simulated(from) && selects(*to));
+            let is_called =
+                self.service_references.iter().any(|(from, to)| is_simulated(from) && selects(*to));
             let is_exposed = (0..self.services.len())
                 .any(|service| self.services[service].is_exposed && selects(service));
-            let is_frontend = FRONTEND_WORDS
-                .iter()
-                .any(|part| self.workloads[*id].id.name.contains(part));
-            let callee_count = self
-                .service_references
-                .iter()
-                .filter(|(from, _)| from == id)
-                .count();
+            let is_frontend =
+                FRONTEND_WORDS.iter().any(|part| self.workloads[*id].id.name.contains(part));
+            let callee_count =
+                self.service_references.iter().filter(|(from, _)| from == id).count();
             (
                 self.consumed_broker(*id).is_none(),
                 usize::from(is_frontend) + usize::from(is_exposed) + usize::from(!is_called),
@@ -196,9 +172,8 @@ impl DeclaredSystem {
         let mut calls = CallGraph::new();
         for (from, service) in edges {
             let selected_workloads = self.services[service].workloads.iter();
-            let group: BTreeSet<_> = selected_workloads
-                .map(|id| self.cluster_representative(*id))
-                .collect();
+            let group: BTreeSet<_> =
+                selected_workloads.map(|id| self.cluster_representative(*id)).collect();
             let (caller, mut group) = (&self.workloads[from], Vec::from_iter(group));
             let source_broker = self.consumed_broker(from);
             group
@@ -212,11 +187,7 @@ impl DeclaredSystem {
                 continue;
             }
             callees.push(group);
-            if !entry
-                .into_iter()
-                .chain([from])
-                .all(|start| is_within_call_limit(&calls, start))
-            {
+            if !entry.into_iter().chain([from]).all(|start| is_within_call_limit(&calls, start)) {
                 calls.entry(from).or_default().pop();
                 let edge = format!("{} -> {}", caller.id.name, self.services[service].id.name);
                 self.notes.add_to_list("These calls, inferred from configured addresses, are not simulated because they would form a cycle or cause too many calls per request", &edge);
@@ -242,11 +213,7 @@ impl DeclaredSystem {
             _ => {
                 let mut steps = vec![json!({ "work": "1ms" }), json!({ "wait": "4ms" })];
                 steps.extend(
-                    calls
-                        .get(&id)
-                        .into_iter()
-                        .flatten()
-                        .map(|group| self.call_step(group)),
+                    calls.get(&id).into_iter().flatten().map(|group| self.call_step(group)),
                 );
                 json!({ "kind": "service", "handlers": { "any": steps } })
             }
@@ -259,11 +226,7 @@ impl DeclaredSystem {
             return self.apply_declared_settings(draft, &node, &[id], false);
         }
         if role == Role::Cache && workload.replicas.is_some() {
-            draft.set(
-                &format!("{path}.replicas"),
-                json!(workload.initial_replicas()),
-                Declared,
-            );
+            draft.set(&format!("{path}.replicas"), json!(workload.initial_replicas()), Declared);
         } else if workload.initial_replicas() > 1 {
             self.notes.add_to_list(
                 "Manifests do not state how these stores replicate, so each is simulated as a single instance",
@@ -277,9 +240,8 @@ impl DeclaredSystem {
     fn ensure_consumers(&self, draft: &mut ScenarioDraft, broker: WorkloadId) -> Vec<&str> {
         let consumers =
             (0..self.workloads.len()).filter(|id| self.consumed_broker(*id) == Some(broker));
-        let mut nodes: Vec<_> = consumers
-            .filter_map(|id| self.workloads[id].node_name.as_deref())
-            .collect();
+        let mut nodes: Vec<_> =
+            consumers.filter_map(|id| self.workloads[id].node_name.as_deref()).collect();
         if nodes.is_empty() {
             nodes.push(draft.add_placeholder_consumer());
         }

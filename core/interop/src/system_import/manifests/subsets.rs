@@ -64,15 +64,9 @@ impl DeclaredSystem {
     /// Adds a balancer for each of the routes.
     pub(super) fn add_splits(&mut self, draft: &mut ScenarioDraft) {
         for route in self.weighted_routes() {
-            let names = self
-                .workloads
-                .iter()
-                .filter_map(|workload| workload.node_name.as_deref());
-            let used_names = names.chain(
-                self.traffic_splits
-                    .iter()
-                    .map(|split| split.balancer_node.as_str()),
-            );
+            let names = self.workloads.iter().filter_map(|workload| workload.node_name.as_deref());
+            let used_names =
+                names.chain(self.traffic_splits.iter().map(|split| split.balancer_node.as_str()));
             let mut slugs = SlugAllocator::with_reserved(&used_names.collect::<Vec<_>>());
             let node = slugs.allocate(&format!("{}-split", route.service));
             let pool = |(id, weight): (WorkloadId, u64)| {
@@ -82,10 +76,7 @@ impl DeclaredSystem {
             let balancer = json!({ "kind": "balancer", "to": pools.collect::<BTreeMap<_, _>>() });
             draft.set(&format!("nodes.{node}"), balancer, Declared);
             let workloads = route.workloads;
-            self.traffic_splits.push(TrafficSplit {
-                balancer_node: node,
-                workloads,
-            });
+            self.traffic_splits.push(TrafficSplit { balancer_node: node, workloads });
             self.handled_routes.push(route.spec);
         }
     }
@@ -102,10 +93,7 @@ impl DeclaredSystem {
             kind(resource) == resource_kind
                 && hosts.any(|host| host_matches_service(host, resource, service))
         };
-        self.istio_resources
-            .iter()
-            .filter(applies_to_service)
-            .map(|resource| &resource["spec"])
+        self.istio_resources.iter().filter(applies_to_service).map(|resource| &resource["spec"])
     }
 
     /// The weight of each workload. `None` unless every destination is exactly one of `workloads`.
@@ -142,17 +130,12 @@ impl DeclaredSystem {
             let default = if destinations.len() == 1 { 100 } else { 0 };
             *weights.entry(workload).or_default() += u64::from(weight.unwrap_or(default));
         }
-        weights
-            .values()
-            .any(|weight| *weight > 0)
-            .then_some(weights)
+        weights.values().any(|weight| *weight > 0).then_some(weights)
     }
 
     /// The balancer in front of a group of workloads.
     pub(super) fn split_of(&self, group: &[WorkloadId]) -> Option<&TrafficSplit> {
-        self.traffic_splits
-            .iter()
-            .find(|split| split.workloads == group)
+        self.traffic_splits.iter().find(|split| split.workloads == group)
     }
 }
 
@@ -161,7 +144,5 @@ fn host_matches_service(host: &Value, resource: &Value, service: &Service) -> bo
     let mut labels = host.as_str().unwrap_or_default().split('.');
     let resource_namespace = resource_name(resource).namespace;
     labels.next() == Some(service.id.name.as_str())
-        && service
-            .id
-            .may_be_in_namespace(labels.next().or(resource_namespace.as_deref()))
+        && service.id.may_be_in_namespace(labels.next().or(resource_namespace.as_deref()))
 }

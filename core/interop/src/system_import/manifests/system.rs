@@ -160,18 +160,13 @@ impl DeclaredSystem {
         has_capacity: bool,
     ) {
         let workloads: Vec<_> = ids.iter().map(|id| &self.workloads[*id]).collect();
-        let Some(largest_workload) = workloads
-            .iter()
-            .rev()
-            .max_by_key(|workload| workload.initial_replicas())
+        let Some(largest_workload) =
+            workloads.iter().rev().max_by_key(|workload| workload.initial_replicas())
         else {
             return;
         };
         let mut settings = largest_workload.settings.clone();
-        if workloads
-            .iter()
-            .any(|workload| workload.settings != settings)
-        {
+        if workloads.iter().any(|workload| workload.settings != settings) {
             let introduction = "Each of these nodes combines several workloads with different settings, and uses the settings of the workload with the most replicas";
             self.notes.add_to_list(introduction, node);
         }
@@ -184,10 +179,8 @@ impl DeclaredSystem {
             autoscale["min"] = json!(bounds.clone().map(|(min, _)| u64::from(min)).sum::<u64>());
             autoscale["max"] = json!(bounds.map(|(_, max)| u64::from(max)).sum::<u64>());
         }
-        let total_replicas: u64 = workloads
-            .iter()
-            .map(|workload| u64::from(workload.initial_replicas()))
-            .sum();
+        let total_replicas: u64 =
+            workloads.iter().map(|workload| u64::from(workload.initial_replicas())).sum();
         let traced_replicas = draft.scenario["nodes"][node]["replicas"].as_u64();
         let omits_replicas = |workload: &&Workload| workload.replicas.is_none();
         if !workloads.iter().all(omits_replicas) || total_replicas > traced_replicas.unwrap_or(1) {
@@ -205,16 +198,12 @@ impl DeclaredSystem {
 
     /// Removes and reports the declared settings that a scenario cannot have.
     pub(super) fn remove_invalid(&mut self, draft: &mut ScenarioDraft) {
-        while let Err(issues) = draft
-            .document()
-            .and_then(|document| runner::plan(&document))
-        {
+        while let Err(issues) = draft.document().and_then(|document| runner::plan(&document)) {
             let mut has_removed = false;
             for issue in &issues.0 {
                 let prefix_ends = issue.path.match_indices('.').map(|(end, _)| end);
-                let mut ancestors = prefix_ends
-                    .chain([issue.path.len()])
-                    .map(|end| &issue.path[..end]);
+                let mut ancestors =
+                    prefix_ends.chain([issue.path.len()]).map(|end| &issue.path[..end]);
                 let provenance_by_path = &draft.scenario["provenance"];
                 if let Some(path) = ancestors.find(|path| provenance_by_path[*path] == "declared") {
                     let (issue_path, problem) = (&issue.path, &issue.problem);
@@ -265,14 +254,10 @@ impl DeclaredSystem {
             let edges = report.addresses.iter();
             report.edges = edges.map(|edge| (edge.clone(), 0)).collect();
         }
-        let lists = self
-            .notes
-            .names_by_introduction
-            .iter()
-            .map(|(introduction, names)| {
-                let names = listed(names.iter().map(String::as_str));
-                format!("{introduction}: {names}.")
-            });
+        let lists = self.notes.names_by_introduction.iter().map(|(introduction, names)| {
+            let names = listed(names.iter().map(String::as_str));
+            format!("{introduction}: {names}.")
+        });
         report.notes.extend(lists.chain(self.notes.general));
         report.notes.splice(0..0, self.notes.mistakes);
     }

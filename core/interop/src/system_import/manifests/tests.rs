@@ -78,9 +78,7 @@ services:
 pub(super) fn import(files: &[&str]) -> Result<Model, String> {
     let mut importer = Importer::default();
     for file in files {
-        importer
-            .add("file", file.as_bytes())
-            .map_err(|issues| issues.to_string())?;
+        importer.add("file", file.as_bytes()).map_err(|issues| issues.to_string())?;
     }
     importer.finish().map_err(|issues| issues.to_string())
 }
@@ -91,10 +89,7 @@ pub(super) fn node<'a>(model: &'a Model, name: &str) -> &'a Value {
 
 pub(super) fn assert_note(model: &Model, substring: &str) {
     let notes = &model.report.notes;
-    assert!(
-        notes.iter().any(|note| note.contains(substring)),
-        "{substring}: {notes:#?}"
-    );
+    assert!(notes.iter().any(|note| note.contains(substring)), "{substring}: {notes:#?}");
 }
 
 #[test]
@@ -108,15 +103,9 @@ fn a_deployment_gives_the_settings_of_a_service() {
         ("readiness", json!({ "check": "tcp", "period": "2s" })),
         ("liveness", json!({ "delay": "9s" })),
         ("shutdown", json!({ "delay": "5s", "grace": "20s" })),
-        (
-            "rollout",
-            json!({ "strategy": "rolling", "max_surge": "30%", "max_unavailable": "30%" }),
-        ),
+        ("rollout", json!({ "strategy": "rolling", "max_surge": "30%", "max_unavailable": "30%" })),
         // The target is 60 % of both containers' requests (110m), which is 66 % of the main container's 100m.
-        (
-            "autoscale",
-            json!({ "min": 2, "max": 8, "target": "66%", "behavior": behavior }),
-        ),
+        ("autoscale", json!({ "min": 2, "max": 8, "target": "66%", "behavior": behavior })),
     ] {
         assert_eq!(node(&model, "web-v1")[field], expected);
         assert_eq!(
@@ -125,11 +114,7 @@ fn a_deployment_gives_the_settings_of_a_service() {
         );
     }
     assert_eq!(node(&model, "pg")["kind"], "database");
-    assert!(
-        model.document.value()["calls"]["users->web-v1"]
-            .to_string()
-            .contains("3s")
-    );
+    assert!(model.document.value()["calls"]["users->web-v1"].to_string().contains("3s"));
 }
 
 #[test]
@@ -153,22 +138,10 @@ fn mistakes_are_reported_and_the_rest_is_imported() {
             SHOP_MANIFESTS.replace("Deployment, name: web-v1", "Deployment, name: web"),
             "which does not exist",
         ),
-        (
-            SHOP_MANIFESTS.replace("{requests: {cpu: 10m}}", "{}"),
-            "has no CPU request",
-        ),
-        (
-            SHOP_MANIFESTS.replace("cpu: 0.2", "cpu: 0.05"),
-            "nodes.web-v1.cpu is left out",
-        ),
-        (
-            format!("{SHOP_MANIFESTS}---\n{second_autoscaler}"),
-            "share the target web-v1",
-        ),
-        (
-            format!("{SHOP_MANIFESTS}---{SHOP_MANIFESTS}"),
-            "VirtualService web is defined twice",
-        ),
+        (SHOP_MANIFESTS.replace("{requests: {cpu: 10m}}", "{}"), "has no CPU request"),
+        (SHOP_MANIFESTS.replace("cpu: 0.2", "cpu: 0.05"), "nodes.web-v1.cpu is left out"),
+        (format!("{SHOP_MANIFESTS}---\n{second_autoscaler}"), "share the target web-v1"),
+        (format!("{SHOP_MANIFESTS}---{SHOP_MANIFESTS}"), "VirtualService web is defined twice"),
     ] {
         assert_note(&import(&[&text]).unwrap(), expected_note);
     }
@@ -177,22 +150,11 @@ fn mistakes_are_reported_and_the_rest_is_imported() {
 #[test]
 fn compose_files_have_variables_and_overrides() {
     let model = import(&[COMPOSE, r#"{"services": {"api": {"scale": 2}}}"#]).unwrap();
-    let edges = [
-        "api -> web",
-        "web -> api",
-        "web -> events",
-        "web -> sessions",
-    ];
+    let edges = ["api -> web", "web -> api", "web -> events", "web -> sessions"];
     assert_eq!(model.report.addresses, edges);
     let web = node(&model, "web");
-    assert_eq!(
-        (&web["replicas"], &node(&model, "api")["replicas"]),
-        (&json!(3), &json!(2))
-    );
-    assert_eq!(
-        web["readiness"],
-        json!({ "period": "90s", "timeout": "500ms", "failures": 3 })
-    );
+    assert_eq!((&web["replicas"], &node(&model, "api")["replicas"]), (&json!(3), &json!(2)));
+    assert_eq!(web["readiness"], json!({ "period": "90s", "timeout": "500ms", "failures": 3 }));
     assert_eq!(web["rollout"]["max_surge"], 2);
     assert_eq!(node(&model, "sessions")["kind"], "cache");
     assert_eq!(node(&model, "events")["kind"], "broker");
@@ -217,10 +179,7 @@ fn a_cpu_limit_does_not_delay_traced_time_again() {
         assert!(quantile.error().unwrap().abs() < 0.01, "{quantile:?}");
     }
     assert_note(&model, "assumed CPU usage of these services: web.prod");
-    assert_note(
-        &model,
-        "match no service in the traces, so they are not simulated: pg",
-    );
+    assert_note(&model, "match no service in the traces, so they are not simulated: pg");
 }
 
 #[test]
@@ -274,10 +233,7 @@ fn rollout_percentages_become_counts_without_an_autoscaler() {
     let text = SHOP_MANIFESTS.replace("HorizontalPodAutoscaler", "Other");
     // 30 % of 5, rounded up and down.
     let rollout = json!({ "strategy": "rolling", "max_surge": 2, "max_unavailable": 1 });
-    assert_eq!(
-        node(&import(&[&text]).unwrap(), "web-v1")["rollout"],
-        rollout
-    );
+    assert_eq!(node(&import(&[&text]).unwrap(), "web-v1")["rollout"], rollout);
 }
 
 #[test]
@@ -320,30 +276,13 @@ spec:
 
 #[test]
 fn subset_weights_become_a_balancer() {
-    let model = import(&[
-        &versioned_deployment("a"),
-        &versioned_deployment("b"),
-        MESH_MANIFESTS,
-    ])
-    .unwrap();
+    let model =
+        import(&[&versioned_deployment("a"), &versioned_deployment("b"), MESH_MANIFESTS]).unwrap();
     let scenario = model.document.value();
-    assert_eq!(
-        node(&model, "web-split")["to"],
-        json!({ "web-a": 90, "web-b": 10 })
-    );
+    assert_eq!(node(&model, "web-split")["to"], json!({ "web-a": 90, "web-b": 10 }));
     assert_eq!(scenario["workload"]["users"]["to"], "web-split");
-    assert!(
-        scenario["calls"]["web-split->web-b"]
-            .to_string()
-            .contains("3s")
-    );
-    assert!(
-        !model
-            .report
-            .notes
-            .concat()
-            .contains("split by replica count")
-    );
+    assert!(scenario["calls"]["web-split->web-b"].to_string().contains("3s"));
+    assert!(!model.report.notes.concat().contains("split by replica count"));
     assert_note(
         &import(&[&versioned_deployment("a"), MESH_MANIFESTS]).unwrap(),
         "(old 90 %, new 10 %) are not simulated",
@@ -379,30 +318,14 @@ fn import_traced_split(web_instance: fn(u64) -> [&'static str; 2]) -> Model {
 #[test]
 fn subset_weights_apply_to_a_traced_service() {
     let without_pod_names = import_traced_split(|_| ["web", ""]);
-    assert_note(
-        &without_pod_names,
-        "the actual traffic split is unknown. The scenario applies",
-    );
+    assert_note(&without_pod_names, "the actual traffic split is unknown. The scenario applies");
     let matching_split =
         import_traced_split(|call| ["web", if call % 10 == 0 { "web-b-x" } else { "web-a-x" }]);
-    assert_note(
-        &matching_split,
-        "web-b 10 % of 200 calls. The scenario applies",
-    );
+    assert_note(&matching_split, "web-b 10 % of 200 calls. The scenario applies");
     for model in [without_pod_names, matching_split] {
-        assert_eq!(
-            node(&model, "web")["to"],
-            json!({ "web-a": 90, "web-b": 10 })
-        );
-        assert_eq!(
-            node(&model, "web-b")["handlers"]["get-2"][1]["call"],
-            "stock"
-        );
-        assert!(
-            model.document.value()["calls"]["web->web-b"]
-                .to_string()
-                .contains("3s")
-        );
+        assert_eq!(node(&model, "web")["to"], json!({ "web-a": 90, "web-b": 10 }));
+        assert_eq!(node(&model, "web-b")["handlers"]["get-2"][1]["call"], "stock");
+        assert!(model.document.value()["calls"]["web->web-b"].to_string().contains("3s"));
         assert_eq!(model.report.entries[0].quantiles[0].simulated, Some(0.03));
     }
 }
@@ -415,10 +338,7 @@ fn subset_weights_are_compared_with_the_traced_split() {
     assert_eq!(node(&by_pod, "web")["kind"], "service");
     let by_service =
         import_traced_split(|call| [if call % 10 == 0 { "web-b" } else { "web-a" }, ""]);
-    assert_note(
-        &by_service,
-        "web-b 10 % of 200 calls. The traced split matches",
-    );
+    assert_note(&by_service, "web-b 10 % of 200 calls. The traced split matches");
 }
 
 #[test]
@@ -443,10 +363,8 @@ fn a_pre_stop_hook_may_sleep_for_a_fraction_of_a_second() {
 
 #[test]
 fn a_spread_over_zones_is_listed_as_not_modelled() {
-    let text = SHOP_MANIFESTS.replace(
-        "terminationGracePeriodSeconds: 20",
-        "topologySpreadConstraints: [{maxSkew: 1}]",
-    );
+    let text = SHOP_MANIFESTS
+        .replace("terminationGracePeriodSeconds: 20", "topologySpreadConstraints: [{maxSkew: 1}]");
     assert_note(&import(&[&text]).unwrap(), "in one zone for: web-v1");
 }
 

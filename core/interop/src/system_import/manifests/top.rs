@@ -30,9 +30,7 @@ pub fn is_pod_usage(input: impl Read) -> bool {
     let _ = Decoder::new(input).take(4096).read_to_end(&mut prefix);
     let is_nodes_header = |line: &str| line.contains(CPU_COLUMN) && line.contains('%');
     TopSamples::is_top_output(&prefix)
-        && !String::from_utf8_lossy(&prefix)
-            .lines()
-            .any(is_nodes_header)
+        && !String::from_utf8_lossy(&prefix).lines().any(is_nodes_header)
 }
 
 fn is_header(words: &[&str]) -> bool {
@@ -71,9 +69,7 @@ impl TopSamples {
         let text = String::from_utf8_lossy(prefix);
         let lines = text.lines().map(str::trim).filter(|line| !line.is_empty());
         let is_manifest = |line: &str| line.contains("apiVersion") || line == "services:";
-        let lines = lines
-            .take(MAX_PREAMBLE_LINES + 1)
-            .take_while(|line| !is_manifest(line));
+        let lines = lines.take(MAX_PREAMBLE_LINES + 1).take_while(|line| !is_manifest(line));
         lines.filter(|line| !line.starts_with(['#', '{', '[', '"'])).any(|line| {
             let words: Vec<_> = line.split_whitespace().collect();
             is_header(&words) || matches!(words[..], [_, .., cpu, memory] if is_usage(cpu) && memory.ends_with("Mi") && !line.contains(':'))
@@ -92,14 +88,10 @@ impl TopSamples {
             return Err("expected at most 2 MB of `kubectl top pods` output, found more; list one namespace".to_owned());
         }
         let (mut tables, skipped_lines) = parse_samples(&text)?;
-        let pods: BTreeSet<_> = tables
-            .iter()
-            .flatten()
-            .map(|row| row.pod.as_str())
-            .collect();
+        let pods: BTreeSet<_> = tables.iter().flatten().map(|row| row.pod.as_str()).collect();
         if pods.is_empty() {
             return Err(
-                "expected pods below the header of `kubectl top pods`, found none".to_owned(),
+                "expected pods below the header of `kubectl top pods`, found none".to_owned()
             );
         }
         let skipped_suffix = (skipped_lines > 0)
@@ -139,18 +131,12 @@ fn parse_samples(text: &str) -> Result<(Vec<Vec<UsageRow>>, usize), String> {
         } else if !words.iter().any(|word| is_usage(word)) {
             skipped_lines += usize::from(!words.is_empty() && !is_separator);
         } else if header.is_empty() {
-            return Err(line_error(
-                "the header of `kubectl top pods` (omit --no-headers)",
-            ));
+            return Err(line_error("the header of `kubectl top pods` (omit --no-headers)"));
         } else if !is_total {
             let row = UsageRow::read(&header, &words).ok_or_else(|| {
                 line_error("a value in each column, with a CPU usage such as 250m")
             })?;
-            let key = (
-                row.namespace.clone(),
-                row.pod.clone(),
-                row.container.clone(),
-            );
+            let key = (row.namespace.clone(), row.pod.clone(), row.container.clone());
             if seen_rows.is_empty() || seen_rows.contains(&key) {
                 seen_rows.clear();
                 tables.push(Vec::new());
@@ -222,10 +208,7 @@ impl DeclaredSystem {
                     ambiguous_nodes.push(node.clone());
                 }
                 let (cores, pods) = (rows.iter().map(|row| row.cores).sum(), rows.len() as f64);
-                samples.entry(node).or_default().push(CpuUsage {
-                    cores,
-                    pod_count: pods,
-                });
+                samples.entry(node).or_default().push(CpuUsage { cores, pod_count: pods });
             }
         }
         for node in ambiguous_nodes {
@@ -238,10 +221,7 @@ impl DeclaredSystem {
             pod_count: usages.iter().map(|usage| usage.pod_count).sum::<f64>()
                 / usages.len() as f64,
         };
-        samples
-            .into_iter()
-            .map(|(node, usages)| (node, mean(&usages)))
-            .collect()
+        samples.into_iter().map(|(node, usages)| (node, mean(&usages))).collect()
     }
 
     /// The node that a row measures; `None` for a sidecar, and for a pod that is not simulated.
@@ -255,10 +235,8 @@ impl DeclaredSystem {
             return None;
         };
         let workload = &self.workloads[owner];
-        let is_main = row
-            .container
-            .as_ref()
-            .is_none_or(|container| *container == workload.cpu_requests.main);
+        let is_main =
+            row.container.as_ref().is_none_or(|container| *container == workload.cpu_requests.main);
         workload.node_name.clone().filter(|_| is_main)
     }
 }

@@ -59,16 +59,10 @@ impl DeclaredSystem {
         for route in self.weighted_routes() {
             let traced_node_of = |id: &WorkloadId| {
                 let node = self.workloads[*id].node_name.as_ref();
-                fit.graph
-                    .nodes
-                    .iter()
-                    .position(|candidate| Some(&candidate.id) == node)
+                fit.graph.nodes.iter().position(|candidate| Some(&candidate.id) == node)
             };
-            let Some(nodes) = route
-                .workloads
-                .iter()
-                .map(traced_node_of)
-                .collect::<Option<BTreeSet<_>>>()
+            let Some(nodes) =
+                route.workloads.iter().map(traced_node_of).collect::<Option<BTreeSet<_>>>()
             else {
                 continue;
             };
@@ -78,10 +72,7 @@ impl DeclaredSystem {
             }
             let calls = self.traced_calls(&route, &nodes, fit, names);
             let only_node = nodes.first().filter(|_| nodes.len() == 1);
-            let outcome = if calls
-                .as_ref()
-                .is_some_and(|calls| calls.contradicts_weights(&route))
-            {
+            let outcome = if calls.as_ref().is_some_and(|calls| calls.contradicts_weights(&route)) {
                 "These differ, so the traces were probably recorded under other rules, and the weights are not simulated."
             } else if let Some(node) =
                 only_node.filter(|node| self.may_split(draft, fit, **node, &route))
@@ -153,10 +144,8 @@ impl DeclaredSystem {
                     .to_owned()
             },
             |calls| {
-                let (total, shares) = (
-                    counted(calls.total(), "call"),
-                    format_ratios(&|id| calls.traffic_ratio(id)),
-                );
+                let (total, shares) =
+                    (counted(calls.total(), "call"), format_ratios(&|id| calls.traffic_ratio(id)));
                 format!("The traces show {shares} of {total}.")
             },
         );
@@ -217,16 +206,9 @@ impl DeclaredSystem {
             draft.set(&link, json!("0s"), Assumed);
             self.workloads[*id].node_name = Some(name.clone());
             self.apply_declared_settings(draft, &name, &[*id], false);
-            weights.insert(
-                name.clone(),
-                route.weights.get(id).copied().unwrap_or_default(),
-            );
+            weights.insert(name.clone(), route.weights.get(id).copied().unwrap_or_default());
             let share = route.traffic_ratio(*id);
-            pools.push(ServicePool {
-                name,
-                traced_node: traced,
-                traffic_ratio: share,
-            });
+            pools.push(ServicePool { name, traced_node: traced, traffic_ratio: share });
         }
         for path in paths(&node.id) {
             draft.remove(&path);

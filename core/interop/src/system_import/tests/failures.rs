@@ -48,11 +48,7 @@ fn trace_with_outcomes(outcomes: &str) -> Vec<(SpanRow, Value)> {
 /// Builds a recording in which one request in ten has `rare_outcomes` and the rest have `usual_outcomes`.
 fn with_rare_outcome(usual_outcomes: &str, rare_outcomes: &str) -> Vec<Value> {
     tagged_recording(50, |trace| {
-        trace_with_outcomes(if trace % 10 == 0 {
-            rare_outcomes
-        } else {
-            usual_outcomes
-        })
+        trace_with_outcomes(if trace % 10 == 0 { rare_outcomes } else { usual_outcomes })
     })
 }
 
@@ -65,16 +61,9 @@ fn a_retried_dependency_is_required() {
     for outcomes in ["eo", "ro", "to", "lo"] {
         let model = import_spans(&with_rare_outcome("o", outcomes));
         let retry = &call_policy(&model)["retry"];
-        assert_eq!(
-            (&retry["attempts"], &retry["base"]),
-            (&json!(2), &json!("10ms")),
-            "{outcomes}"
-        );
+        assert_eq!((&retry["attempts"], &retry["base"]), (&json!(2), &json!("10ms")), "{outcomes}");
         assert!(model.document.is_assumed("calls.a->b.retry"));
-        assert!(
-            model.report.entries[0].quantiles[1].error().unwrap().abs() < 0.02,
-            "{outcomes}"
-        );
+        assert!(model.report.entries[0].quantiles[1].error().unwrap().abs() < 0.02, "{outcomes}");
         assert_availability(&model, None, 1.0);
         assert_availability(&model, Some("b"), 0.0);
     }
@@ -132,10 +121,7 @@ fn a_mesh_policy_keeps_the_traced_timeout() {
     let traces = json!(with_rare_outcome("o", "t")).to_string();
     let model = import_files(&[("a.json", &traces), ("b.yaml", &format!("---\n{mesh}"))]).unwrap();
     assert_eq!(
-        [
-            &call_policy(&model)["timeout"],
-            &call_policy(&model)["deadline"]
-        ],
+        [&call_policy(&model)["timeout"], &call_policy(&model)["deadline"]],
         ["200ms", "5s"]
     );
 }
@@ -144,10 +130,7 @@ fn a_mesh_policy_keeps_the_traced_timeout() {
 fn a_rejected_statement_does_not_make_a_database_optional() {
     let model = import_spans(&tagged_recording(20, |trace| {
         let tags = json!({ "db.system": "mysql", "error": trace % 4 == 0 });
-        vec![
-            ((1, 0, "a", "SERVER", 0, 30), json!({})),
-            ((2, 1, "a", "CLIENT", 0, 20), tags),
-        ]
+        vec![((1, 0, "a", "SERVER", 0, 30), json!({})), ((2, 1, "a", "CLIENT", 0, 20), tags)]
     }));
     assert_availability(&model, None, 1.0);
     assert_availability(&model, Some("mysql"), 0.0);
@@ -180,29 +163,23 @@ fn without_its_cache_a_request_takes_the_miss_path_or_fails() {
 
 #[test]
 fn errors_do_not_lower_the_assumed_slo() {
-    for (route, expected_slo) in [
-        ("/cart", "availability of items >= 99%"),
-        ("/items", "availability >= 99%"),
-    ] {
+    for (route, expected_slo) in
+        [("/cart", "availability of items >= 99%"), ("/items", "availability >= 99%")]
+    {
         let model = import_spans(&tagged_recording(20, |trace| {
             let tags = json!({ "http.route": if trace < 8 { route } else { "/items" }, "error": trace < 8 });
             vec![((1, 0, "a", "SERVER", 0, 30), tags)]
         }));
-        assert_eq!(
-            model.document.value()["objectives"][0]["want"],
-            expected_slo
-        );
+        assert_eq!(model.document.value()["objectives"][0]["want"], expected_slo);
         assert!(model.document.is_assumed("objectives"));
     }
 }
 
 #[test]
 fn a_failure_that_becomes_a_4xx_response_is_no_fallback() {
-    for (tag, code) in [
-        ("http.status_code", 424),
-        ("rpc.grpc.status_code", 9),
-        ("rpc.grpc.status_code", 14),
-    ] {
+    for (tag, code) in
+        [("http.status_code", 424), ("rpc.grpc.status_code", 9), ("rpc.grpc.status_code", 14)]
+    {
         let model = import_spans(&tagged_recording(50, |trace| {
             if trace % 10 > 0 {
                 return trace_with_outcomes("o");
@@ -220,10 +197,7 @@ fn every_call_of_an_untraced_proxy_is_an_entry_point() {
     let model = import_spans(&tagged_recording(50, |trace| {
         let rows = match trace {
             0 => vec![(1, 0, "web", "SERVER", 0, 1)],
-            _ => vec![
-                (1, 8, "auth", "SERVER", 0, 5),
-                (2, 9, "web", "SERVER", 6, 20),
-            ],
+            _ => vec![(1, 8, "auth", "SERVER", 0, 5), (2, 9, "web", "SERVER", 6, 20)],
         };
         rows.into_iter().map(|row| (row, json!({}))).collect()
     }));

@@ -16,10 +16,7 @@ fn a_compose_file_is_applied_before_its_overrides() {
         (&[BASE_COMPOSE_FILE, override_file], 5),
         (&[BASE_COMPOSE_FILE, override_file, prod], 9),
     ] {
-        assert_eq!(
-            import_files(files).unwrap().report.workloads["web"].replicas,
-            replicas
-        );
+        assert_eq!(import_files(files).unwrap().report.workloads["web"].replicas, replicas);
     }
 }
 
@@ -28,10 +25,8 @@ fn the_order_of_compose_variants_is_reported() {
     let override_file = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
     let test_file = ("app/compose.test.yaml", "services: {web: {scale: 9}}");
     let notes = |files| import_files(files).unwrap().report.notes.concat();
-    let (default_files, with_variant) = (
-        [override_file, BASE_COMPOSE_FILE],
-        [override_file, test_file, BASE_COMPOSE_FILE],
-    );
+    let (default_files, with_variant) =
+        ([override_file, BASE_COMPOSE_FILE], [override_file, test_file, BASE_COMPOSE_FILE]);
     assert!(!notes(&default_files[..]).contains("were merged"));
     assert!(
         notes(&with_variant[..]).contains("app/compose, app/compose.override, app/compose.test.")
@@ -56,21 +51,10 @@ fn an_unrelated_file_is_skipped_but_a_damaged_one_is_not() {
         ("values-prod.yaml", "services: {api: {port: 80}}"),
         ("package.json", r#"{"name": "web"}"#),
     ] {
-        let report = import_files(&[unrelated_file, BASE_COMPOSE_FILE])
-            .unwrap()
-            .report;
+        let report = import_files(&[unrelated_file, BASE_COMPOSE_FILE]).unwrap().report;
         assert_eq!(report.workloads.len(), 1);
-        assert!(
-            report
-                .notes
-                .concat()
-                .contains(&format!("Skipped {}", unrelated_file.0))
-        );
-        assert!(
-            import_files(&[unrelated_file])
-                .unwrap_err()
-                .contains(unrelated_file.0)
-        );
+        assert!(report.notes.concat().contains(&format!("Skipped {}", unrelated_file.0)));
+        assert!(import_files(&[unrelated_file]).unwrap_err().contains(unrelated_file.0));
     }
     assert!(import_files(&[BASE_COMPOSE_FILE, ("traces.json", "[{")]).is_err());
 }
@@ -92,9 +76,6 @@ fn a_listing_of_several_megabytes_is_read() {
 #[test]
 fn nodes_that_no_request_reaches_are_listed() {
     let text = "services: {web: {image: web, environment: {API_HOST: api}}, api: {image: api}, db: {image: postgres}}";
-    let notes = import_files(&[("compose.yaml", text)])
-        .unwrap()
-        .report
-        .notes;
+    let notes = import_files(&[("compose.yaml", text)]).unwrap().report.notes;
     assert!(notes.concat().contains("until you connect them: db."));
 }

@@ -23,16 +23,8 @@ fn keys(object: &Value) -> Vec<&String> {
 #[test]
 fn a_url_names_a_peer_by_its_host_alone() {
     for (tag, url, peer) in [
-        (
-            "http.url",
-            "https://pay.io:443/secret?secret",
-            Some("pay-io"),
-        ),
-        (
-            "url.full",
-            "http://secret:secret@pay:81#secret",
-            Some("pay-81"),
-        ),
+        ("http.url", "https://pay.io:443/secret?secret", Some("pay-io")),
+        ("url.full", "http://secret:secret@pay:81#secret", Some("pay-81")),
         ("url.full", "http://pay.otel.svc/", Some("pay-otel-svc")),
         ("url.full", "http://otel-demo-pay/", Some("otel-demo-pay")),
         ("url.full", "http://shop-otel-collector/", None),
@@ -40,18 +32,13 @@ fn a_url_names_a_peer_by_its_host_alone() {
         ("http.url", "/login?next=https://secret/", None),
     ] {
         let model = model_with_call("CLIENT", |_| json!({ tag: url }));
-        let nodes: Vec<_> = [Some("a"), peer, Some("users")]
-            .into_iter()
-            .flatten()
-            .collect();
+        let nodes: Vec<_> = [Some("a"), peer, Some("users")].into_iter().flatten().collect();
         assert_eq!(keys(&model.document.value()["nodes"]), nodes);
         assert_eq!(simulated_median(&model), 0.03);
         assert!(!(model.document.text() + &json!(model.report).to_string()).contains("secret"));
     }
-    let webhook_model = model_with_call(
-        "CLIENT",
-        |trace| json!({ "url.full": format!("http://h{trace}/") }),
-    );
+    let webhook_model =
+        model_with_call("CLIENT", |trace| json!({ "url.full": format!("http://h{trace}/") }));
     assert_eq!(webhook_model.report.leaf_calls["a -> other hosts"], 6);
 }
 
@@ -72,30 +59,18 @@ fn per_user_topics_are_one_topic() {
     for (words, template, expected) in [
         (&["annika"][..], "order.{user}", &["order-user"][..]),
         (&["annika", "bodo", "cem", "dora"], "", &["order-id"]),
-        (
-            &["annika.cem", "bodo_dora", "cem", "dora"],
-            "",
-            &["order-id"],
-        ),
+        (&["annika.cem", "bodo_dora", "cem", "dora"], "", &["order-id"]),
         (
             &["added", "created", "deleted", "updated"],
             "",
-            &[
-                "order-added",
-                "order-created",
-                "order-deleted",
-                "order-updated",
-            ],
+            &["order-added", "order-created", "order-deleted", "order-updated"],
         ),
     ] {
         let model = model_with_call("PRODUCER", |trace| {
             let name = format!("order.{}", words[trace % words.len()]);
             json!({ "messaging.system": "nats", "messaging.destination.name": name, "messaging.destination.template": template })
         });
-        assert_eq!(
-            keys(&model.document.value()["nodes"]["nats"]["topics"]),
-            expected
-        );
+        assert_eq!(keys(&model.document.value()["nodes"]["nats"]["topics"]), expected);
     }
 }
 
@@ -110,10 +85,7 @@ fn only_the_method_of_an_rpc_is_trusted() {
         let mut spans = recording(1, |_| vec![(1, 0, "a", "SERVER", 0, 30)]);
         spans[0]["name"] = json!(name);
         spans[0]["tags"] = json!({ "rpc.system": "grpc", "rpc.method": method });
-        assert_eq!(
-            import_spans(&spans).report.entries[0].request_type,
-            expected
-        );
+        assert_eq!(import_spans(&spans).report.entries[0].request_type, expected);
     }
 }
 
@@ -123,10 +95,7 @@ fn pods_that_replace_each_other_are_not_replicas() {
     for (trace, span) in spans.iter_mut().enumerate() {
         span["localEndpoint"]["ipv4"] = json!(format!("10.0.{}.{}", trace / 40, trace % 2));
     }
-    assert_eq!(
-        import_spans(&spans).document.value()["nodes"]["a"]["replicas"],
-        2
-    );
+    assert_eq!(import_spans(&spans).document.value()["nodes"]["a"]["replicas"], 2);
 }
 
 #[test]
@@ -136,10 +105,7 @@ fn a_load_level_is_checked_with_its_own_replicas() {
     let pod_recording = |rate: f64, hour: u64, pod: u32| {
         let text = super::queueing_recording(rate, hour, true);
         let text = text.replace("\"traceId\":\"", &format!("\"traceId\":\"{pod}"));
-        text.replace(
-            "\"serviceName\"",
-            &format!("\"ipv4\":\"10.0.0.{pod}\",\"serviceName\""),
-        )
+        text.replace("\"serviceName\"", &format!("\"ipv4\":\"10.0.0.{pod}\",\"serviceName\""))
     };
     let day = pod_recording(45.0, 2, 1) + &pod_recording(45.0, 2, 2);
     let model = import_files(&[("night", &pod_recording(25.0, 1, 1)), ("day", &day)]).unwrap();
@@ -150,16 +116,12 @@ fn a_load_level_is_checked_with_its_own_replicas() {
 
 #[test]
 fn a_rare_missing_parent_is_no_entry_point() {
-    let mut spans = recording(10, |_| {
-        vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)]
-    });
+    let mut spans =
+        recording(10, |_| vec![(1, 0, "a", "SERVER", 0, 30), (2, 1, "b", "SERVER", 0, 20)]);
     spans.remove(0);
     let report = import_spans(&spans).report;
     assert_eq!(report.entries.len(), 1);
-    assert_eq!(
-        report.coverage().unwrap(),
-        "The model covers 90 % of the traces (9 of 10 traces)."
-    );
+    assert_eq!(report.coverage().unwrap(), "The model covers 90 % of the traces (9 of 10 traces).");
 }
 
 #[test]
@@ -174,10 +136,7 @@ fn a_failed_fit_is_recorded() {
                 (3, 1, "c", "SERVER", first_duration, 100 - first_duration),
             ]
         }));
-        assert_eq!(
-            model.document.value()["recorded"]["fit"] == "failed",
-            should_fail
-        );
+        assert_eq!(model.document.value()["recorded"]["fit"] == "failed", should_fail);
     }
 }
 
@@ -185,14 +144,9 @@ fn a_failed_fit_is_recorded() {
 fn a_post_is_a_write_even_if_the_span_name_omits_the_method() {
     let model = import_spans(&tagged_recording(30, |trace| {
         let method = if trace % 2 == 0 { "GET" } else { "POST" };
-        vec![(
-            (1, 0, "a", "SERVER", 0, 30),
-            json!({ "http.method": method }),
-        )]
+        vec![((1, 0, "a", "SERVER", 0, 30), json!({ "http.method": method }))]
     }));
     let requests = model.document.value()["requests"].as_object().unwrap();
-    let writes = requests
-        .values()
-        .filter(|request| request["does"] == "write");
+    let writes = requests.values().filter(|request| request["does"] == "write");
     assert_eq!((requests.len(), writes.count()), (2, 1));
 }

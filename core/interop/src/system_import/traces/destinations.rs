@@ -48,9 +48,7 @@ impl SpanForest {
             template_by_topic.extend(topics.into_iter().map(|topic| (topic, template)));
         }
         for span in self.spans.iter_mut().filter(|span| is_publish(span)) {
-            span.operation = *template_by_topic
-                .get(&span.operation)
-                .unwrap_or(&span.operation);
+            span.operation = *template_by_topic.get(&span.operation).unwrap_or(&span.operation);
             self.names.mark_trusted(span.operation);
         }
     }

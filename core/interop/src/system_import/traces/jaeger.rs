@@ -77,10 +77,7 @@ impl JaegerSpan {
         };
         let span = (self.tags).complete_span(span, &self.operation_name.0, &mut spans.names);
         let link = self.references.iter().flatten().next();
-        spans.add_link(
-            &span,
-            link.and_then(|link| Some((link.trace?.0, link.span.span_id()))),
-        );
+        spans.add_link(&span, link.and_then(|link| Some((link.trace?.0, link.span.span_id()))));
         spans.push("Jaeger JSON", span)?;
         if let Some(process) = &self.process {
             process.assign_to_span(spans.all.len() - 1, spans);

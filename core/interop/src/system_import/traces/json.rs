@@ -20,10 +20,7 @@ fn deserialize_scalar<'de, D: Deserializer<'de>, T>(
     convert: impl FnOnce(&str) -> T,
 ) -> Result<T, D::Error> {
     let unwraps_objects = false;
-    deserializer.deserialize_any(ScalarVisitor {
-        convert,
-        unwraps_objects,
-    })
+    deserializer.deserialize_any(ScalarVisitor { convert, unwraps_objects })
 }
 
 impl<'de, T, F: FnOnce(&str) -> T> Visitor<'de> for ScalarVisitor<F> {
@@ -68,11 +65,7 @@ impl<'de, T, F: FnOnce(&str) -> T> Visitor<'de> for ScalarVisitor<F> {
                 last_value = text;
             }
         }
-        Ok((self.convert)(if self.unwraps_objects {
-            &last_value
-        } else {
-            ""
-        }))
+        Ok((self.convert)(if self.unwraps_objects { &last_value } else { "" }))
     }
 }
 
@@ -92,11 +85,8 @@ pub(super) struct TagValue(pub(super) String);
 impl<'de> Deserialize<'de> for TagValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let (convert, unwraps) = (str::to_owned, true);
-        (deserializer.deserialize_any(ScalarVisitor {
-            convert,
-            unwraps_objects: unwraps,
-        }))
-        .map(Self)
+        (deserializer.deserialize_any(ScalarVisitor { convert, unwraps_objects: unwraps }))
+            .map(Self)
     }
 }
 

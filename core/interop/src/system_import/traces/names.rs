@@ -4,23 +4,13 @@
 pub(super) fn without_credentials(peer: &str) -> &str {
     let start = peer.find("://").map_or(0, |scheme| scheme + 3);
     let is_end = |letter| matches!(letter, '?' | ';') || (start > 0 && matches!(letter, '/' | '#'));
-    let end_from = |from: usize| {
-        peer[from..]
-            .find(is_end)
-            .map_or(peer.len(), |end| from + end)
-    };
+    let end_from = |from: usize| peer[from..].find(is_end).map_or(peer.len(), |end| from + end);
     let end = end_from(start);
     let authority = &peer[start..end];
     // An unescaped password may contain any character.
     let ends_inside_password = !authority.contains('@')
         && (authority.rsplit_once(':')).is_some_and(|(_, port)| port.parse::<u16>().is_err());
-    let host = match if ends_inside_password {
-        peer
-    } else {
-        &peer[..end]
-    }
-    .rfind('@')
-    {
+    let host = match if ends_inside_password { peer } else { &peer[..end] }.rfind('@') {
         Some(at_sign) => &peer[at_sign + 1..end_from(at_sign)],
         None => &peer[..end],
     };
@@ -41,9 +31,7 @@ pub(super) fn url_host(url: &str) -> Option<&str> {
     let (scheme, _) = url.split_once("://")?;
     let host = without_credentials(url).rsplit("://").next()?;
     let mut default_ports = [":80", ":443"].into_iter();
-    let host = default_ports
-        .find_map(|port| host.strip_suffix(port))
-        .unwrap_or(host);
+    let host = default_ports.find_map(|port| host.strip_suffix(port)).unwrap_or(host);
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b".-_:[]".contains(&byte);
     (scheme.bytes().chain(host.bytes()).all(is_allowed)).then_some(host)
 }
@@ -78,16 +66,13 @@ pub(super) fn without_user_segments(path: &str) -> String {
         "u user account customer member profile session token key invite reset";
     const ACTION_SEGMENTS: &str = "me login logout register signup search list new";
     let is_among = |word: &str, list: &str| {
-        list.split(' ')
-            .any(|candidate| word.eq_ignore_ascii_case(candidate))
+        list.split(' ').any(|candidate| word.eq_ignore_ascii_case(candidate))
     };
     let mut segments: Vec<_> = path.split('/').collect();
     for index in 2..segments.len() {
         let (previous, segment) = (segments[index - 1], segments[index]);
-        if is_among(
-            previous.strip_suffix('s').unwrap_or(previous),
-            OWNER_SEGMENTS,
-        ) && segment.starts_with(char::is_alphanumeric)
+        if is_among(previous.strip_suffix('s').unwrap_or(previous), OWNER_SEGMENTS)
+            && segment.starts_with(char::is_alphanumeric)
             && !is_among(segment, ACTION_SEGMENTS)
         {
             segments[index] = "{id}";

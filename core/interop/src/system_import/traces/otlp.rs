@@ -82,10 +82,7 @@ impl OtlpSpan {
         };
         let span = (self.attributes).complete_span(span, &self.name.0, &mut spans.names);
         let link = self.links.iter().flatten().next();
-        spans.add_link(
-            &span,
-            link.map(|link| (link.trace_id.0, link.span_id.span_id())),
-        );
+        spans.add_link(&span, link.map(|link| (link.trace_id.0, link.span_id.span_id())));
         spans.push("OTLP JSON", span)
     }
 }
@@ -94,9 +91,7 @@ impl OtlpSpan {
 fn sampling_probability(trace_state: &str) -> Option<f32> {
     let mut vendors = trace_state.split(',');
     let otel_state = vendors.find_map(|entry| entry.trim().strip_prefix("ot="))?;
-    let threshold = otel_state
-        .split(';')
-        .find_map(|field| field.strip_prefix("th:"))?;
+    let threshold = otel_state.split(';').find_map(|field| field.strip_prefix("th:"))?;
     let digits = Some(threshold.len()).filter(|digits| *digits <= 14)?;
     let denominator = 1_u64 << (4 * digits);
     let rejection_threshold = u64::from_str_radix(threshold, 16).ok()?;

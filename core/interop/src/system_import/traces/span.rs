@@ -157,11 +157,7 @@ impl Role {
         let words = label.rsplit(|letter: char| !letter.is_ascii_alphabetic());
         let trailing_words = words.take_while(|word| Self::of_product(word) != role);
         match trailing_words.filter(|word| !word.is_empty()).last() {
-            Some(next_word)
-                if !COMPONENTS
-                    .split(' ')
-                    .any(|component| component == next_word) =>
-            {
+            Some(next_word) if !COMPONENTS.split(' ').any(|component| component == next_word) => {
                 Self::Service
             }
             _ => role,
@@ -264,10 +260,7 @@ impl Spans {
         }
         self.format = format;
         let file = self.current_file_index;
-        self.all.push(Span {
-            file_index: file,
-            ..span
-        });
+        self.all.push(Span { file_index: file, ..span });
         if self.all.len().is_multiple_of(CHECK_INTERVAL) {
             self.check_duplicates()?;
         }
@@ -277,9 +270,8 @@ impl Spans {
     /// Fails if the latest spans are mostly copies of each other.
     fn check_duplicates(&self) -> Result<(), String> {
         let latest_spans = self.all.iter().rev().take(DUPLICATE_WINDOW);
-        let distinct_spans: BTreeSet<_> = latest_spans
-            .map(|span| (span.trace_id, span.id, span.start))
-            .collect();
+        let distinct_spans: BTreeSet<_> =
+            latest_spans.map(|span| (span.trace_id, span.id, span.start)).collect();
         if distinct_spans.len() * MAX_COPIES < DUPLICATE_WINDOW {
             return Err(format!(
                 "expected distinct span ids, found only {} in {DUPLICATE_WINDOW} successive spans; remove the duplicate spans from the file",

@@ -251,9 +251,7 @@ impl<R: Read> JsonStream<R> {
 fn without_lone_surrogates(text: &str) -> Option<String> {
     const ESCAPE_LENGTH: usize = r"\u0000".len();
     let code_unit_at = |offset: usize| {
-        let digits = text
-            .get(offset..offset + ESCAPE_LENGTH)?
-            .strip_prefix(r"\u")?;
+        let digits = text.get(offset..offset + ESCAPE_LENGTH)?.strip_prefix(r"\u")?;
         u16::from_str_radix(digits, 16).ok()
     };
     let (mut repaired, mut resume_at) = (None::<String>, 0);
@@ -332,10 +330,7 @@ mod tests {
                 let expected_prefix =
                     format!("line {}, column {}: expected", error.line(), error.column());
                 let problem = parse_elements(&text).unwrap_err();
-                assert!(
-                    problem.starts_with(&expected_prefix),
-                    "{problem}, not {expected_prefix}"
-                );
+                assert!(problem.starts_with(&expected_prefix), "{problem}, not {expected_prefix}");
             }
         }
     }

@@ -13,9 +13,7 @@ use super::names::{
 use super::span::{Name, NameInterner, Peer, Role, Span, SpanKind};
 
 /// The default ports of databases and caches. Some tracers state them and others do not.
-const DEFAULT_PORTS: [&str; 8] = [
-    "1433", "3306", "5432", "6379", "9042", "9200", "11211", "27017",
-];
+const DEFAULT_PORTS: [&str; 8] = ["1433", "3306", "5432", "6379", "9042", "9200", "11211", "27017"];
 
 /// The meaning of a tag, under its old and new semantic conventions.
 #[derive(Clone, Copy, PartialEq, Eq, Debug, Deserialize)]
@@ -84,10 +82,7 @@ enum TagKey {
     Topic,
     #[serde(rename = "messaging.destination.template")]
     TopicTemplate,
-    #[serde(
-        rename = "messaging.destination.temporary",
-        alias = "messaging.temp_destination"
-    )]
+    #[serde(rename = "messaging.destination.temporary", alias = "messaging.temp_destination")]
     TemporaryTopic,
     #[serde(rename = "sampler.type")]
     Sampler,
@@ -116,8 +111,7 @@ impl Tags {
         let is_set = !value.is_empty() || matches!(key, TagKey::Error | TagKey::Query);
         if is_set && key != TagKey::Other && self.get(key).is_none() {
             let is_kept = key.keeps_value();
-            self.0
-                .push((key, if is_kept { value } else { String::new() }));
+            self.0.push((key, if is_kept { value } else { String::new() }));
         }
     }
 
@@ -127,8 +121,7 @@ impl Tags {
     }
 
     fn database_system(&self) -> Option<&str> {
-        self.get(TagKey::DatabaseSystem)
-            .or_else(|| self.get(TagKey::DatabaseType))
+        self.get(TagKey::DatabaseSystem).or_else(|| self.get(TagKey::DatabaseType))
     }
 
     /// Adds the peer that Zipkin names outside the tags.
@@ -156,13 +149,9 @@ impl Tags {
     ) -> Span {
         let is_false = |value: &str| value == "0" || value.eq_ignore_ascii_case("false");
         span.kind = self.get(TagKey::Kind).map_or(span.kind, SpanKind::parse);
-        span.http_status = self
-            .get(TagKey::Status)
-            .and_then(|code| code.parse().ok())
-            .unwrap_or_default();
-        span.is_error |= self
-            .get(TagKey::Error)
-            .is_some_and(|error| !is_false(error))
+        span.http_status =
+            self.get(TagKey::Status).and_then(|code| code.parse().ok()).unwrap_or_default();
+        span.is_error |= self.get(TagKey::Error).is_some_and(|error| !is_false(error))
             || self.get(TagKey::OtelStatus) == Some("ERROR")
             || (500..600).contains(&span.http_status);
         let grpc_error = self.get(TagKey::GrpcStatus).filter(|code| *code != "0");
@@ -189,16 +178,11 @@ impl Tags {
         if let Some(pod) = self.get(TagKey::Proxy).and_then(|id| id.split('~').nth(2)) {
             span.instance = names.intern(pod);
         }
-        let method = self
-            .rpc_method(name)
-            .filter(|_| span.peer.role == Role::Service);
+        let method = self.rpc_method(name).filter(|_| span.peer.role == Role::Service);
         let operation = self.operation(method.as_deref().unwrap_or(name), span.peer.role);
         span.operation = names.intern(&operation);
-        let trusted_names = [
-            method.as_deref(),
-            self.get(TagKey::Route),
-            self.get(TagKey::TopicTemplate),
-        ];
+        let trusted_names =
+            [method.as_deref(), self.get(TagKey::Route), self.get(TagKey::TopicTemplate)];
         for identity in trusted_names.into_iter().flatten() {
             names.intern_trusted(identity);
         }
@@ -222,9 +206,7 @@ impl Tags {
 
     fn topic(&self) -> Option<&str> {
         let is_temporary = self.get(TagKey::TemporaryTopic) == Some("true");
-        let generic_name = self
-            .get(TagKey::TopicTemplate)
-            .or(is_temporary.then_some("temporary"));
+        let generic_name = self.get(TagKey::TopicTemplate).or(is_temporary.then_some("temporary"));
         generic_name.or_else(|| self.get(TagKey::Topic))
     }
 
@@ -264,12 +246,7 @@ impl Tags {
             Name::default()
         };
         let name = names.intern(name);
-        Peer {
-            name,
-            address,
-            role,
-            is_from_url: url.is_some(),
-        }
+        Peer { name, address, role, is_from_url: url.is_some() }
     }
 
     fn operation(&self, name: &str, peer: Role) -> String {
@@ -298,10 +275,7 @@ impl Tags {
 
     /// Prefixes the span name with its HTTP method if that method changes data and the name omits it. This keeps a route's reads and writes separate.
     fn with_write_method(&self, name: &str) -> String {
-        let name_contains = |method| {
-            name.split(' ')
-                .any(|word| word.eq_ignore_ascii_case(method))
-        };
+        let name_contains = |method| name.split(' ').any(|word| word.eq_ignore_ascii_case(method));
         match self.get(TagKey::Method) {
             // gRPC sends every call as a POST.
             Some(method @ ("POST" | "PUT" | "PATCH" | "DELETE"))

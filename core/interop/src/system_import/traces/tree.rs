@@ -84,17 +84,12 @@ impl SpanForest {
             return;
         }
         // A trace with several top-level spans is incomplete if any of their operations has a traced caller elsewhere.
-        let called_operations: BTreeSet<_> = self
-            .parent_child_pairs
-            .iter()
-            .map(|link| operation(link.1))
-            .collect();
+        let called_operations: BTreeSet<_> =
+            self.parent_child_pairs.iter().map(|link| operation(link.1)).collect();
         let trace_id = |index: &u32| self.spans[*index as usize].trace_id;
         let is_complete = |trace_tops: &&[u32]| {
             trace_tops.len() == 1
-                || trace_tops
-                    .iter()
-                    .all(|top| !called_operations.contains(&operation(*top)))
+                || trace_tops.iter().all(|top| !called_operations.contains(&operation(*top)))
         };
         let traces = top_spans.chunk_by(|left, right| trace_id(left) == trace_id(right));
         let mut top_servers: Vec<_> = traces.filter(is_complete).flatten().copied().collect();
@@ -119,9 +114,7 @@ impl SpanForest {
     fn drop_transport_peers(&mut self) {
         let calls = self.parent_child_pairs.iter().map(|link| link.1);
         let is_client = |index: &u32| self.spans[*index as usize].kind == SpanKind::Client;
-        let calls = calls
-            .filter(is_client)
-            .filter(|call| self.is_leaf_call(*call));
+        let calls = calls.filter(is_client).filter(|call| self.is_leaf_call(*call));
         let mut descendants: Vec<_> = calls.flat_map(|call| self.children(call)).collect();
         while let Some(index) = descendants.pop() {
             self.spans[index as usize].peer = Peer::default();
@@ -140,9 +133,7 @@ impl SpanForest {
             && matches!(span.kind, SpanKind::Internal | SpanKind::Client)
             && is_same_peer
             && depth < TRANSPORT_DEPTH
-            && self
-                .children(index)
-                .all(|child| self.is_transport(child, client, depth + 1))
+            && self.children(index).all(|child| self.is_transport(child, client, depth + 1))
     }
 
     /// Links each span to its parent. Returns the candidate entry points: the top-level spans of traces in which all such spans are server spans with
@@ -152,29 +143,18 @@ impl SpanForest {
         span_links: &BTreeMap<SpanContext, SpanContext>,
     ) -> Result<Vec<u32>, String> {
         let (mut trace_offset, mut top_servers) = (0, Vec::new());
-        for trace in self
-            .spans
-            .chunk_by(|left, right| left.trace_id == right.trace_id)
-        {
-            let parents: Vec<_> = (0..trace.len())
-                .map(|span| find_parent(trace, span))
-                .collect();
+        for trace in self.spans.chunk_by(|left, right| left.trace_id == right.trace_id) {
+            let parents: Vec<_> = (0..trace.len()).map(|span| find_parent(trace, span)).collect();
             check_depth(trace, &parents)?;
             // A proxy may call several services for one request, such as an authoriser and a backend.
-            let mut top_spans = trace
-                .iter()
-                .zip(&parents)
-                .filter(|(_, parent)| parent.is_none());
+            let mut top_spans = trace.iter().zip(&parents).filter(|(_, parent)| parent.is_none());
             let is_behind_proxy =
                 top_spans.all(|(span, _)| span.kind == SpanKind::Server && span.parent_id != 0);
             for (index, (span, parent)) in trace.iter().zip(parents).enumerate() {
                 let child = trace_offset + index as u32;
                 let linked_producer =
                     || find_producer(&self.spans, *span_links.get(&(span.trace_id, span.id))?);
-                match parent
-                    .map(|parent| trace_offset + parent as u32)
-                    .or_else(linked_producer)
-                {
+                match parent.map(|parent| trace_offset + parent as u32).or_else(linked_producer) {
                     Some(parent) => self.parent_child_pairs.push((parent, child)),
                     None if span.parent_id == 0 && span.duration.is_some() => {
                         self.roots.push(child);
@@ -194,9 +174,8 @@ impl SpanForest {
         self.drop_nested_queries();
         let mut next_link = 0;
         let first_link = |span| {
-            let earlier_links = self.parent_child_pairs[next_link..]
-                .iter()
-                .take_while(|link| link.0 < span);
+            let earlier_links =
+                self.parent_child_pairs[next_link..].iter().take_while(|link| link.0 < span);
             next_link += earlier_links.count();
             next_link as u32
         };
@@ -206,26 +185,18 @@ impl SpanForest {
 
     /// An internal database span under a client span for that database describes the same call, so only the client span counts.
     fn drop_nested_queries(&mut self) {
-        let nested_queries = self
-            .parent_child_pairs
-            .iter()
-            .filter_map(|&(parent, child)| {
-                let [client, query] = [parent, child].map(|span| &self.spans[span as usize]);
-                let is_same_call = (client.kind, query.kind)
-                    == (SpanKind::Client, SpanKind::Internal)
-                    && (client.service, client.peer.role) == (query.service, query.peer.role)
-                    && !client.peer.name.is_empty()
-                    && !query.peer.name.is_empty();
-                let is_leaf = || {
-                    self.parent_child_pairs
-                        .binary_search_by_key(&child, |link| link.0)
-                        .is_err()
-                };
-                (is_same_call && is_leaf()).then_some(child)
-            });
+        let nested_queries = self.parent_child_pairs.iter().filter_map(|&(parent, child)| {
+            let [client, query] = [parent, child].map(|span| &self.spans[span as usize]);
+            let is_same_call = (client.kind, query.kind) == (SpanKind::Client, SpanKind::Internal)
+                && (client.service, client.peer.role) == (query.service, query.peer.role)
+                && !client.peer.name.is_empty()
+                && !query.peer.name.is_empty();
+            let is_leaf =
+                || self.parent_child_pairs.binary_search_by_key(&child, |link| link.0).is_err();
+            (is_same_call && is_leaf()).then_some(child)
+        });
         let nested_queries: BTreeSet<_> = nested_queries.collect();
-        self.parent_child_pairs
-            .retain(|link| !nested_queries.contains(&link.1));
+        self.parent_child_pairs.retain(|link| !nested_queries.contains(&link.1));
         for query in nested_queries {
             self.spans[query as usize].peer = Peer::default();
         }
@@ -252,9 +223,7 @@ impl SpanForest {
             let [client, server] = [parent, child].map(|span| &self.spans[*span as usize]);
             let names_service = client.peer.role == Role::Service && !client.peer.name.is_empty();
             if names_service && server.service != client.service {
-                let entry = self
-                    .service_by_peer
-                    .entry((client.service, client.peer.name));
+                let entry = self.service_by_peer.entry((client.service, client.peer.name));
                 let known_server = entry.or_insert(Some(server.service));
                 *known_server = known_server.filter(|service| *service == server.service);
             }
@@ -263,9 +232,7 @@ impl SpanForest {
 
     /// The peer of a client span. A call whose server span is lost goes to the service that serves the other calls to its address.
     pub(super) fn peer_name(&self, client: &Span) -> Name {
-        let server = self
-            .service_by_peer
-            .get(&(client.service, client.peer.name));
+        let server = self.service_by_peer.get(&(client.service, client.peer.name));
         let server = server.filter(|_| client.peer.role == Role::Service);
         server.copied().flatten().unwrap_or(client.peer.name)
     }
@@ -290,25 +257,19 @@ impl SpanForest {
 
     pub(crate) fn services(&self) -> Vec<String> {
         let services: BTreeSet<_> = self.spans.iter().map(|span| span.service).collect();
-        let mut services: Vec<_> = (services.into_iter())
-            .map(|service| self.names[service].to_owned())
-            .collect();
+        let mut services: Vec<_> =
+            (services.into_iter()).map(|service| self.names[service].to_owned()).collect();
         services.sort();
         services
     }
 
     /// Counts the calls between services: parent-child span pairs in the same trace but in different services.
     pub(crate) fn service_call_counts(&self) -> BTreeMap<String, u64> {
-        self.count_pairs(
-            self.parent_child_pairs
-                .iter()
-                .filter_map(|(parent, child)| {
-                    let [parent, child] = [parent, child].map(|span| &self.spans[*span as usize]);
-                    let is_edge =
-                        parent.trace_id == child.trace_id && parent.service != child.service;
-                    is_edge.then_some((parent.service, child.service))
-                }),
-        )
+        self.count_pairs(self.parent_child_pairs.iter().filter_map(|(parent, child)| {
+            let [parent, child] = [parent, child].map(|span| &self.spans[*span as usize]);
+            let is_edge = parent.trace_id == child.trace_id && parent.service != child.service;
+            is_edge.then_some((parent.service, child.service))
+        }))
     }
 
     /// Counts calls to peers that have no spans of their own.
@@ -331,19 +292,8 @@ impl SpanForest {
 fn deduplicate(spans: &mut Vec<Span>) -> u64 {
     let previous_count = spans.len();
     spans.sort_unstable_by_key(|span| {
-        let timing = (
-            span.duration.is_none(),
-            span.start,
-            span.duration,
-            span.kind,
-        );
-        (
-            span.trace_id,
-            span.id,
-            span.service,
-            timing,
-            span.file_index,
-        )
+        let timing = (span.duration.is_none(), span.start, span.duration, span.kind);
+        (span.trace_id, span.id, span.service, timing, span.file_index)
     });
     spans.dedup_by(|next, kept| {
         let is_copy =
@@ -360,9 +310,7 @@ fn deduplicate(spans: &mut Vec<Span>) -> u64 {
 /// The index of the producer span that a link names.
 fn find_producer(spans: &[Span], link: SpanContext) -> Option<u32> {
     let index = spans.binary_search_by_key(&link, |span| (span.trace_id, span.id));
-    let index = index
-        .ok()
-        .filter(|index| spans[*index].kind == SpanKind::Producer);
+    let index = index.ok().filter(|index| spans[*index].kind == SpanKind::Producer);
     index.map(|index| index as u32)
 }
 
@@ -387,12 +335,7 @@ fn find_parent(trace: &[Span], index: usize) -> Option<usize> {
     candidates.min_by_key(|span| {
         let is_local = child.may_share_id && trace[*span].service == child.service;
         let is_server = child.may_share_id && trace[*span].kind == SpanKind::Server;
-        (
-            *span == index,
-            !is_local,
-            !is_server,
-            !covers_child_start(*span),
-        )
+        (*span == index, !is_local, !is_server, !covers_child_start(*span))
     })
 }
 

@@ -97,9 +97,7 @@ impl Visit {
         let role = is_store.then(|| Role::of_product(&forest.names[span.service]));
         Self {
             node: (span.service, Name::default()),
-            role: role
-                .filter(|role| *role != Role::Broker)
-                .unwrap_or_default(),
+            role: role.filter(|role| *role != Role::Broker).unwrap_or_default(),
             instance: span.instance,
             operation: span.operation,
             duration: span.duration_or_zero(),
@@ -141,9 +139,8 @@ impl Visit {
 impl SpanForest {
     /// The number of distinct traces that `visits` belong to.
     pub(crate) fn count_traces<'a>(&self, visits: impl Iterator<Item = &'a Visit>) -> u64 {
-        let mut traces: Vec<_> = visits
-            .map(|visit| self.spans[visit.span_index as usize].trace_id)
-            .collect();
+        let mut traces: Vec<_> =
+            visits.map(|visit| self.spans[visit.span_index as usize].trace_id).collect();
         traces.sort_unstable();
         traces.dedup();
         traces.len() as u64
@@ -242,11 +239,7 @@ fn collect_callees(forest: &SpanForest, visit: &mut Visit) -> Vec<Visit> {
             let span = &forest.spans[child as usize];
             let is_publish = span.peer.role == Role::Broker && !span.peer.name.is_empty();
             if is_remote(&child) {
-                callees.push(remote_call(
-                    Visit::of_span(forest, child),
-                    parent,
-                    wraps_call,
-                ));
+                callees.push(remote_call(Visit::of_span(forest, child), parent, wraps_call));
             } else if is_publish || forest.is_leaf_call(child) {
                 callees.push(Visit::of_peer(forest, child));
             } else {
@@ -260,10 +253,7 @@ fn collect_callees(forest: &SpanForest, visit: &mut Visit) -> Vec<Visit> {
     }
     let end = entry_span.start.saturating_add(visit.duration);
     for callee in &mut callees {
-        let overrun = callee
-            .start
-            .saturating_add(callee.caller_duration)
-            .saturating_sub(end);
+        let overrun = callee.start.saturating_add(callee.caller_duration).saturating_sub(end);
         let margin = ASYNC_TOLERANCE_NANOS.max(callee.caller_duration / 4);
         callee.is_async |= !visit.is_error
             && ((callee.is_timed_by_caller && overrun > margin)
@@ -291,9 +281,7 @@ fn name_refused_calls(forest: &SpanForest, calls: &mut [Visit]) {
 /// a separate endpoint that no successful request uses, and the model would lose the failure.
 fn name_lost_calls(forest: &SpanForest, visits: &mut [Visit]) {
     let key = |visit: &Visit, visits: &[Visit]| {
-        let caller = visit
-            .caller
-            .map(|id| (visits[id].node, visits[id].operation));
+        let caller = visit.caller.map(|id| (visits[id].node, visits[id].operation));
         (caller, visit.node, visit.client_operation)
     };
     let mut lost_calls: BTreeMap<_, Vec<VisitId>> = BTreeMap::new();
@@ -306,10 +294,7 @@ fn name_lost_calls(forest: &SpanForest, visits: &mut [Visit]) {
         }
     }
     let mut renames = Vec::new();
-    for served_visit in visits
-        .iter()
-        .filter(|visit| visit.operation != visit.client_operation)
-    {
+    for served_visit in visits.iter().filter(|visit| visit.operation != visit.client_operation) {
         if let Some(calls) = lost_calls.remove(&key(served_visit, visits)) {
             renames.extend(calls.into_iter().map(|id| (id, served_visit.operation)));
         }

@@ -19,12 +19,7 @@ impl Vocabulary {
 
     /// Builds a vocabulary from the common API words and the words in `identities`.
     pub(crate) fn new<'a>(identities: impl Iterator<Item = &'a str>) -> Self {
-        Self(
-            identities
-                .chain([COMMON_WORDS])
-                .flat_map(split_words)
-                .collect(),
-        )
+        Self(identities.chain([COMMON_WORDS]).flat_map(split_words).collect())
     }
 
     /// Replaces each word or path segment that has an unknown part with [`Self::HIDDEN`]. Only a leading host keeps its port.

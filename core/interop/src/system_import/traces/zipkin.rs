@@ -48,9 +48,7 @@ impl ZipkinSpan {
             may_share_id: true,
             ..Span::default()
         };
-        let span = self
-            .tags
-            .complete_span(span, &self.name.0, &mut spans.names);
+        let span = self.tags.complete_span(span, &self.name.0, &mut spans.names);
         Some(spans.push("Zipkin v2 JSON", span))
     }
 }

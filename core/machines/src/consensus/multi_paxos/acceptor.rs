@@ -22,10 +22,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.become_follower(ballot, out);
         self.set_election_timer(out);
         self.update_and_persist(Record::Promised(ballot), out);
-        let message = MultiPaxosMessage::Promise {
-            ballot,
-            accepted: self.accepted_after(after),
-        };
+        let message = MultiPaxosMessage::Promise { ballot, accepted: self.accepted_after(after) };
         out.push(Output::Send { to: from, message });
     }
 
@@ -42,13 +39,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         accept: Accept<C>,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        let Accept {
-            ballot,
-            after,
-            entries,
-            chosen,
-            round,
-        } = accept;
+        let Accept { ballot, after, entries, chosen, round } = accept;
         // The higher ballot's leader has already read this log in phase one, and would miss entries accepted now.
         if ballot < self.promised() {
             return self.send_rejection(from, out);
@@ -63,24 +54,15 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         let has_gap = after > self.match_index;
         let last_index = after + entries.len() as Index;
         if !has_gap && last_index > self.match_index {
-            let record = Record::Accepted {
-                ballot,
-                after,
-                entries,
-                chosen: self.applied_to,
-            };
+            let record = Record::Accepted { ballot, after, entries, chosen: self.applied_to };
             self.match_index = last_index;
             self.update_and_persist(record, out);
         } else if self.unsynced_records > 0 {
             // The reply depends on an earlier record that is not durable yet. Persisting another record delays the reply until it is.
             self.update_and_persist(Record::Promised(ballot), out);
         }
-        let message = MultiPaxosMessage::Accepted {
-            ballot,
-            joined: self.match_index,
-            gap: has_gap,
-            round,
-        };
+        let message =
+            MultiPaxosMessage::Accepted { ballot, joined: self.match_index, gap: has_gap, round };
         out.push(Output::Send { to: from, message });
         // Slots beyond the matching prefix may hold an earlier leader's values, which were not chosen.
         self.learn_chosen(chosen.min(self.match_index), out);

@@ -20,16 +20,15 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.set_election_timer(out);
         self.update_and_persist(Record::Promised(ballot), out);
         let after = self.applied_to;
-        out.extend(self.peers().map(|to| Output::Send {
-            to,
-            message: MultiPaxosMessage::Prepare { ballot, after },
-        }));
+        out.extend(
+            self.peers().map(|to| Output::Send {
+                to,
+                message: MultiPaxosMessage::Prepare { ballot, after },
+            }),
+        );
         out.push(Output::Send {
             to: self.me,
-            message: MultiPaxosMessage::Promise {
-                ballot,
-                accepted: self.accepted_after(after),
-            },
+            message: MultiPaxosMessage::Promise { ballot, accepted: self.accepted_after(after) },
         });
     }
 

@@ -53,11 +53,7 @@ pub enum Record<C> {
 
 impl<C> Default for Durable<C> {
     fn default() -> Self {
-        Self {
-            promised: Ballot::default(),
-            log: Vec::new(),
-            chosen: 0,
-        }
+        Self { promised: Ballot::default(), log: Vec::new(), chosen: 0 }
     }
 }
 
@@ -75,18 +71,11 @@ impl<C: Clone> Durable<C> {
     pub fn write(&mut self, record: &Record<C>) {
         match record {
             Record::Promised(ballot) => self.promised = *ballot,
-            Record::Accepted {
-                ballot,
-                after,
-                entries,
-                chosen,
-            } => {
+            Record::Accepted { ballot, after, entries, chosen } => {
                 self.promised = *ballot;
                 self.chosen = *chosen;
-                let slots = entries.iter().map(|entry| Accepted {
-                    ballot: *ballot,
-                    value: entry.clone(),
-                });
+                let slots =
+                    entries.iter().map(|entry| Accepted { ballot: *ballot, value: entry.clone() });
                 // Keep later slots: they may have been chosen, and candidates need them in phase one.
                 let (start, end) = (*after as usize, *after as usize + entries.len());
                 let replaced_range = start..end.min(self.log.len());

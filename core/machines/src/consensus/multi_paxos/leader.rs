@@ -49,11 +49,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         inherited: Arc<[Entry<C>]>,
         out: &mut Effects<C, S::Reply, R>,
     ) {
-        let progress = Progress {
-            sent_index: self.applied_to,
-            match_index: 0,
-            acked_round: 0,
-        };
+        let progress = Progress { sent_index: self.applied_to, match_index: 0, acked_round: 0 };
         self.role = Role::Leader;
         self.leader = Some(self.me);
         self.leader_state = LeaderState {
@@ -81,12 +77,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             after >= self.applied_to,
             "a leader never replaces an entry that it has applied"
         );
-        let record = Record::Accepted {
-            ballot,
-            after,
-            entries,
-            chosen: self.applied_to,
-        };
+        let record = Record::Accepted { ballot, after, entries, chosen: self.applied_to };
         self.durable.write(&record);
         self.match_index = self.last_index();
         for to in self.peers() {
@@ -119,9 +110,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
                     payload: Payload::Command { stamp, command },
                 };
                 let after = self.last_index();
-                self.leader_state
-                    .pending_requests
-                    .add_write(after + 1, request);
+                self.leader_state.pending_requests.add_write(after + 1, request);
                 self.propose(after, [entry].into(), out);
             }
             ClientCommand::Read(query) => {
@@ -152,9 +141,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     pub(super) fn on_heartbeat_timeout(&mut self, out: &mut Effects<C, S::Reply, R>) {
         if self.role == Role::Leader {
             let confirmed_round = self.confirmed_round();
-            self.leader_state
-                .pending_requests
-                .begin_round_if_needed(confirmed_round);
+            self.leader_state.pending_requests.begin_round_if_needed(confirmed_round);
             self.broadcast_heartbeat(out);
         }
     }
@@ -206,19 +193,11 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         let progress = &mut self.leader_state.progress[from as usize];
         progress.match_index = progress.match_index.max(joined);
         progress.acked_round = progress.acked_round.max(round);
-        progress.sent_index = if gap {
-            joined
-        } else {
-            progress.sent_index.max(joined)
-        };
+        progress.sent_index = if gap { joined } else { progress.sent_index.max(joined) };
         if from != self.me && (gap || progress.sent_index < last_index) {
             self.send_entries(from, out);
         }
-        let match_indexes = self
-            .leader_state
-            .progress
-            .iter()
-            .map(|progress| progress.match_index);
+        let match_indexes = self.leader_state.progress.iter().map(|progress| progress.match_index);
         let quorum_size = self.parameters.commit_quorum.into();
         self.apply_up_to(quorum::reached_by(quorum_size, &match_indexes), out);
         self.answer_reads(out);
@@ -229,13 +208,12 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     fn confirmed_round(&self) -> u64 {
         let current_round = self.leader_state.pending_requests.round();
         let replicas = (0..).zip(&self.leader_state.progress);
-        let rounds = replicas.map(|(replica, progress)| {
-            if replica == self.me {
-                current_round
-            } else {
-                progress.acked_round
-            }
-        });
+        let rounds =
+            replicas.map(
+                |(replica, progress)| {
+                    if replica == self.me { current_round } else { progress.acked_round }
+                },
+            );
         quorum::reached_by(self.parameters.commit_quorum.into(), &rounds)
     }
 
@@ -248,10 +226,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         self.answer_confirmed_reads(confirmed_round, out);
         let no_round_in_flight = confirmed_round == self.leader_state.pending_requests.round();
         if no_round_in_flight
-            && self
-                .leader_state
-                .pending_requests
-                .begin_round_if_needed(confirmed_round)
+            && self.leader_state.pending_requests.begin_round_if_needed(confirmed_round)
         {
             self.broadcast_heartbeat(out);
             self.answer_confirmed_reads(self.confirmed_round(), out);
@@ -263,11 +238,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         if self.applied_to < self.leader_state.last_inherited_index {
             return;
         }
-        for (request, query) in self
-            .leader_state
-            .pending_requests
-            .take_reads(confirmed_round)
-        {
+        for (request, query) in self.leader_state.pending_requests.take_reads(confirmed_round) {
             let answer = ClientReply::Done(self.state().query(&query));
             out.push(Output::Reply { request, answer });
         }
@@ -275,13 +246,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// Fails pending writes with `Deposed`, since their outcome is unknown, and redirects pending reads.
     pub(super) fn abandon_requests(&mut self, out: &mut Effects<C, S::Reply, R>) {
-        let (writes, reads) = std::mem::take(&mut self.leader_state)
-            .pending_requests
-            .abandon();
-        out.extend(writes.map(|request| Output::Reply {
-            request,
-            answer: ClientReply::Deposed,
-        }));
+        let (writes, reads) = std::mem::take(&mut self.leader_state).pending_requests.abandon();
+        out.extend(writes.map(|request| Output::Reply { request, answer: ClientReply::Deposed }));
         reads.for_each(|request| self.redirect_to_leader(request, out));
     }
 }

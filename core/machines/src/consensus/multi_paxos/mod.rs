@@ -128,11 +128,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
                 self.handle_request(request, command, out);
             }
             Input::Request { request, .. } => self.redirect_to_leader(request, out),
-            Input::Read {
-                request,
-                query,
-                seen,
-            } => self.handle_read(request, (query, seen), out),
+            Input::Read { request, query, seen } => self.handle_read(request, (query, seen), out),
             Input::Persisted { records } => {
                 self.unsynced_records -= records.min(self.unsynced_records);
             }
@@ -153,12 +149,9 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
                 self.count_promise(from, ballot, accepted, out);
             }
             MultiPaxosMessage::Accept(accept) => self.handle_accept(from, accept, out),
-            MultiPaxosMessage::Accepted {
-                ballot,
-                joined,
-                gap,
-                round,
-            } => self.count_accepted(from, ballot, (joined, gap), round, out),
+            MultiPaxosMessage::Accepted { ballot, joined, gap, round } => {
+                self.count_accepted(from, ballot, (joined, gap), round, out)
+            }
             MultiPaxosMessage::Refused { promised } => self.handle_rejection(promised, out),
         }
     }
@@ -207,10 +200,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             if let Payload::Command { stamp, command } = &slot.value.payload {
                 let answer = self.applied_state.apply(*stamp, command);
                 let answer = answer.map_or(ClientReply::Expired, ClientReply::Done);
-                let request = self
-                    .leader_state
-                    .pending_requests
-                    .take_write(self.applied_to);
+                let request = self.leader_state.pending_requests.take_write(self.applied_to);
                 out.extend(request.map(|request| Output::Reply { request, answer }));
             }
         }
@@ -281,9 +271,7 @@ impl<C, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
 
     /// The last index known to be chosen. It exceeds [`Self::chosen`] while [`Self::limit_apply`] holds entries back.
     pub fn known_chosen(&self) -> Index {
-        let chosen_index = self
-            .apply_limit
-            .map_or(0, |apply_limit| apply_limit.chosen_index);
+        let chosen_index = self.apply_limit.map_or(0, |apply_limit| apply_limit.chosen_index);
         chosen_index.max(self.applied_to)
     }
 

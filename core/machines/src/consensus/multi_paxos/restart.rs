@@ -37,10 +37,7 @@ impl<C, S: StateMachine<C>> Checkpoint<C, S> {
         };
         self.unchanged_up_to = self.unchanged_up_to.min(*after);
         // Quorums that do not intersect can overwrite a chosen entry.
-        let applied_slots = self
-            .disk
-            .log
-            .get(*after as usize..self.applied_index as usize);
+        let applied_slots = self.disk.log.get(*after as usize..self.applied_index as usize);
         let mut overwrites = applied_slots.unwrap_or_default().iter().zip(entries.iter());
         if overwrites.any(|(old, new)| old.value.proposed != new.proposed) {
             (self.applied_index, self.state) = (0, Sessions::default());
@@ -52,8 +49,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
     /// Discards the changes that are not on disk, and returns an index up to which the log is unchanged. The next call must be [`Self::restart`].
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C>]) -> Index {
-        self.recovery_checkpoint
-            .take_if(|checkpoint| records.len() < checkpoint.record_count);
+        self.recovery_checkpoint.take_if(|checkpoint| records.len() < checkpoint.record_count);
         let checkpoint = self.recovery_checkpoint.get_or_insert_default();
         for record in &records[checkpoint.record_count..] {
             checkpoint.disk.write(record);
@@ -63,9 +59,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
         let unchanged_len =
             std::mem::replace(&mut checkpoint.unchanged_up_to, disk.log.len() as Index);
         memory.log.truncate(unchanged_len as usize);
-        memory
-            .log
-            .extend_from_slice(&disk.log[unchanged_len as usize..]);
+        memory.log.extend_from_slice(&disk.log[unchanged_len as usize..]);
         (memory.promised, memory.chosen) = (disk.promised, disk.chosen);
         unchanged_len
     }

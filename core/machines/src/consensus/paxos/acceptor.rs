@@ -29,17 +29,9 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                 );
                 // An acceptor that forgot its promise in a crash could help a lower ballot choose a second value.
                 out.push(Output::Persist(Record::Promised { decree, ballot }));
-                PaxosMessage::Promise {
-                    decree,
-                    ballot,
-                    accepted,
-                }
+                PaxosMessage::Promise { decree, ballot, accepted }
             }
-            Err(promised) => PaxosMessage::Refused {
-                decree,
-                ballot,
-                promised,
-            },
+            Err(promised) => PaxosMessage::Refused { decree, ballot, promised },
         };
         out.push(Output::Send { to: from, message });
     }
@@ -61,18 +53,10 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             Ok(()) => {
                 self.yield_to_higher_ballot(decree, ballot, out);
                 // This acceptor may be the only member that the current quorum shares with a later quorum, so the value must survive a crash.
-                out.push(Output::Persist(Record::Accepted {
-                    decree,
-                    ballot,
-                    value,
-                }));
+                out.push(Output::Persist(Record::Accepted { decree, ballot, value }));
                 PaxosMessage::Accepted { decree, ballot }
             }
-            Err(promised) => PaxosMessage::Refused {
-                decree,
-                ballot,
-                promised,
-            },
+            Err(promised) => PaxosMessage::Refused { decree, ballot, promised },
         };
         out.push(Output::Send { to: from, message });
     }

@@ -84,17 +84,11 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             Record::Promised { decree, ballot } => {
                 let instance = self.open_decrees.remove(&decree);
                 let accepted = instance.and_then(|decree| decree.accepted().cloned());
-                self.open_decrees
-                    .insert(decree, Decree::restored(ballot, accepted));
+                self.open_decrees.insert(decree, Decree::restored(ballot, accepted));
             }
-            Record::Accepted {
-                decree,
-                ballot,
-                value,
-            } => {
+            Record::Accepted { decree, ballot, value } => {
                 let accepted = Some(Accepted { ballot, value });
-                self.open_decrees
-                    .insert(decree, Decree::restored(ballot, accepted));
+                self.open_decrees.insert(decree, Decree::restored(ballot, accepted));
             }
             Record::Chosen { decree, value } => {
                 self.open_decrees.remove(&decree);
@@ -123,24 +117,18 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             PaxosMessage::Prepare { decree, ballot } => {
                 self.handle_prepare(from, decree, ballot, out);
             }
-            PaxosMessage::Accept {
-                decree,
-                ballot,
-                value,
-            } => self.handle_accept(from, decree, ballot, value, out),
-            PaxosMessage::Promise {
-                decree,
-                ballot,
-                accepted,
-            } => self.count_promise(from, decree, ballot, accepted, out),
+            PaxosMessage::Accept { decree, ballot, value } => {
+                self.handle_accept(from, decree, ballot, value, out)
+            }
+            PaxosMessage::Promise { decree, ballot, accepted } => {
+                self.count_promise(from, decree, ballot, accepted, out)
+            }
             PaxosMessage::Accepted { decree, ballot } => {
                 self.count_accept(from, decree, ballot, out);
             }
-            PaxosMessage::Refused {
-                decree,
-                ballot,
-                promised,
-            } => self.count_rejection(from, decree, ballot, promised, out),
+            PaxosMessage::Refused { decree, ballot, promised } => {
+                self.count_rejection(from, decree, ballot, promised, out)
+            }
             PaxosMessage::Decided { first, values } => self.learn(from, first, &values, out),
             PaxosMessage::Ask { first } => self.send_catch_up(from, first, out),
         }

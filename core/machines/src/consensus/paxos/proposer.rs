@@ -52,10 +52,9 @@ impl<C: Clone, Q, R> Proposer<C, Q, R> {
         self.proposed_in.push(ballot);
         let to_payload = |(_, command): &(R, ClientCommand<C, Q>)| match command {
             ClientCommand::Read(_) => Payload::Noop,
-            ClientCommand::Execute { stamp, command } => Payload::Command {
-                stamp: *stamp,
-                command: command.clone(),
-            },
+            ClientCommand::Execute { stamp, command } => {
+                Payload::Command { stamp: *stamp, command: command.clone() }
+            }
         };
         let commands = self.pending_requests.iter().take(limit.max(1) as usize);
         let commands: Arc<[_]> = commands.map(to_payload).collect();
@@ -91,11 +90,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         for to in 0..self.parameters.acceptors {
             let message = if to == self.me {
                 let accepted = accepted.clone();
-                PaxosMessage::Promise {
-                    decree,
-                    ballot,
-                    accepted,
-                }
+                PaxosMessage::Promise { decree, ballot, accepted }
             } else {
                 PaxosMessage::Prepare { decree, ballot }
             };
@@ -146,11 +141,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         if let Some(value) = instance.count_promise(from, ballot, accepted, quorum, new_proposal) {
             let accept_request = |to| Output::Send {
                 to,
-                message: PaxosMessage::Accept {
-                    decree,
-                    ballot,
-                    value: value.clone(),
-                },
+                message: PaxosMessage::Accept { decree, ballot, value: value.clone() },
             };
             out.extend((0..self.parameters.acceptors).map(accept_request));
         }
@@ -173,10 +164,7 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             let others = (0..self.parameters.processes).filter(|other| *other != me);
             out.extend(others.map(|to| Output::Send {
                 to,
-                message: PaxosMessage::Decided {
-                    first: decree,
-                    values: values.clone(),
-                },
+                message: PaxosMessage::Decided { first: decree, values: values.clone() },
             }));
             self.apply_chosen(values, out);
         }
@@ -247,9 +235,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                 Payload::Noop => None,
                 Payload::Command { stamp, command } => self.applied_state.apply(*stamp, command),
             };
-            let pending_request = proposed_here
-                .then(|| self.proposer.pending_requests.pop_front())
-                .flatten();
+            let pending_request =
+                proposed_here.then(|| self.proposer.pending_requests.pop_front()).flatten();
             if let Some((request, command)) = pending_request {
                 let reply = match command {
                     ClientCommand::Read(query) => Some(self.applied_state.machine().query(&query)),

@@ -68,12 +68,7 @@ pub struct Record<C, S: StateMachine<C>> {
 
 impl<C, S: StateMachine<C>> Default for Durable<C, S> {
     fn default() -> Self {
-        Self {
-            term: 0,
-            voted_for: None,
-            snapshot: None,
-            log: Log::default(),
-        }
+        Self { term: 0, voted_for: None, snapshot: None, log: Log::default() }
     }
 }
 
@@ -115,10 +110,8 @@ impl<C: Clone, S: StateMachine<C>> Durable<C, S> {
     }
 
     fn build_record(&self, changed_after: Option<Index>, with_snapshot: bool) -> Record<C, S> {
-        let suffix = changed_after.map(|after| Suffix {
-            after,
-            entries: self.log.slice(after, u64::MAX),
-        });
+        let suffix =
+            changed_after.map(|after| Suffix { after, entries: self.log.slice(after, u64::MAX) });
         Record {
             term: self.term,
             voted_for: self.voted_for,
@@ -145,10 +138,7 @@ pub(super) struct DurabilityTracker {
 
 impl DurabilityTracker {
     pub(super) fn synced_up_to(durable: Index) -> Self {
-        Self {
-            durable_index: durable,
-            ..Self::default()
-        }
+        Self { durable_index: durable, ..Self::default() }
     }
 
     /// Notes a change of the term or the vote.
@@ -159,10 +149,8 @@ impl DurabilityTracker {
     /// Notes a log change after index `after`. Earlier records no longer make entries beyond that index durable.
     pub(super) fn mark_log_dirty(&mut self, after: Index) {
         self.dirty = true;
-        self.changed_after = Some(
-            self.changed_after
-                .map_or(after, |earlier_change| earlier_change.min(after)),
-        );
+        self.changed_after =
+            Some(self.changed_after.map_or(after, |earlier_change| earlier_change.min(after)));
         self.durable_index = self.durable_index.min(after);
         let unsynced_indexes = self.unsynced_indices.iter_mut();
         unsynced_indexes.for_each(|index| *index = (*index).min(after));
@@ -220,10 +208,7 @@ mod tests {
         term: Term,
     ) -> Record<Command, KeyValue> {
         disk.mark_log_dirty(state.log.last().index);
-        state.log.push(Entry {
-            term,
-            content: Content::Payload(Payload::Noop),
-        });
+        state.log.push(Entry { term, content: Content::Payload(Payload::Noop) });
         disk.issue_record(state)
     }
 

@@ -23,10 +23,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     fn start_pre_vote(&mut self, out: &mut Effects<C, S, R>) {
         self.begin_campaign(Role::PreCandidate, out);
         let (term, last_log) = (self.term(), self.durable.log.last());
-        let request = |to| Output::Send {
-            to,
-            message: RaftMessage::PreVote { term, last_log },
-        };
+        let request = |to| Output::Send { to, message: RaftMessage::PreVote { term, last_log } };
         out.extend(self.peers().map(request));
         self.count_pre_vote(self.me, term, true, out);
     }
@@ -41,10 +38,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.begin_campaign(Role::Candidate, out);
         self.persist_changes(out);
         let (term, last_log) = (self.term(), self.durable.log.last());
-        let request = |to| Output::Send {
-            to,
-            message: RaftMessage::RequestVote { term, last_log },
-        };
+        let request =
+            |to| Output::Send { to, message: RaftMessage::RequestVote { term, last_log } };
         out.extend(self.peers().map(request));
     }
 
@@ -69,11 +64,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let granted = request_term >= term && up_to_date && !self.has_live_leader(now);
         out.push(Output::Send {
             to: from,
-            message: RaftMessage::PreVoteReply {
-                term,
-                asked: request_term,
-                granted,
-            },
+            message: RaftMessage::PreVoteReply { term, asked: request_term, granted },
         });
     }
 
@@ -99,10 +90,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             self.grant_vote(from, out);
         } else {
             let term = self.term();
-            let message = RaftMessage::RequestVoteReply {
-                term,
-                granted: false,
-            };
+            let message = RaftMessage::RequestVoteReply { term, granted: false };
             out.push(Output::Send { to: from, message });
         }
     }
@@ -118,10 +106,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
         self.set_election_timer(out);
         let term = self.term();
-        let message = RaftMessage::RequestVoteReply {
-            term,
-            granted: true,
-        };
+        let message = RaftMessage::RequestVoteReply { term, granted: true };
         // A voter that forgot this vote in a crash could elect a second leader in the same term.
         self.send_once_durable(candidate, message, out);
     }

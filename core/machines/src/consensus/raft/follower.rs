@@ -54,11 +54,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Appends and commits entries (receiver rules 3 to 5). The reply waits for the disk even if an earlier message delivered the same entries,
     /// because the leader counts the reply towards a commit.
     fn accept_entries(&mut self, from: u32, append: &AppendEntries<C>, out: &mut Effects<C, S, R>) {
-        debug_assert_eq!(
-            append.term,
-            self.term(),
-            "only the current leader changes the log"
-        );
+        debug_assert_eq!(append.term, self.term(), "only the current leader changes the log");
         let previous_index = append.previous.index;
         if let Some(after) = self.durable.log.merge(previous_index, &append.entries) {
             self.durability.mark_log_dirty(after);
@@ -78,9 +74,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         Appended::Conflict {
             previous,
             term: local_position.map(|position| position.term),
-            first: local_position.map_or(log.last().index + 1, |position| {
-                log.first_of_same_term(position)
-            }),
+            first: local_position
+                .map_or(log.last().index + 1, |position| log.first_of_same_term(position)),
         }
     }
 
@@ -90,10 +85,6 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     }
 
     pub(super) fn reply_message(&self, round: u64, appended: Appended) -> RaftMessage<C, S> {
-        RaftMessage::AppendEntriesReply {
-            term: self.term(),
-            appended,
-            round,
-        }
+        RaftMessage::AppendEntriesReply { term: self.term(), appended, round }
     }
 }

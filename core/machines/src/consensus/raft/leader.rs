@@ -63,8 +63,7 @@ impl<Q, R> LeaderState<Q, R> {
     /// Starts tracking `replicas`, in the probing state.
     pub(super) fn track(&mut self, replicas: Members, next_index: Index) {
         let length = replicas.index_bound().max(self.progress.len());
-        self.progress
-            .resize(length, Progress::probing_at(next_index));
+        self.progress.resize(length, Progress::probing_at(next_index));
         for replica in replicas.iter() {
             self.progress[replica as usize] = Progress::probing_at(next_index);
         }
@@ -146,8 +145,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Appends an entry to the leader's log. The leader's copy counts towards a commit only once it is durable.
     pub(super) fn append(&mut self, content: Content<C>) -> Index {
-        self.durability
-            .mark_log_dirty(self.durable.log.last().index);
+        self.durability.mark_log_dirty(self.durable.log.last().index);
         let term = self.term();
         self.durable.log.push(Entry { term, content });
         self.durable.log.last().index
@@ -271,11 +269,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         }
         match appended {
             Appended::Matched { index } => self.handle_match(from, index, out),
-            Appended::Conflict {
-                previous,
-                term,
-                first,
-            } => self.handle_conflict(from, previous, term, first, out),
+            Appended::Conflict { previous, term, first } => {
+                self.handle_conflict(from, previous, term, first, out)
+            }
             // A stale reply has a higher term than its request, so that term has already deposed the sender.
             Appended::Stale => {}
         }
@@ -328,9 +324,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             return;
         }
         let last_of_term = term.and_then(|term| self.durable.log.last_of_term(term));
-        let resume_index = last_of_term
-            .map_or(conflict_start, |index| index + 1)
-            .min(previous);
+        let resume_index = last_of_term.map_or(conflict_start, |index| index + 1).min(previous);
         let progress = &mut self.leader_state.progress[from as usize];
         progress.next_index = resume_index.max(progress.match_index + 1);
         progress.is_probing = true;
@@ -339,9 +333,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Advances the commit index to the last entry that a majority has stored, if that entry is from the current term (section 5.4.2).
     pub(super) fn advance_commit_index(&mut self, out: &mut Effects<C, S, R>) {
-        let index = self.reached_by_majority(self.durability.durable_index(), |progress| {
-            progress.match_index
-        });
+        let index = self
+            .reached_by_majority(self.durability.durable_index(), |progress| progress.match_index);
         let position = self.durable.log.position(index);
         // An entry of an earlier term can be on a majority and still be overwritten, by a candidate whose last entry has a higher
         // term (figure 8). An entry of this term on a majority makes every such candidate lose.
@@ -368,11 +361,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     ) -> u64 {
         let progress = &self.leader_state.progress;
         self.configuration().reached(|member| {
-            if member == self.me {
-                local_mark
-            } else {
-                mark(&progress[member as usize])
-            }
+            if member == self.me { local_mark } else { mark(&progress[member as usize]) }
         })
     }
 

@@ -55,9 +55,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if std::mem::take(&mut lease.has_restarted) {
             self.volatile.heard_at = Some(now);
         }
-        let expired_count = lease
-            .round_expiries
-            .partition_point(|(_, expiry)| *expiry <= now);
+        let expired_count = lease.round_expiries.partition_point(|(_, expiry)| *expiry <= now);
         lease.round_expiries.drain(..expired_count);
     }
 
@@ -70,19 +68,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if self.volatile.role != Role::Leader {
             lease.round_expiries.clear();
         } else if round > lease.latest_round {
-            lease
-                .round_expiries
-                .push_back((round, now + lease.duration));
+            lease.round_expiries.push_back((round, now + lease.duration));
         }
         lease.latest_round = round;
     }
 
     /// True if a majority has confirmed a round whose lease has not expired, and the leader's state is up to date.
     pub(super) fn holds_lease(&self) -> bool {
-        let oldest_round = self
-            .lease
-            .as_ref()
-            .and_then(|lease| lease.round_expiries.front());
+        let oldest_round = self.lease.as_ref().and_then(|lease| lease.round_expiries.front());
         oldest_round.is_some_and(|(round, _)| {
             *round <= self.confirmed_round() && self.has_committed_in_term()
         })
@@ -91,13 +84,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// True for a vote request that arrives while a leader may hold a lease. The replica neither votes nor adopts the candidate's
     /// term (dissertation, section 4.2.3).
     pub(super) fn is_blocked_by_lease(&self, now: Instant, input: &Input<C, S, R>) -> bool {
-        let is_vote_request = matches!(
-            input,
-            Input::Received {
-                message: RaftMessage::RequestVote { .. },
-                ..
-            }
-        );
+        let is_vote_request =
+            matches!(input, Input::Received { message: RaftMessage::RequestVote { .. }, .. });
         self.lease.is_some() && is_vote_request && self.has_live_leader(now)
     }
 }

@@ -73,20 +73,13 @@ impl<C> Log<C> {
         start: Position,
         configuration: Option<(Index, Configuration)>,
     ) -> Self {
-        Self {
-            start,
-            entries: Vec::new(),
-            configurations: configuration.into_iter().collect(),
-        }
+        Self { start, entries: Vec::new(), configurations: configuration.into_iter().collect() }
     }
 
     /// Term and index of the last entry. If the log holds no entries, this equals [`Self::start`].
     pub fn last(&self) -> Position {
         let index = self.start.index + self.entries.len() as u64;
-        let term = self
-            .entries
-            .last()
-            .map_or(self.start.term, |last| last.term);
+        let term = self.entries.last().map_or(self.start.term, |last| last.term);
         Position { term, index }
     }
 
@@ -120,9 +113,7 @@ impl<C> Log<C> {
     /// The configuration in effect at log index `index`.
     pub(super) fn configuration_at(&self, index: Index) -> Option<(Index, Configuration)> {
         let mut newest_first = self.configurations.iter().rev();
-        newest_first
-            .find(|(entry_index, _)| *entry_index <= index)
-            .copied()
+        newest_first.find(|(entry_index, _)| *entry_index <= index).copied()
     }
 
     /// The term and index of the entry at `index`, which may be the last compacted entry. Returns `None` if `index` is out of range.
@@ -140,11 +131,8 @@ impl<C> Log<C> {
         self.entries.drain(..drop_count.min(self.entries.len()));
         self.start = self.start.max(start);
         let configurations = self.configurations.iter();
-        let compacted_count = configurations
-            .take_while(|(index, _)| *index <= start.index)
-            .count();
-        self.configurations
-            .drain(..compacted_count.saturating_sub(1));
+        let compacted_count = configurations.take_while(|(index, _)| *index <= start.index).count();
+        self.configurations.drain(..compacted_count.saturating_sub(1));
     }
 
     pub(super) fn push(&mut self, entry: Entry<C>) {
@@ -160,11 +148,7 @@ impl<C> Log<C> {
         let keep_count = after.saturating_sub(self.start.index);
         self.entries.truncate(keep_count as usize);
         let last_index = self.last().index;
-        while self
-            .configurations
-            .pop_if(|(index, _)| *index > last_index)
-            .is_some()
-        {}
+        while self.configurations.pop_if(|(index, _)| *index > last_index).is_some() {}
     }
 
     /// First index with the term of the entry at `index`.
@@ -199,9 +183,7 @@ impl<C: Clone> Log<C> {
     pub(super) fn merge(&mut self, previous: Index, entries: &[Entry<C>]) -> Option<Index> {
         let is_stored = |(index, entry): &(Index, &Entry<C>)| {
             *index <= self.start.index
-                || self
-                    .get(*index)
-                    .is_some_and(|stored| stored.term == entry.term)
+                || self.get(*index).is_some_and(|stored| stored.term == entry.term)
         };
         let stored_count = (previous + 1..).zip(entries).take_while(is_stored).count();
         let new_entries = &entries[stored_count..];
@@ -254,11 +236,7 @@ mod tests {
             (vec![1, 2, 1], 1, Some(2), 3),
         ] {
             let mut merged = log_with_terms(&local_terms);
-            assert_eq!(
-                merged.merge(previous, &incoming_entries),
-                changed_after,
-                "{local_terms:?}"
-            );
+            assert_eq!(merged.merge(previous, &incoming_entries), changed_after, "{local_terms:?}");
             assert_eq!(merged.last().index, length, "{local_terms:?}");
         }
     }
@@ -268,10 +246,7 @@ mod tests {
         let log = log_with_terms(&[1, 1, 4, 4, 4, 6]);
         let position_at = |index| log.position(index).unwrap();
         assert_eq!(
-            (
-                log.first_of_same_term(position_at(5)),
-                log.first_of_same_term(position_at(2))
-            ),
+            (log.first_of_same_term(position_at(5)), log.first_of_same_term(position_at(2))),
             (3, 1)
         );
         let last_indexes = [1, 2, 4, 6, 7].map(|term| log.last_of_term(term));
@@ -282,18 +257,9 @@ mod tests {
     fn compacted_entries_count_as_matching() {
         let mut log = log_with_terms(&[1, 1, 2, 2, 2]);
         log.compact_through(log.position(3).unwrap());
-        assert_eq!(
-            (log.start(), log.last().index),
-            (Position { term: 2, index: 3 }, 5)
-        );
-        assert_eq!(
-            (log.position(2), log.get(3), log.iter().count()),
-            (None, None, 2)
-        );
-        assert_eq!(
-            [1, 2, 3].map(|term| log.last_of_term(term)),
-            [None, Some(5), None]
-        );
+        assert_eq!((log.start(), log.last().index), (Position { term: 2, index: 3 }, 5));
+        assert_eq!((log.position(2), log.get(3), log.iter().count()), (None, None, 2));
+        assert_eq!([1, 2, 3].map(|term| log.last_of_term(term)), [None, Some(5), None]);
         assert_eq!(log.first_of_same_term(log.last()), 4);
         assert_eq!(log.merge(1, &[entry(1), entry(2), entry(2)]), None);
         assert_eq!(log.merge(2, &[entry(2), entry(3)]), Some(3));
@@ -306,10 +272,8 @@ mod tests {
     #[test]
     fn truncating_a_configuration_entry_reverts_the_configuration() {
         let config_of = |count| Configuration::of(Members::first(count));
-        let config_entry = |count| Entry {
-            term: 1,
-            content: Content::Configuration(config_of(count)),
-        };
+        let config_entry =
+            |count| Entry { term: 1, content: Content::Configuration(config_of(count)) };
         let mut log = log_with_terms(&[1]);
         assert_eq!(log.configuration(), None);
         log.push(config_entry(3));
@@ -320,11 +284,7 @@ mod tests {
         assert_eq!(log.configuration(), Some((4, config_of(4))));
         assert_eq!(log.configuration_at(3), Some((2, config_of(3))));
         log.compact_through(log.position(3).unwrap());
-        assert_eq!(
-            log.previous_configuration(),
-            Some(config_of(3)),
-            "it held until then"
-        );
+        assert_eq!(log.previous_configuration(), Some(config_of(3)), "it held until then");
         log.compact_through(log.position(4).unwrap());
         assert_eq!(
             (log.configuration(), log.previous_configuration()),
@@ -339,9 +299,6 @@ mod tests {
             let slice = log.slice(after, limit);
             slice.iter().map(|entry| entry.term).collect()
         };
-        assert_eq!(
-            (terms(0, 2), terms(2, 9), terms(3, 9)),
-            (vec![1, 2], vec![3], vec![])
-        );
+        assert_eq!((terms(0, 2), terms(2, 9), terms(3, 9)), (vec![1, 2], vec![3], vec![]));
     }
 }

@@ -10,11 +10,7 @@ pub struct Members(u64);
 impl Members {
     /// Creates the set of replica indices `0..count`. A `count` above 64 is treated as 64.
     pub const fn first(count: u32) -> Self {
-        Self(if count < u64::BITS {
-            (1 << count) - 1
-        } else {
-            u64::MAX
-        })
+        Self(if count < u64::BITS { (1 << count) - 1 } else { u64::MAX })
     }
 
     /// Returns this set with `replica` added. An index above 63 is ignored.
@@ -96,10 +92,7 @@ pub struct Configuration {
 impl Configuration {
     /// Creates a simple (non-joint) configuration with these voting members.
     pub const fn of(members: Members) -> Self {
-        Self {
-            members,
-            outgoing: Members(0),
-        }
+        Self { members, outgoing: Members(0) }
     }
 
     /// True during joint consensus, when decisions need majorities of both the old and the new members.
@@ -118,11 +111,7 @@ impl Configuration {
     pub fn reached(self, mark: impl Fn(u32) -> u64 + Clone) -> u64 {
         let majority_mark = |list: Members| quorum::reached(&list.iter().map(mark.clone()));
         let members_mark = majority_mark(self.members);
-        if self.is_joint() {
-            members_mark.min(majority_mark(self.outgoing))
-        } else {
-            members_mark
-        }
+        if self.is_joint() { members_mark.min(majority_mark(self.outgoing)) } else { members_mark }
     }
 
     /// Tallies a vote. `answer` maps a replica index to its vote, or to `None` if it has not voted.
@@ -176,10 +165,7 @@ mod tests {
         let (old_majority, new_majority) = (members(&[0, 1]), members(&[2, 3, 4]));
         assert!(Configuration::of(old).is_decided_by(old_majority));
         assert!(Configuration::of(new).is_decided_by(new_majority));
-        let joint = Configuration {
-            members: new,
-            outgoing: old,
-        };
+        let joint = Configuration { members: new, outgoing: old };
         assert!(!joint.is_decided_by(old_majority) && !joint.is_decided_by(new_majority));
         assert!(joint.is_decided_by(members(&[1, 2, 3])));
     }
@@ -192,13 +178,9 @@ mod tests {
 
     /// Parses the comma-separated items of `name=(...)` in `text`.
     fn parse_list<'a>(text: &'a str, name: &str) -> Vec<&'a str> {
-        let start = text
-            .find(&format!("{name}=("))
-            .map(|at| at + name.len() + 2);
+        let start = text.find(&format!("{name}=(")).map(|at| at + name.len() + 2);
         let inside = start.and_then(|start| text[start..].split(')').next());
-        inside.map_or_else(Vec::new, |inside| {
-            inside.split(',').map(str::trim).collect()
-        })
+        inside.map_or_else(Vec::new, |inside| inside.split(',').map(str::trim).collect())
     }
 
     fn parse_case(command: &str) -> Case<'_> {
@@ -212,17 +194,12 @@ mod tests {
         // etcd's replica ids may be large, so use their rank as the index.
         let rank_of = |id| all_ids.binary_search(&id).unwrap() as u32;
         let parse_members = |name| parse_ids(name).into_iter().map(rank_of).collect();
-        let configuration = Configuration {
-            members: parse_members("cfg"),
-            outgoing: parse_members("cfgj"),
-        };
+        let configuration =
+            Configuration { members: parse_members("cfg"), outgoing: parse_members("cfgj") };
         let values = [parse_list(command, "idx"), parse_list(command, "votes")].concat();
         let voters = configuration.voters();
         assert_eq!(voters.len() as usize, values.len(), "{command}");
-        Case {
-            configuration,
-            values: voters.iter().zip(values).collect(),
-        }
+        Case { configuration, values: voters.iter().zip(values).collect() }
     }
 
     fn format_commit_index(case: &Case<'_>) -> String {

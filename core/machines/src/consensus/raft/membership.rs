@@ -7,9 +7,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// The configuration in effect on this replica: the latest one in its log, committed or not.
     pub fn configuration(&self) -> Configuration {
         let latest = self.durable.log.configuration();
-        latest.map_or(self.initial_configuration, |(_, configuration)| {
-            configuration
-        })
+        latest.map_or(self.initial_configuration, |(_, configuration)| configuration)
     }
 
     /// The non-voting replicas that are catching up with this leader.
@@ -28,10 +26,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     pub(super) fn may_campaign(&self) -> bool {
         let was_member = || {
             let previous_config = self.durable.log.previous_configuration();
-            previous_config
-                .unwrap_or(self.initial_configuration)
-                .voters()
-                .contains(self.me)
+            previous_config.unwrap_or(self.initial_configuration).voters().contains(self.me)
         };
         self.configuration().voters().contains(self.me)
             || (!self.is_configuration_committed() && was_member())
@@ -105,9 +100,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     fn begin_change(&mut self, members: Members, new_members: Members, out: &mut Effects<C, S, R>) {
         // A leader that is added back during its own removal needs no catch-up.
-        let joining = new_members
-            .without(members)
-            .without(Members::from_iter([self.me]));
+        let joining = new_members.without(members).without(Members::from_iter([self.me]));
         if self.leader_state.learners != joining {
             self.add_learners(joining, out);
         }

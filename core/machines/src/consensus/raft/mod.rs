@@ -221,16 +221,12 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     self.handle_request_vote(from, term, last_log, out);
                 }
                 RaftMessage::AppendEntries(append) => self.receive_entries(now, from, &append, out),
-                RaftMessage::InstallSnapshot {
-                    term,
-                    snapshot,
-                    round,
-                } => self.receive_snapshot(now, from, (term, round), &snapshot, out),
-                RaftMessage::PreVoteReply {
-                    term,
-                    asked: transfer::TRANSFER_TERM,
-                    granted,
-                } => self.receive_transfer(term, granted, out),
+                RaftMessage::InstallSnapshot { term, snapshot, round } => {
+                    self.receive_snapshot(now, from, (term, round), &snapshot, out)
+                }
+                RaftMessage::PreVoteReply { term, asked: transfer::TRANSFER_TERM, granted } => {
+                    self.receive_transfer(term, granted, out)
+                }
                 // Ignore replies to requests that this replica sent as a candidate or leader.
                 RaftMessage::PreVoteReply { .. }
                 | RaftMessage::RequestVoteReply { .. }
@@ -242,11 +238,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Input::Timer(Timer::Election) => self.on_election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}
             Input::Request { request, .. } => self.redirect_to_leader(request, out),
-            Input::Read {
-                request,
-                query,
-                seen,
-            } => self.handle_read(request, (query, seen), out),
+            Input::Read { request, query, seen } => self.handle_read(request, (query, seen), out),
             Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => self.durability.mark_synced(records),
         }
@@ -276,11 +268,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     self.yield_to_leader(append.term, out);
                     self.receive_entries(now, from, &append, out);
                 }
-                RaftMessage::InstallSnapshot {
-                    term,
-                    snapshot,
-                    round,
-                } => {
+                RaftMessage::InstallSnapshot { term, snapshot, round } => {
                     self.yield_to_leader(term, out);
                     self.receive_snapshot(now, from, (term, round), &snapshot, out);
                 }
@@ -289,11 +277,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Input::Timer(Timer::Election) => self.on_election_timeout(out),
             Input::Timer(Timer::Heartbeat | Timer::Quorum) => {}
             Input::Request { request, .. } => self.redirect_to_leader(request, out),
-            Input::Read {
-                request,
-                query,
-                seen,
-            } => self.handle_read(request, (query, seen), out),
+            Input::Read { request, query, seen } => self.handle_read(request, (query, seen), out),
             Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => {
                 self.durability.mark_synced(records);
@@ -311,11 +295,9 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 RaftMessage::RequestVote { term, last_log } => {
                     self.handle_request_vote(from, term, last_log, out);
                 }
-                RaftMessage::AppendEntriesReply {
-                    term,
-                    appended,
-                    round,
-                } => self.handle_append_reply(from, term, appended, round, out),
+                RaftMessage::AppendEntriesReply { term, appended, round } => {
+                    self.handle_append_reply(from, term, appended, round, out)
+                }
                 RaftMessage::AppendEntries(AppendEntries { round, .. })
                 | RaftMessage::InstallSnapshot { round, .. } => {
                     self.reject_stale_leader(from, round, out);
@@ -326,11 +308,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             Input::Timer(Timer::Quorum) => self.check_quorum(out),
             Input::Timer(Timer::Election) => {}
             Input::Request { request, command } => self.handle_request(request, command, out),
-            Input::Read {
-                request,
-                query,
-                seen,
-            } => self.handle_read(request, (query, seen), out),
+            Input::Read { request, query, seen } => self.handle_read(request, (query, seen), out),
             Input::Members(members) => self.set_target_members(members, out),
             Input::Persisted { records } => {
                 self.durability.mark_synced(records);
@@ -424,9 +402,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// All voters, plus the learners if this replica leads.
     fn voters_and_learners(&self) -> Members {
-        self.configuration()
-            .voters()
-            .and(self.leader_state.learners)
+        self.configuration().voters().and(self.leader_state.learners)
     }
 
     /// The group without this replica.

@@ -46,10 +46,7 @@ pub enum Transition {
 }
 
 /// Raft settings. All replicas of a group should use the same values.
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent choices, each asked by its name"
-)]
+#[expect(clippy::struct_excessive_bools, reason = "independent choices, each asked by its name")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct Parameters {
     /// Shortest election timeout: time without a message from a leader before a follower starts an election. It should be many times the

@@ -69,9 +69,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Replies `NotLeader`, with the leader as a hint if it is known.
     pub(super) fn redirect_to_leader(&self, request: R, out: &mut Effects<C, S, R>) {
-        let answer = ClientReply::NotLeader {
-            hint: self.volatile.leader,
-        };
+        let answer = ClientReply::NotLeader { hint: self.volatile.leader };
         out.push(Output::Reply { request, answer });
     }
 
@@ -99,20 +97,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         if !self.has_committed_in_term() {
             return;
         }
-        let reads = self
-            .leader_state
-            .pending_requests
-            .take_reads(confirmed_round)
-            .into_iter();
+        let reads = self.leader_state.pending_requests.take_reads(confirmed_round).into_iter();
         out.extend(reads.map(|(request, query)| self.read_reply(request, &query)));
     }
 
     /// Begins another heartbeat round if any read is waiting for confirmation. Returns true if a round began.
     pub(super) fn retry_reads(&mut self) -> bool {
         let confirmed_round = self.confirmed_round();
-        self.leader_state
-            .pending_requests
-            .begin_round_if_needed(confirmed_round)
+        self.leader_state.pending_requests.begin_round_if_needed(confirmed_round)
     }
 
     /// True if an entry of this term is committed, so that every entry before it is known to be committed.
@@ -128,13 +120,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
 
     /// Fails pending writes with `Deposed`, since their outcome is unknown, and redirects pending reads.
     pub(super) fn abandon_requests(&mut self, out: &mut Effects<C, S, R>) {
-        let (writes, reads) = std::mem::take(&mut self.leader_state)
-            .pending_requests
-            .abandon();
-        out.extend(writes.map(|request| Output::Reply {
-            request,
-            answer: ClientReply::Deposed,
-        }));
+        let (writes, reads) = std::mem::take(&mut self.leader_state).pending_requests.abandon();
+        out.extend(writes.map(|request| Output::Reply { request, answer: ClientReply::Deposed }));
         reads.for_each(|request| self.redirect_to_leader(request, out));
     }
 }

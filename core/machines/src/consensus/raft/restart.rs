@@ -33,8 +33,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Discards the changes that are not on disk, and returns the last unchanged log index. The next call must be [`Self::restart`].
     #[doc(hidden)]
     pub fn crash(&mut self, records: &[Record<C, S>]) -> Index {
-        self.recovery_checkpoint
-            .take_if(|checkpoint| records.len() < checkpoint.record_count);
+        self.recovery_checkpoint.take_if(|checkpoint| records.len() < checkpoint.record_count);
         let checkpoint = self.recovery_checkpoint.get_or_insert_default();
         for record in &records[checkpoint.record_count..] {
             checkpoint.disk.write(record);
@@ -43,20 +42,14 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let (memory, disk) = (&mut self.durable, &checkpoint.disk);
         let (mut last_unchanged, last_on_disk) = (disk.log.start().index, disk.log.last().index);
         if memory.log.start() == disk.log.start() {
-            last_unchanged = self
-                .durability
-                .durable_index()
-                .clamp(last_unchanged, last_on_disk);
+            last_unchanged = self.durability.durable_index().clamp(last_unchanged, last_on_disk);
             while last_unchanged < last_on_disk
                 && memory.log.position(last_unchanged + 1) == disk.log.position(last_unchanged + 1)
             {
                 last_unchanged += 1;
             }
             memory.log.truncate(last_unchanged);
-            memory.log.merge(
-                last_unchanged,
-                &disk.log.slice(last_unchanged, last_on_disk),
-            );
+            memory.log.merge(last_unchanged, &disk.log.slice(last_unchanged, last_on_disk));
         } else {
             memory.log = disk.log.clone();
         }
@@ -73,10 +66,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.crash(records);
         let durable = std::mem::take(&mut self.durable);
         Self {
-            recovery_checkpoint: self
-                .recovery_checkpoint
-                .take()
-                .filter(|_| !records.is_empty()),
+            recovery_checkpoint: self.recovery_checkpoint.take().filter(|_| !records.is_empty()),
             ..Self::recover(
                 self.me,
                 self.initial_configuration.members,

@@ -57,10 +57,8 @@ impl SnapshotRetry {
         self.rejections_left = self.rejections_left.saturating_sub(1);
         let is_due = self.rejections_left == 0;
         if is_due {
-            self.resend_interval = self
-                .resend_interval
-                .saturating_mul(2)
-                .max(MIN_RESEND_REJECTIONS);
+            self.resend_interval =
+                self.resend_interval.saturating_mul(2).max(MIN_RESEND_REJECTIONS);
             self.rejections_left = self.resend_interval;
         }
         is_due

@@ -27,19 +27,15 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// These messages are a [`RaftMessage::PreVoteReply`] whose `asked` is `Term::MAX`, so a transport must carry all 64 bits.
     pub fn transfer_leadership(&mut self, out: &mut Effects<C, S, R>) {
         if self.can_transfer_leadership() {
-            self.leader_state
-                .transfer_after
-                .get_or_insert(self.durable.log.last().index);
+            self.leader_state.transfer_after.get_or_insert(self.durable.log.last().index);
             self.continue_transfer(out);
         }
     }
 
     /// Completes a pending transfer once a follower has caught up. Voters would refuse a successor that lacks their entries.
     pub(super) fn continue_transfer(&mut self, out: &mut Effects<C, S, R>) {
-        let Some(successor) = self
-            .leader_state
-            .transfer_after
-            .and_then(|index| self.best_successor(index))
+        let Some(successor) =
+            self.leader_state.transfer_after.and_then(|index| self.best_successor(index))
         else {
             return;
         };

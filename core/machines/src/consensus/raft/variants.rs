@@ -33,11 +33,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         };
         let (term, granted) = (self.term(), false);
         let message = if let RaftMessage::PreVote { term: asked, .. } = *message {
-            RaftMessage::PreVoteReply {
-                term,
-                asked,
-                granted,
-            }
+            RaftMessage::PreVoteReply { term, asked, granted }
         } else if let RaftMessage::RequestVote { .. } = message {
             RaftMessage::RequestVoteReply { term, granted }
         } else {

@@ -27,16 +27,8 @@ fn first_delivery_ended(event: u32, acknowledged: bool) -> Input {
 }
 
 fn delivery_ended(event: u32, delivery: u32, acknowledged: bool) -> Input {
-    let end = if acknowledged {
-        End::Acknowledged
-    } else {
-        End::Failed
-    };
-    Input::Ended {
-        event,
-        delivery,
-        end,
-    }
+    let end = if acknowledged { End::Acknowledged } else { End::Failed };
+    Input::Ended { event, delivery, end }
 }
 
 /// Publishes two events with one key and a third with another. Returns the outputs of each publish.
@@ -50,35 +42,22 @@ fn publish_three_events(settings: SubscriptionSettings) -> (Subscription, [Vec<O
 #[test]
 fn a_log_keeps_the_order_of_a_key_and_a_queue_does_not() {
     let (mut log, publish_outputs) = publish_three_events(SETTINGS);
-    assert_eq!(
-        publish_outputs,
-        [vec![deliver(1, 1)], vec![], vec![deliver(3, 1)]]
-    );
+    assert_eq!(publish_outputs, [vec![deliver(1, 1)], vec![], vec![deliver(3, 1)]]);
     let outputs = step(&mut log, first_delivery_ended(1, true));
     assert_eq!(outputs, [Output::Commit(1), Output::Done(1), deliver(2, 1)]);
-    let (_, queue_outputs) = publish_three_events(SubscriptionSettings {
-        order: Order::Free,
-        ..SETTINGS
-    });
-    assert_eq!(
-        queue_outputs,
-        [vec![deliver(1, 1)], vec![deliver(2, 1)], vec![]]
-    );
+    let (_, queue_outputs) =
+        publish_three_events(SubscriptionSettings { order: Order::Free, ..SETTINGS });
+    assert_eq!(queue_outputs, [vec![deliver(1, 1)], vec![deliver(2, 1)], vec![]]);
 }
 
 #[test]
 fn an_unacknowledged_event_is_redelivered_and_blocks_only_a_log() {
-    let pause = Output::Pause {
-        event: 1,
-        pause: Span(7),
-    };
+    let pause = Output::Pause { event: 1, pause: Span(7) };
     let (mut log, _) = publish_three_events(SETTINGS);
     assert_eq!(step(&mut log, first_delivery_ended(1, false)), [pause]);
     assert_eq!(step(&mut log, Input::Waited(1)), [deliver(1, 2)]);
-    let (mut queue, _) = publish_three_events(SubscriptionSettings {
-        order: Order::Free,
-        ..SETTINGS
-    });
+    let (mut queue, _) =
+        publish_three_events(SubscriptionSettings { order: Order::Free, ..SETTINGS });
     assert_eq!(step(&mut queue, first_delivery_ended(1, false)), [pause]);
     let outputs = step(&mut queue, first_delivery_ended(2, true));
     assert_eq!(outputs, [Output::Commit(2), Output::Done(2), deliver(3, 1)]);
@@ -87,10 +66,8 @@ fn an_unacknowledged_event_is_redelivered_and_blocks_only_a_log() {
 
 #[test]
 fn a_poison_message_is_dead_lettered_at_the_delivery_limit() {
-    let (mut log, _) = publish_three_events(SubscriptionSettings {
-        deliveries: Some(2),
-        ..SETTINGS
-    });
+    let (mut log, _) =
+        publish_three_events(SubscriptionSettings { deliveries: Some(2), ..SETTINGS });
     step(&mut log, first_delivery_ended(1, false));
     step(&mut log, Input::Waited(1));
     let outputs = step(&mut log, delivery_ended(1, 2, false));
@@ -101,17 +78,9 @@ fn a_poison_message_is_dead_lettered_at_the_delivery_limit() {
 fn the_in_flight_event_of_a_failed_consumer_is_redelivered_first() {
     let (mut log, _) = publish_three_events(SETTINGS);
     assert_eq!(step(&mut log, Input::TakenBack(0)), []);
-    assert_eq!(
-        step(&mut log, first_delivery_ended(1, true)),
-        [],
-        "it has lost the lane"
-    );
+    assert_eq!(step(&mut log, first_delivery_ended(1, true)), [], "it has lost the lane");
     assert_eq!(step(&mut log, Input::Opened(0)), [deliver(1, 2)]);
-    assert_eq!(
-        step(&mut log, first_delivery_ended(1, true)),
-        [],
-        "it is somebody else's"
-    );
+    assert_eq!(step(&mut log, first_delivery_ended(1, true)), [], "it is somebody else's");
     let outputs = step(&mut log, delivery_ended(1, 2, true));
     assert_eq!(outputs, [Output::Commit(1), Output::Done(1), deliver(2, 1)]);
 }
@@ -132,11 +101,7 @@ fn a_closed_lane_finishes_its_deliveries_and_starts_no_more() {
 #[test]
 fn a_lane_with_an_unreachable_consumer_waits_until_it_is_reopened() {
     let (mut log, _) = publish_three_events(SETTINGS);
-    let unreached = Input::Ended {
-        event: 1,
-        delivery: 1,
-        end: End::Unreached,
-    };
+    let unreached = Input::Ended { event: 1, delivery: 1, end: End::Unreached };
     assert_eq!(step(&mut log, unreached), []);
     assert_eq!(step(&mut log, Input::Opened(0)), [deliver(1, 2)]);
 }
@@ -150,36 +115,20 @@ fn a_poll_delivers_only_the_events_already_queued() {
     }
     assert_eq!(step(&mut log, Input::Asked(0)), [deliver(1, 1)]);
     assert_eq!(step(&mut log, Input::Published { event: 3, key: 0 }), []);
-    assert_eq!(
-        step(&mut log, first_delivery_ended(1, true))[2..],
-        [deliver(2, 1)]
-    );
-    assert_eq!(
-        step(&mut log, first_delivery_ended(2, true))[2..],
-        [],
-        "3 came later"
-    );
+    assert_eq!(step(&mut log, first_delivery_ended(1, true))[2..], [deliver(2, 1)]);
+    assert_eq!(step(&mut log, first_delivery_ended(2, true))[2..], [], "3 came later");
     assert_eq!(step(&mut log, Input::Asked(0)), [deliver(3, 1)]);
 }
 
 #[test]
 fn at_most_once_never_redelivers_and_may_lose_events() {
-    let (mut log, publish_outputs) = publish_three_events(SubscriptionSettings {
-        commits_first: true,
-        ..SETTINGS
-    });
+    let (mut log, publish_outputs) =
+        publish_three_events(SubscriptionSettings { commits_first: true, ..SETTINGS });
     assert_eq!(publish_outputs[0], [Output::Commit(1), deliver(1, 1)]);
     let outputs = step(&mut log, first_delivery_ended(1, false));
     assert_eq!(outputs, [Output::Lost(1), Output::Commit(2), deliver(2, 1)]);
-    assert_eq!(
-        step(&mut log, first_delivery_ended(2, true)),
-        [Output::Done(2)]
-    );
-    assert_eq!(
-        step(&mut log, first_delivery_ended(2, true)),
-        [],
-        "it is over"
-    );
+    assert_eq!(step(&mut log, first_delivery_ended(2, true)), [Output::Done(2)]);
+    assert_eq!(step(&mut log, first_delivery_ended(2, true)), [], "it is over");
     assert_eq!(step(&mut log, Input::TakenBack(1)), [Output::Lost(3)]);
     assert_eq!(step(&mut log, Input::Opened(1)), [], "nobody gets it twice");
 }
@@ -188,16 +137,9 @@ fn at_most_once_never_redelivers_and_may_lose_events() {
 fn an_expired_event_is_dropped_unless_its_delivery_succeeds() {
     let expiry_outputs = |event| [Output::Commit(event), Output::Expired(event)];
     let (mut log, _) = publish_three_events(SETTINGS);
-    assert_eq!(
-        step(&mut log, Input::Expired(2)),
-        expiry_outputs(2),
-        "it waits"
-    );
+    assert_eq!(step(&mut log, Input::Expired(2)), expiry_outputs(2), "it waits");
     assert_eq!(step(&mut log, Input::Expired(1)), [], "it is under way");
-    assert_eq!(
-        step(&mut log, first_delivery_ended(1, false)),
-        expiry_outputs(1)
-    );
+    assert_eq!(step(&mut log, first_delivery_ended(1, false)), expiry_outputs(1));
     assert_eq!(step(&mut log, Input::Expired(3)), []);
     let expected = [Output::Commit(3), Output::Done(3)];
     assert_eq!(step(&mut log, first_delivery_ended(3, true)), expected);
@@ -209,10 +151,7 @@ fn an_event_that_expires_awaiting_redelivery_frees_its_lane() {
     let (mut log, _) = publish_three_events(SETTINGS);
     step(&mut log, first_delivery_ended(1, false));
     let outputs = step(&mut log, Input::Expired(1));
-    assert_eq!(
-        outputs,
-        [Output::Commit(1), Output::Expired(1), deliver(2, 1)]
-    );
+    assert_eq!(outputs, [Output::Commit(1), Output::Expired(1), deliver(2, 1)]);
     assert_eq!(step(&mut log, Input::Waited(1)), [], "it is gone");
     step(&mut log, Input::Expired(2));
     let reclaim_outputs = step(&mut log, Input::TakenBack(0));
@@ -226,8 +165,7 @@ fn check_random_run(seed: u64, order: Order) {
     let rng = Luck::new(Seed(seed));
     let draw = |turn: u64, bound| {
         let key = DrawKey::ordinal(turn);
-        rng.draw(Entity::named("test"), Purpose::Timer, key)
-            .below(bound)
+        rng.draw(Entity::named("test"), Purpose::Timer, key).below(bound)
     };
     let mut subscription = Subscription::new(SubscriptionSettings {
         order,
@@ -248,10 +186,7 @@ fn check_random_run(seed: u64, order: Order) {
         let input = match draw(turn << 1 | 1, 12) {
             0..=3 if published_count < EVENTS => {
                 published_count += 1;
-                Some(Input::Published {
-                    event: published_count,
-                    key: published_count % 7,
-                })
+                Some(Input::Published { event: published_count, key: published_count % 7 })
             }
             4 => {
                 let index = pick(awaiting_retry.len());
@@ -279,11 +214,7 @@ fn check_random_run(seed: u64, order: Order) {
             published_count as usize
         );
     }
-    let events_of_key = |key| {
-        finished_events
-            .iter()
-            .filter(move |event| **event % 7 == key)
-    };
+    let events_of_key = |key| finished_events.iter().filter(move |event| **event % 7 == key);
     let in_order = (0..7).all(|key| events_of_key(key).is_sorted());
     assert!(in_order || order == Order::Free);
     assert!(!expired.is_empty() && !finished_events.is_empty());
@@ -302,16 +233,10 @@ fn each_event_ends_exactly_once() {
 
 #[test]
 fn the_last_delivery_to_a_lost_consumer_is_a_dead_letter() {
-    let unreached = Input::Ended {
-        event: 1,
-        delivery: 1,
-        end: End::Unreached,
-    };
+    let unreached = Input::Ended { event: 1, delivery: 1, end: End::Unreached };
     for loss in [Input::TakenBack(0), unreached] {
-        let (mut log, _) = publish_three_events(SubscriptionSettings {
-            deliveries: Some(1),
-            ..SETTINGS
-        });
+        let (mut log, _) =
+            publish_three_events(SubscriptionSettings { deliveries: Some(1), ..SETTINGS });
         assert_eq!(step(&mut log, loss), [Output::Commit(1), Output::Dead(1)]);
         assert_eq!(step(&mut log, Input::Opened(0)), [deliver(2, 1)]);
     }

@@ -52,8 +52,7 @@ impl Controller {
     pub(super) fn ping_replicas<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
         // After a start, give every replica a full timeout to respond.
         let detector = FixedTimeout::new(self.settings.timeout, now);
-        self.detectors
-            .resize(self.settings.replicas as usize, detector);
+        self.detectors.resize(self.settings.replicas as usize, detector);
         if self.election.term == 0 {
             self.start_term(0, (1 << self.settings.replicas) - 1, out);
         } else if !self.is_live(now, self.election.leader) {
@@ -73,9 +72,7 @@ impl Controller {
 
     /// Removes the replicas that are shutting down from the ISR, unless the ISR would be too small until another live replica catches up.
     fn remove_leaving_from_isr<T, R>(&mut self, now: Instant, out: &mut Vec<Output<T, R>>) {
-        let Election {
-            leader, in_sync, ..
-        } = self.election;
+        let Election { leader, in_sync, .. } = self.election;
         let staying_mask = self.live_mask(now) & !self.leaving_mask;
         let min_isr_size = self.settings.minimum.min(staying_mask.count_ones()).max(1);
         let remaining_isr = in_sync & staying_mask;
@@ -112,9 +109,7 @@ impl Controller {
         let in_sync = self.election.in_sync & !(1 << self.election.leader);
         let mut live_replicas =
             (0..self.settings.replicas).filter(|replica| self.is_live(now, *replica));
-        if let Some(new_leader) = live_replicas
-            .clone()
-            .find(|replica| in_sync & 1 << replica != 0)
+        if let Some(new_leader) = live_replicas.clone().find(|replica| in_sync & 1 << replica != 0)
         {
             self.start_term(new_leader, in_sync, out);
         } else if self.settings.unclean
@@ -126,12 +121,7 @@ impl Controller {
 
     /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.
     fn start_term<T, R>(&mut self, leader: u32, in_sync: u32, out: &mut Vec<Output<T, R>>) {
-        self.election = Election {
-            term: self.election.term + 1,
-            version: 0,
-            leader,
-            in_sync,
-        };
+        self.election = Election { term: self.election.term + 1, version: 0, leader, in_sync };
         out.push(Output::Persist(Record::Decided(self.election)));
     }
 

@@ -101,9 +101,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             let answer = Reply::Kept;
             out.push(Output::Reply { request, answer });
         } else if let Role::Leader(leader_state) = &mut self.role {
-            leader_state
-                .pending_requests
-                .push_back((last_index, request));
+            leader_state.pending_requests.push_back((last_index, request));
         }
     }
 
@@ -128,16 +126,9 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             return;
         };
         let follower = leader_state.followers[to as usize];
-        let is_idle = follower
-            .match_index
-            .is_none_or(|stored| stored == follower.sent_index);
+        let is_idle = follower.match_index.is_none_or(|stored| stored == follower.sent_index);
         if follower.sent_index < durable_index && is_idle {
-            self.send_entries(
-                now,
-                to,
-                durable_index.min(follower.sent_index + MAX_BATCH),
-                out,
-            );
+            self.send_entries(now, to, durable_index.min(follower.sent_index + MAX_BATCH), out);
         }
     }
 
@@ -173,10 +164,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
                 follower.sent_index = stored;
             }
             let last_index = match follower.match_index {
-                Some(_) => self
-                    .log
-                    .durable_index()
-                    .min(follower.sent_index + MAX_BATCH),
+                Some(_) => self.log.durable_index().min(follower.sent_index + MAX_BATCH),
                 None => follower.sent_index,
             };
             self.send_entries(now, to, last_index, out);
@@ -209,9 +197,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             follower.caught_up_at = marked_at;
         }
         let can_rejoin_isr = index
-            >= leader_state
-                .high_watermark
-                .max(leader_state.term_start_index)
+            >= leader_state.high_watermark.max(leader_state.term_start_index)
             && leader_state.proposed_isr.is_none();
         if can_rejoin_isr && self.election.in_sync & 1 << from == 0 {
             self.propose_isr(self.election.in_sync | 1 << from, out);
@@ -259,15 +245,9 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         if let Role::Leader(leader_state) = &mut self.role {
             leader_state.proposed_isr = Some(proposed_isr);
         }
-        let message = Message::Alter(Election {
-            in_sync: proposed_isr,
-            ..self.election
-        });
+        let message = Message::Alter(Election { in_sync: proposed_isr, ..self.election });
         let controller = self.settings.replicas;
-        out.push(Output::Send {
-            to: controller,
-            message,
-        });
+        out.push(Output::Send { to: controller, message });
     }
 
     /// Handles an ISR change that the controller has applied.
@@ -287,14 +267,10 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         };
         let in_sync = self.election.in_sync | leader_state.proposed_isr.unwrap_or(0);
         let in_sync_peers = others.filter(|replica| in_sync & 1 << replica != 0);
-        let stored_indexes = in_sync_peers.map(|replica| {
-            leader_state.followers[replica as usize]
-                .match_index
-                .unwrap_or(0)
-        });
-        leader_state.high_watermark = leader_state
-            .high_watermark
-            .max(stored_indexes.fold(durable_index, u64::min));
+        let stored_indexes = in_sync_peers
+            .map(|replica| leader_state.followers[replica as usize].match_index.unwrap_or(0));
+        leader_state.high_watermark =
+            leader_state.high_watermark.max(stored_indexes.fold(durable_index, u64::min));
         let (confirmed_index, answer) = match self.settings.acknowledge {
             Acknowledge::None | Acknowledge::Leader => (durable_index, Reply::Kept),
             Acknowledge::All if is_below_min_isr => (leader_state.high_watermark, Reply::TooFew),

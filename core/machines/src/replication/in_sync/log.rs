@@ -57,8 +57,7 @@ impl<R: Copy> Log<R> {
 
     fn count_record(&mut self) {
         self.record_count += 1;
-        self.unsynced_records
-            .push_back((self.record_count, self.last_position().index));
+        self.unsynced_records.push_back((self.record_count, self.last_position().index));
     }
 
     /// Appends an entry, and returns the record to persist.
@@ -100,10 +99,7 @@ impl<R: Copy> Log<R> {
     /// The position at `index`, or the zero position if there is no such entry.
     pub(super) fn position_at(&self, index: u64) -> Position {
         let entry = self.entries.get((index as usize).wrapping_sub(1));
-        entry.map_or_else(Position::default, |entry| Position {
-            term: entry.term,
-            index,
-        })
+        entry.map_or_else(Position::default, |entry| Position { term: entry.term, index })
     }
 
     /// The entries with an index in `after + 1..=last`.

@@ -79,12 +79,9 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             }
             // A replica that is shutting down must not catch up, or it would rejoin the ISR.
             Message::Entries { .. } if self.is_leaving && !self.is_in_sync() => {}
-            Message::Entries {
-                term,
-                start,
-                after,
-                entries,
-            } => self.handle_entries(from, (term, start), after, &entries, out),
+            Message::Entries { term, start, after, entries } => {
+                self.handle_entries(from, (term, start), after, &entries, out)
+            }
             Message::Stored { term, index } if term == self.election.term => {
                 self.handle_ack(now, from, index, out);
             }
@@ -93,13 +90,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             }
             Message::Differs { term, .. } if term > self.election.term => {
                 let unknown_election = Election::default();
-                self.become_follower(
-                    Election {
-                        term,
-                        ..unknown_election
-                    },
-                    out,
-                );
+                self.become_follower(Election { term, ..unknown_election }, out);
             }
             Message::Stored { .. }
             | Message::Differs { .. }
@@ -119,16 +110,10 @@ impl<T: Clone, R: Copy> Replica<T, R> {
     /// Tells the controller that this replica is up, or that it wants to leave.
     #[doc(hidden)]
     pub fn report_to_controller(&self, out: &mut Vec<Output<T, R>>) {
-        let message = if self.is_leaving {
-            Message::Alter(Election::default())
-        } else {
-            Message::Pong
-        };
+        let message =
+            if self.is_leaving { Message::Alter(Election::default()) } else { Message::Pong };
         let controller = self.settings.replicas;
-        out.push(Output::Send {
-            to: controller,
-            message,
-        });
+        out.push(Output::Send { to: controller, message });
     }
 
     /// True if this replica is in the latest ISR that it knows.
@@ -173,11 +158,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
         out: &mut Vec<Output<T, R>>,
     ) {
         if term > self.election.term {
-            let election = Election {
-                term,
-                leader: from,
-                ..Election::default()
-            };
+            let election = Election { term, leader: from, ..Election::default() };
             self.become_follower(election, out);
         }
         if term == self.election.term {
@@ -224,10 +205,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             term: self.election.term,
             index: self.log.durable_index().min(match_index),
         };
-        out.push(Output::Send {
-            to: self.election.leader,
-            message,
-        });
+        out.push(Output::Send { to: self.election.leader, message });
     }
 
     /// The reason to reject a request, if any. The minimum ISR size applies only if the client awaits an acknowledgement.
@@ -246,10 +224,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             return;
         }
         let term = self.election.term;
-        let record = self.log.append(Entry {
-            term,
-            what: payload,
-        });
+        let record = self.log.append(Entry { term, what: payload });
         self.await_replication(request, out);
         out.push(Output::Persist(record));
     }

@@ -81,10 +81,7 @@ impl Group {
         self.event_count += 1;
         let event_time = self.now + Span::from_millis(millis);
         let incarnation = self.incarnations[process as usize];
-        self.events.insert(
-            (event_time, self.event_count),
-            (process, incarnation, event),
-        );
+        self.events.insert((event_time, self.event_count), (process, incarnation, event));
     }
 
     fn handle_outputs(&mut self, process: u32, outputs: Vec<Output<u32, u32>>) {
@@ -175,13 +172,7 @@ impl Group {
     /// Appends a number at a replica, and lets ten milliseconds pass.
     fn append(&mut self, replica: u32, value: u32) -> Option<Reply> {
         let request = Some(value);
-        self.step(
-            replica,
-            Input::Append {
-                request,
-                what: value,
-            },
-        );
+        self.step(replica, Input::Append { request, what: value });
         self.run_for_millis(10);
         self.replies.get(&value).copied()
     }
@@ -196,17 +187,12 @@ impl Group {
     /// The replica that leads the latest term.
     fn leader(&self) -> Option<u32> {
         let is_leader = |process: &u32| self.replica(*process).is_some_and(Replica::leads);
-        let term = |process: &u32| {
-            self.replica(*process)
-                .map(|replica| replica.election().term)
-        };
+        let term = |process: &u32| self.replica(*process).map(|replica| replica.election().term);
         (0..3).filter(is_leader).max_by_key(term)
     }
 
     fn log_values(&self, index: u32) -> Vec<u32> {
-        let entries = self
-            .replica(index)
-            .map(|replica| replica.entries(0, u64::MAX));
+        let entries = self.replica(index).map(|replica| replica.entries(0, u64::MAX));
         let entries = entries.into_iter().flatten();
         entries.map(|entry| entry.what).collect()
     }
@@ -226,10 +212,7 @@ fn an_entry_is_acknowledged_once_the_whole_isr_has_it() {
     let mut group = Group::new(SETTINGS);
     assert_eq!(group.leader(), Some(0));
     assert_eq!(group.append(0, 7), ACKNOWLEDGED);
-    assert_eq!(
-        [0, 1, 2].map(|process| group.log_values(process)),
-        [[7], [7], [7]]
-    );
+    assert_eq!([0, 1, 2].map(|process| group.log_values(process)), [[7], [7], [7]]);
     let redirect = Reply::NotLeader { hint: Some(0) };
     assert_eq!(group.append(1, 8), Some(redirect));
 }
@@ -242,25 +225,13 @@ fn an_unresponsive_follower_stalls_commits_until_it_leaves_the_isr() {
     group.run_for_millis(800);
     assert_eq!(group.in_sync_mask(), 0b111);
     group.run_for_millis(800);
-    assert_eq!(
-        group.in_sync_mask(),
-        0b011,
-        "a second and up to half of one"
-    );
+    assert_eq!(group.in_sync_mask(), 0b011, "a second and up to half of one");
     assert_eq!(group.replies.get(&7), ACKNOWLEDGED.as_ref());
     group.crash(1);
     assert_eq!(group.append(0, 8), None);
     group.run_for_millis(500);
-    assert_eq!(
-        group.in_sync_mask(),
-        0b001,
-        "the controller's timeout applies"
-    );
-    assert_eq!(
-        group.replies.get(&8),
-        Some(&Reply::TooFew),
-        "it has one copy"
-    );
+    assert_eq!(group.in_sync_mask(), 0b001, "the controller's timeout applies");
+    assert_eq!(group.replies.get(&8), Some(&Reply::TooFew), "it has one copy");
     assert_eq!(group.append(0, 9), Some(Reply::TooFew), "two are wanted");
     group.partitioned_pairs.clear();
     group.run_for_millis(200);
@@ -272,11 +243,7 @@ fn an_unresponsive_follower_stalls_commits_until_it_leaves_the_isr() {
 #[test]
 fn only_an_in_sync_replica_may_lead_unless_elections_are_unclean() {
     for (unclean, leader, log) in [(false, None, vec![7, 8]), (true, Some(1), vec![7])] {
-        let mut group = Group::new(InSyncSettings {
-            unclean,
-            minimum: 1,
-            ..SETTINGS
-        });
+        let mut group = Group::new(InSyncSettings { unclean, minimum: 1, ..SETTINGS });
         assert_eq!(group.append(0, 7), ACKNOWLEDGED);
         group.crash(1);
         group.crash(2);
@@ -289,23 +256,14 @@ fn only_an_in_sync_replica_may_lead_unless_elections_are_unclean() {
         assert_eq!(group.leader(), leader, "unclean: {unclean}");
         group.start(0);
         group.run_for_millis(1_000);
-        assert_eq!(
-            [0, 1, 2].map(|process| group.log_values(process)),
-            [0; 3].map(|_| log.clone())
-        );
+        assert_eq!([0, 1, 2].map(|process| group.log_values(process)), [0; 3].map(|_| log.clone()));
     }
 }
 
 #[test]
 fn a_partitioned_leader_acknowledges_nothing_under_acks_all() {
-    for (acknowledge, reply) in [
-        (Acknowledge::All, None),
-        (Acknowledge::Leader, ACKNOWLEDGED),
-    ] {
-        let mut group = Group::new(InSyncSettings {
-            acknowledge,
-            ..SETTINGS
-        });
+    for (acknowledge, reply) in [(Acknowledge::All, None), (Acknowledge::Leader, ACKNOWLEDGED)] {
+        let mut group = Group::new(InSyncSettings { acknowledge, ..SETTINGS });
         group.partitioned_pairs = [(0, 1), (0, 2), (0, 3)].into();
         assert_eq!(group.append(0, 7), reply);
         group.run_for_millis(500);
@@ -336,8 +294,7 @@ fn count_lost_entries(settings: InSyncSettings, seed: u64) -> usize {
     let rng = Luck::new(Seed(seed));
     let draw = |turn: u64, bound| {
         let key = DrawKey::ordinal(turn);
-        rng.draw(Entity::named("test"), Purpose::Timer, key)
-            .below(bound)
+        rng.draw(Entity::named("test"), Purpose::Timer, key).below(bound)
     };
     let mut group = Group::new(settings);
     for turn in 0..150 {
@@ -365,59 +322,30 @@ fn count_lost_entries(settings: InSyncSettings, seed: u64) -> usize {
     group.run_for_millis(5_000);
     let leader = group.leader().expect("all are there");
     let log = group.log_values(leader);
-    assert!(
-        [0, 1, 2]
-            .iter()
-            .all(|process| group.log_values(*process) == log),
-        "{seed}"
-    );
-    let acks = group
-        .replies
-        .iter()
-        .filter(|(_, reply)| **reply == Reply::Kept);
+    assert!([0, 1, 2].iter().all(|process| group.log_values(*process) == log), "{seed}");
+    let acks = group.replies.iter().filter(|(_, reply)| **reply == Reply::Kept);
     let acks: Vec<_> = acks.collect();
     assert!(acks.len() > 10, "{seed}: {} were kept", acks.len());
-    acks.iter()
-        .filter(|(value, _)| !log.contains(value))
-        .count()
+    acks.iter().filter(|(value, _)| !log.contains(value)).count()
 }
 
 #[test]
 fn acks_all_loses_no_acknowledged_entry() {
     for seed in 0..200 {
         assert_eq!(count_lost_entries(SETTINGS, seed), 0, "seed {seed}");
-        let min_isr_one = InSyncSettings {
-            minimum: 1,
-            ..SETTINGS
-        };
-        assert_eq!(
-            count_lost_entries(min_isr_one, seed),
-            0,
-            "seed {seed}, one copy is enough"
-        );
+        let min_isr_one = InSyncSettings { minimum: 1, ..SETTINGS };
+        assert_eq!(count_lost_entries(min_isr_one, seed), 0, "seed {seed}, one copy is enough");
     }
 }
 
 #[test]
 fn weaker_acks_and_unclean_elections_lose_acknowledged_entries() {
     for weak_settings in [
-        InSyncSettings {
-            acknowledge: Acknowledge::None,
-            ..SETTINGS
-        },
-        InSyncSettings {
-            acknowledge: Acknowledge::Leader,
-            ..SETTINGS
-        },
-        InSyncSettings {
-            minimum: 1,
-            unclean: true,
-            ..SETTINGS
-        },
+        InSyncSettings { acknowledge: Acknowledge::None, ..SETTINGS },
+        InSyncSettings { acknowledge: Acknowledge::Leader, ..SETTINGS },
+        InSyncSettings { minimum: 1, unclean: true, ..SETTINGS },
     ] {
-        let lost_count: usize = (0..40)
-            .map(|seed| count_lost_entries(weak_settings, seed))
-            .sum();
+        let lost_count: usize = (0..40).map(|seed| count_lost_entries(weak_settings, seed)).sum();
         assert!(lost_count > 0, "{weak_settings:?}");
     }
 }

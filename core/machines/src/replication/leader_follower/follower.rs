@@ -126,12 +126,7 @@ impl<T: Clone> Replica<T> {
 
     fn receive(&mut self, now: Instant, from: u32, message: Message, out: &mut Vec<Output<T>>) {
         match message {
-            Message::Ping {
-                term,
-                leader,
-                present,
-                heard,
-            } => {
+            Message::Ping { term, leader, present, heard } => {
                 if term >= self.term {
                     self.set_reachable_mask(present);
                     self.lease_expiry = heard.unwrap_or(now) + self.settings.timeout;
@@ -142,12 +137,9 @@ impl<T: Clone> Replica<T> {
                 self.send_pong(now, from, out);
                 self.request_leader_position(now, out);
             }
-            Message::Entries {
-                term,
-                start,
-                after,
-                entries,
-            } => self.handle_entries(from, (term, start), after, &entries, out),
+            Message::Entries { term, start, after, entries } => {
+                self.handle_entries(from, (term, start), after, &entries, out)
+            }
             Message::Stored { term, index } if term == self.term => {
                 self.handle_ack(from, index, out);
             }
@@ -182,10 +174,7 @@ impl<T: Clone> Replica<T> {
             last: self.log.position_at(self.log.durable_index()),
             at: now,
         };
-        out.push(Output::Send {
-            to: monitor,
-            message,
-        });
+        out.push(Output::Send { to: monitor, message });
     }
 
     fn observe_leader(&mut self, term: u64, leader: u32, out: &mut Vec<Output<T>>) {

@@ -70,31 +70,22 @@ impl<T> Leader<T> {
 
     /// The last index that this many followers have stored.
     fn index_stored_by(&self, followers: u32) -> u64 {
-        let stored_indexes = self
-            .followers
-            .iter()
-            .map(|progress| progress.match_index.unwrap_or(0));
+        let stored_indexes =
+            self.followers.iter().map(|progress| progress.match_index.unwrap_or(0));
         let copy_count = |index: u64| {
-            stored_indexes
-                .clone()
-                .filter(|stored_index| *stored_index >= index)
-                .count()
+            stored_indexes.clone().filter(|stored_index| *stored_index >= index).count()
         };
-        let replicated_indexes = stored_indexes
-            .clone()
-            .filter(|index| copy_count(*index) >= followers as usize);
+        let replicated_indexes =
+            stored_indexes.clone().filter(|index| copy_count(*index) >= followers as usize);
         replicated_indexes.max().unwrap_or(0)
     }
 
     /// The highest index that keeps every follower that may serve reads within `max_lag` versions of the leader.
     fn version_bound_index(&self, max_lag: u32) -> Option<u64> {
-        let readable_followers = self
-            .followers
-            .iter()
-            .filter(|progress| progress.reads_until.is_some());
-        let min_stored_index = readable_followers
-            .map(|progress| progress.match_index.unwrap_or(0))
-            .min()?;
+        let readable_followers =
+            self.followers.iter().filter(|progress| progress.reads_until.is_some());
+        let min_stored_index =
+            readable_followers.map(|progress| progress.match_index.unwrap_or(0)).min()?;
         Some(min_stored_index + u64::from(max_lag))
     }
 }
@@ -130,16 +121,9 @@ impl<T: Clone> Replica<T> {
     /// The reply that acknowledges the last entry.
     fn last_write_ack(&self) -> Answer {
         let has_session_token = matches!(self.settings.reads, Reads::OwnWrites | Reads::Causal);
-        let session_token = if has_session_token {
-            self.log.last_position().index
-        } else {
-            0
-        };
+        let session_token = if has_session_token { self.log.last_position().index } else { 0 };
         let reply = Reply::Written;
-        Answer {
-            reply,
-            seen: session_token,
-        }
+        Answer { reply, seen: session_token }
     }
 
     fn peers(&self) -> impl Iterator<Item = u32> + use<T> {
@@ -165,11 +149,7 @@ impl<T: Clone> Replica<T> {
                 return self.reply_to_read(request, answer, out);
             }
             Request::Write { key, value } => (key, None, value),
-            Request::CompareAndSet {
-                key,
-                expected,
-                value,
-            } => (key, Some(expected), value),
+            Request::CompareAndSet { key, expected, value } => (key, Some(expected), value),
         };
         if expected.is_some_and(|expected| self.log.newest_version(key).0 != expected) {
             return self.reply_when_committed(request, Answer::new(Reply::Other), out);
@@ -194,9 +174,7 @@ impl<T: Clone> Replica<T> {
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        leader_state
-            .delayed_entries
-            .push_back((now + lag, last_index));
+        leader_state.delayed_entries.push_back((now + lag, last_index));
         if lag == Span::ZERO {
             self.send_delayed_entries(now, out);
         } else if leader_state.delayed_entries.len() == 1 {
@@ -238,9 +216,7 @@ impl<T: Clone> Replica<T> {
     fn reply_when_committed(&mut self, request: T, answer: Answer, out: &mut Vec<Output<T>>) {
         let last_index = self.log.last_position().index;
         if let Role::Leader(leader_state) = &mut self.role {
-            leader_state
-                .pending_replies
-                .push_back((last_index, request, answer));
+            leader_state.pending_replies.push_back((last_index, request, answer));
         }
         self.advance_commit_index(out);
     }
@@ -252,12 +228,8 @@ impl<T: Clone> Replica<T> {
         };
         let follower = &mut leader_state.followers[to as usize];
         let in_flight = follower.sent_index - follower.match_index.unwrap_or(follower.sent_index);
-        let unsent_count = leader_state
-            .sendable_index
-            .saturating_sub(follower.sent_index) as usize;
-        let entries = self
-            .log
-            .entries_after(follower.sent_index, MAX_BATCH.min(unsent_count));
+        let unsent_count = leader_state.sendable_index.saturating_sub(follower.sent_index) as usize;
+        let entries = self.log.entries_after(follower.sent_index, MAX_BATCH.min(unsent_count));
         if entries.is_empty() || in_flight >= MAX_IN_FLIGHT {
             return;
         }
@@ -322,9 +294,7 @@ impl<T: Clone> Replica<T> {
             let message = Message::Entries {
                 term: self.term,
                 start: leader_state.term_start_index,
-                after: self
-                    .log
-                    .position_at(leader_state.followers[to as usize].sent_index),
+                after: self.log.position_at(leader_state.followers[to as usize].sent_index),
                 entries: Vec::new(),
             };
             out.push(Output::Send { to, message });
@@ -337,9 +307,8 @@ impl<T: Clone> Replica<T> {
             return;
         };
         let follower = &mut leader_state.followers[from as usize];
-        let previous_index = follower
-            .match_index
-            .replace(index.max(follower.match_index.unwrap_or(0)));
+        let previous_index =
+            follower.match_index.replace(index.max(follower.match_index.unwrap_or(0)));
         follower.has_advanced = previous_index != follower.match_index;
         follower.sent_index = follower.sent_index.max(index);
         follower.is_streaming |= follower.sent_index >= leader_state.sendable_index
@@ -386,10 +355,7 @@ impl<T: Clone> Replica<T> {
             heard: Some(inquiry_time),
         };
         let monitor = self.settings.replicas;
-        out.push(Output::Send {
-            to: monitor,
-            message,
-        });
+        out.push(Output::Send { to: monitor, message });
     }
 
     /// Confirms the entries that enough replicas have persisted.
@@ -398,13 +364,9 @@ impl<T: Clone> Replica<T> {
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
-        let live_followers = leader_state
-            .followers
-            .iter()
-            .enumerate()
-            .filter(|(replica, _)| {
-                *replica != self.id as usize && self.reachable_mask & 1 << replica != 0
-            });
+        let live_followers = leader_state.followers.iter().enumerate().filter(|(replica, _)| {
+            *replica != self.id as usize && self.reachable_mask & 1 << replica != 0
+        });
         // A returning follower must catch up before writes wait for it again.
         let is_sync = self.settings.acknowledge == Acknowledge::Sync;
         let stored_indexes = live_followers.filter_map(|(_, follower)| {
@@ -417,10 +379,8 @@ impl<T: Clone> Replica<T> {
             Acknowledge::SemiSync => stored_indexes.max(),
             Acknowledge::Sync => stored_indexes.min(),
         };
-        let version_bound = self
-            .settings
-            .versions
-            .and_then(|max_lag| leader_state.version_bound_index(max_lag));
+        let version_bound =
+            self.settings.versions.and_then(|max_lag| leader_state.version_bound_index(max_lag));
         let commit_limits = replicated_index.into_iter().chain(version_bound);
         if self.min_in_sync > 1 {
             local_index = local_index.min(leader_state.index_stored_by(self.min_in_sync - 1));

@@ -75,16 +75,12 @@ impl Log {
         }
         checkpoint.record_count = records.len();
         let synced_len = checkpoint.entries.len().min(self.durable_index as usize);
-        let unsynced_pairs = self.entries[synced_len..]
-            .iter()
-            .zip(&checkpoint.entries[synced_len..]);
+        let unsynced_pairs =
+            self.entries[synced_len..].iter().zip(&checkpoint.entries[synced_len..]);
         let unchanged_len = synced_len
-            + unsynced_pairs
-                .take_while(|(in_memory, stored)| in_memory == stored)
-                .count();
+            + unsynced_pairs.take_while(|(in_memory, stored)| in_memory == stored).count();
         self.truncate(unchanged_len as u64);
-        self.entries
-            .extend_from_slice(&self.checkpoint.entries[unchanged_len..]);
+        self.entries.extend_from_slice(&self.checkpoint.entries[unchanged_len..]);
         self.unsynced_records.clear();
         (self.record_count, self.durable_index) = (0, self.last_position().index);
         self.apply_through(self.durable_index);
@@ -99,16 +95,14 @@ impl Log {
     /// Counts a record that is handed to the disk.
     pub(super) fn count_record(&mut self) -> u64 {
         self.record_count += 1;
-        self.unsynced_records
-            .push_back((self.record_count, self.last_position().index));
+        self.unsynced_records.push_back((self.record_count, self.last_position().index));
         self.record_count
     }
 
     /// Appends an entry, and returns the record to persist.
     pub(super) fn append(&mut self, entry: Entry) -> Record {
         self.entries.push(entry);
-        self.unapplied_index_by_key
-            .insert(entry.key, self.last_position().index);
+        self.unapplied_index_by_key.insert(entry.key, self.last_position().index);
         self.count_record();
         Record::Appended(entry)
     }
@@ -142,9 +136,7 @@ impl Log {
             self.applied_index -= 1;
             let key = self.entries[self.applied_index as usize].key;
             match self.entries.get((previous_index as usize).wrapping_sub(1)) {
-                Some(entry) => self
-                    .applied_values
-                    .insert(key, (entry.value, previous_index)),
+                Some(entry) => self.applied_values.insert(key, (entry.value, previous_index)),
                 None => self.applied_values.remove(&key),
             };
         }
@@ -166,11 +158,8 @@ impl Log {
         while self.applied_index < to {
             let entry = self.entries[self.applied_index as usize];
             self.applied_index += 1;
-            let previous = self
-                .applied_values
-                .insert(entry.key, (entry.value, self.applied_index));
-            self.overwritten_indices
-                .push(previous.map_or(0, |(_, index)| index));
+            let previous = self.applied_values.insert(entry.key, (entry.value, self.applied_index));
+            self.overwritten_indices.push(previous.map_or(0, |(_, index)| index));
             if self.unapplied_index_by_key.get(&entry.key) == Some(&self.applied_index) {
                 self.unapplied_index_by_key.remove(&entry.key);
             }
@@ -204,10 +193,7 @@ impl Log {
     /// The position at `index`, or the zero position if there is no such entry.
     pub(super) fn position_at(&self, index: u64) -> Position {
         let entry = self.entries.get((index as usize).wrapping_sub(1));
-        entry.map_or_else(Position::default, |entry| Position {
-            term: entry.term,
-            index,
-        })
+        entry.map_or_else(Position::default, |entry| Position { term: entry.term, index })
     }
 
     /// Returns up to `limit` entries after `index`.

@@ -84,8 +84,7 @@ impl Monitor {
     pub(super) fn ping_replicas<T>(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         // After a start, give every replica a full timeout to respond.
         let initial_response = || LastResponse::initial(now, self.settings.timeout);
-        self.last_responses
-            .resize_with(self.settings.replicas as usize, initial_response);
+        self.last_responses.resize_with(self.settings.replicas as usize, initial_response);
         let previous_term = self.term;
         if !self.has_live_leader(now)
             && let Some(new_leader) = self.best_candidate(now)
@@ -93,9 +92,7 @@ impl Monitor {
             self.appoint_leader(new_leader, out);
         }
         let replica_ids = 0..self.settings.replicas;
-        let live_replicas = replica_ids
-            .clone()
-            .filter(|replica| self.is_live(now, *replica));
+        let live_replicas = replica_ids.clone().filter(|replica| self.is_live(now, *replica));
         let live_mask = live_replicas.fold(0, |bits, replica| bits | 1 << replica);
         let in_sync = self.remaining_in_sync(live_mask, previous_term == 0);
         if in_sync != self.in_sync || in_sync != 0 && previous_term != self.term {
@@ -170,23 +167,12 @@ impl Monitor {
         message: &Message,
         out: &mut Vec<Output<T>>,
     ) {
-        if let Message::Ping {
-            term,
-            present,
-            heard: Some(inquiry_time),
-            ..
-        } = *message
+        if let Message::Ping { term, present, heard: Some(inquiry_time), .. } = *message
             && term == self.term
         {
             return self.readmit_caught_up(present, inquiry_time, out);
         }
-        let Message::Pong {
-            term,
-            leads,
-            last,
-            at,
-        } = *message
-        else {
+        let Message::Pong { term, leads, last, at } = *message else {
             return;
         };
         let is_appointed = (from, term) == (self.leader, self.term);
@@ -231,14 +217,9 @@ impl Monitor {
     fn best_candidate(&self, now: Instant) -> Option<u32> {
         let live_replicas =
             (0..self.settings.replicas).filter(|replica| self.is_live(now, *replica));
-        live_replicas
-            .filter(|replica| self.may_lead(*replica))
-            .max_by_key(|replica| {
-                (
-                    self.last_responses[*replica as usize].durable_position,
-                    Reverse(*replica),
-                )
-            })
+        live_replicas.filter(|replica| self.may_lead(*replica)).max_by_key(|replica| {
+            (self.last_responses[*replica as usize].durable_position, Reverse(*replica))
+        })
     }
 
     /// Starts a new term. It is persisted before it is announced, so that it cannot be reused after a crash.
@@ -246,9 +227,6 @@ impl Monitor {
         self.term += 1;
         self.leader = leader;
         self.last_responses[leader as usize].may_be_leading = true;
-        out.push(Output::Persist(Record::Appointed {
-            term: self.term,
-            leader,
-        }));
+        out.push(Output::Persist(Record::Appointed { term: self.term, leader }));
     }
 }

@@ -52,8 +52,7 @@ impl<T> FollowerReads<T> {
 
     /// True if staleness is at most `bound`.
     fn meets_staleness_bound(&self, now: Instant, bound: Span) -> bool {
-        self.fresh_as_of
-            .is_some_and(|fresh_as_of| now <= fresh_as_of + bound)
+        self.fresh_as_of.is_some_and(|fresh_as_of| now <= fresh_as_of + bound)
     }
 }
 
@@ -77,15 +76,10 @@ impl<T: Clone> Replica<T> {
                 }
                 has_caught_up
             }
-            Reads::Bounded => self
-                .follower_reads
-                .meets_staleness_bound(now, self.settings.bound),
+            Reads::Bounded => self.follower_reads.meets_staleness_bound(now, self.settings.bound),
         };
-        let answer = if can_serve_locally {
-            self.applied_value_reply(key)
-        } else {
-            self.redirect_reply()
-        };
+        let answer =
+            if can_serve_locally { self.applied_value_reply(key) } else { self.redirect_reply() };
         out.push(Output::Reply { request, answer });
     }
 
@@ -103,16 +97,9 @@ impl<T: Clone> Replica<T> {
     }
 
     fn version_reply(&self, (value, index): (Option<u32>, u64)) -> Answer {
-        let session_token = if self.settings.reads == Reads::Causal {
-            index
-        } else {
-            0
-        };
+        let session_token = if self.settings.reads == Reads::Causal { index } else { 0 };
         let reply = Reply::Value(value);
-        Answer {
-            reply,
-            seen: session_token,
-        }
+        Answer { reply, seen: session_token }
     }
 
     /// A redirect to the leader.
@@ -128,11 +115,7 @@ impl<T: Clone> Replica<T> {
         out: &mut Vec<Output<T>>,
     ) {
         let wait = self.settings.wait;
-        if self
-            .follower_reads
-            .waiting_reads
-            .add(now + wait, seen, (request, key))
-        {
+        if self.follower_reads.waiting_reads.add(now + wait, seen, (request, key)) {
             out.push(Output::timer(Timer::Refer, wait));
         }
     }
@@ -186,10 +169,8 @@ impl<T: Clone> Replica<T> {
             self.follower_reads.unapplied_positions.pop_front();
         }
         while !self.has_applied_uncommitted()
-            && let Some((request, key)) = self
-                .follower_reads
-                .waiting_reads
-                .take_first_in(0..=last_readable)
+            && let Some((request, key)) =
+                self.follower_reads.waiting_reads.take_first_in(0..=last_readable)
         {
             let answer = self.applied_value_reply(key);
             out.push(Output::Reply { request, answer });
@@ -233,10 +214,7 @@ impl<T: Clone> Replica<T> {
     ) {
         if let Role::Leader(leader_state) = &mut self.role {
             leader_state.extend_read_lease(from, now + self.settings.bound);
-            let (term, last) = (
-                self.term,
-                self.log.position_at(leader_state.visible_index()),
-            );
+            let (term, last) = (self.term, self.log.position_at(leader_state.visible_index()));
             let message = Message::Latest { term, at, last };
             out.push(Output::Send { to: from, message });
         }
@@ -250,9 +228,7 @@ impl<T: Clone> Replica<T> {
         out: &mut Vec<Output<T>>,
     ) {
         self.advance_match_index(last);
-        self.follower_reads
-            .unapplied_positions
-            .push_back((at, last.index));
+        self.follower_reads.unapplied_positions.push_back((at, last.index));
         self.handle_applied_entries(out);
     }
 }

@@ -35,11 +35,8 @@ struct Group {
 
 impl Group {
     fn new(acknowledge: Acknowledge, fencing: bool) -> Self {
-        let settings = LeaderFollowerSettings {
-            acknowledge,
-            fencing,
-            ..LeaderFollowerSettings::default()
-        };
+        let settings =
+            LeaderFollowerSettings { acknowledge, fencing, ..LeaderFollowerSettings::default() };
         let mut group = Self {
             settings,
             now: Instant::ZERO,
@@ -77,10 +74,7 @@ impl Group {
         self.event_count += 1;
         let event_time = self.now + Span::from_millis(millis);
         let incarnation = self.incarnations[process as usize];
-        self.events.insert(
-            (event_time, self.event_count),
-            (process, incarnation, event),
-        );
+        self.events.insert((event_time, self.event_count), (process, incarnation, event));
     }
 
     fn handle_outputs(&mut self, process: u32, outputs: Vec<Output<u32>>) {
@@ -213,9 +207,7 @@ impl Group {
 
     fn leaders(&self) -> Vec<u32> {
         let running = (0..3).filter(|process| self.processes[*process as usize].is_some());
-        running
-            .filter(|process| self.replica(*process).leads())
-            .collect()
+        running.filter(|process| self.replica(*process).leads()).collect()
     }
 
     fn log_values(&self, index: u32) -> Vec<u32> {
@@ -245,10 +237,7 @@ fn the_first_replica_leads_and_the_others_copy_it() {
 fn followers_serve_reads_if_enabled() {
     let mut group = Group::new(Acknowledge::Async, false);
     let reads = Reads::Any;
-    group.configure(LeaderFollowerSettings {
-        reads,
-        ..group.settings
-    });
+    group.configure(LeaderFollowerSettings { reads, ..group.settings });
     group.partitioned_pairs.insert((0, 2));
     assert_eq!(group.write(0, 7), WRITTEN);
     assert_eq!(group.read(1), Some(Reply::Value(Some(7))));
@@ -276,11 +265,7 @@ fn a_session_never_reads_behind_its_position() {
     assert_eq!(group.last_reply().map(|answer| answer.seen), Some(1));
     assert_eq!(group.session_read(1, 1), Some(Reply::Value(Some(7))));
     assert_eq!(group.session_read(2, 1), REDIRECTED);
-    assert_eq!(
-        group.session_read(2, 0),
-        Some(Reply::Value(None)),
-        "a stranger"
-    );
+    assert_eq!(group.session_read(2, 0), Some(Reply::Value(None)), "a stranger");
 }
 
 #[test]
@@ -348,10 +333,7 @@ fn a_follower_tracks_its_maximum_staleness() {
 fn a_follower_behind_the_announced_position_is_stale() {
     let mut group = with_read_mode(Reads::Bounded, 0);
     // The replication lag exceeds the staleness bound.
-    group.configure(LeaderFollowerSettings {
-        lag: Span::from_millis(900),
-        ..group.settings
-    });
+    group.configure(LeaderFollowerSettings { lag: Span::from_millis(900), ..group.settings });
     group.run_for_millis(400);
     assert_eq!(group.read(2), Some(Reply::Value(None)));
     group.write(0, 7);
@@ -365,17 +347,11 @@ fn a_follower_behind_the_announced_position_is_stale() {
 fn writes_wait_while_a_readable_follower_would_exceed_the_version_bound() {
     let mut group = with_read_mode(Reads::Bounded, 0);
     let version_bound = Some(2);
-    group.configure(LeaderFollowerSettings {
-        versions: version_bound,
-        ..group.settings
-    });
+    group.configure(LeaderFollowerSettings { versions: version_bound, ..group.settings });
     group.run_for_millis(400);
     group.partitioned_pairs.insert((0, 2));
     let written = Some(Reply::Written);
-    assert_eq!(
-        [7, 8, 9].map(|value| group.write(0, value)),
-        [written, written, None]
-    );
+    assert_eq!([7, 8, 9].map(|value| group.write(0, value)), [written, written, None]);
     let third_write = group.last_request_id;
     assert_eq!(group.read(2), Some(Reply::Value(None)), "two behind");
     group.run_for_millis(700);
@@ -386,25 +362,13 @@ fn writes_wait_while_a_readable_follower_would_exceed_the_version_bound() {
 #[test]
 fn compare_and_set_sees_unapplied_writes() {
     let mut group = Group::new(Acknowledge::Sync, false);
-    let cas = |expected, value| Request::CompareAndSet {
-        key: 1,
-        expected,
-        value,
-    };
+    let cas = |expected, value| Request::CompareAndSet { key: 1, expected, value };
     assert_eq!(group.send_request(0, cas(None, 7)), WRITTEN);
     assert_eq!(group.send_request(0, cas(Some(6), 8)), Some(Reply::Other));
     assert_eq!(group.send_request(0, cas(Some(7), 8)), WRITTEN);
     group.partitioned_pairs.extend([(0, 1), (0, 2)]);
-    assert_eq!(
-        group.send_request(0, cas(Some(8), 9)),
-        None,
-        "nobody else has it"
-    );
-    assert_eq!(
-        group.send_request(0, cas(Some(8), 10)),
-        None,
-        "9 comes first"
-    );
+    assert_eq!(group.send_request(0, cas(Some(8), 9)), None, "nobody else has it");
+    assert_eq!(group.send_request(0, cas(Some(8), 10)), None, "9 comes first");
     group.partitioned_pairs.clear();
     group.run_for_millis(300);
     assert_eq!(group.log_values(1), [7, 8, 9]);
@@ -494,9 +458,7 @@ fn a_restarted_leader_needs_a_new_promotion() {
 fn isolate_leader(fencing: bool) -> Group {
     let mut group = Group::new(Acknowledge::Async, fencing);
     assert_eq!(group.write(0, 7), WRITTEN);
-    group
-        .partitioned_pairs
-        .extend([(0, 1), (0, 2), (0, MONITOR)]);
+    group.partitioned_pairs.extend([(0, 1), (0, 2), (0, MONITOR)]);
     group.run_for_millis(2_500);
     group
 }
@@ -515,9 +477,7 @@ fn a_failover_without_fencing_causes_split_brain() {
 #[test]
 fn a_fenced_leader_stops_before_another_begins() {
     let mut group = Group::new(Acknowledge::Async, true);
-    group
-        .partitioned_pairs
-        .extend([(0, 1), (0, 2), (0, MONITOR)]);
+    group.partitioned_pairs.extend([(0, 1), (0, 2), (0, MONITOR)]);
     for _ in 0..250 {
         assert!(group.leaders().len() <= 1);
         // The next request makes the leader notice that its lease has expired.

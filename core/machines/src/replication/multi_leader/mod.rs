@@ -251,12 +251,7 @@ impl<T> MultiLeader<T> {
     pub fn step(&mut self, now: Instant, input: Input<T>, out: &mut Vec<Output<T>>) {
         match input {
             Input::Read { request, key, seen } => self.read(now, request, (key, seen), out),
-            Input::Write {
-                request,
-                key,
-                value,
-                seen,
-            } => {
+            Input::Write { request, key, value, seen } => {
                 let timestamp = self.write(now, (key, seen), value, out);
                 let answer = Reply::Written { timestamp };
                 out.push(Output::Reply { request, answer });
@@ -285,19 +280,13 @@ impl<T> MultiLeader<T> {
     ) {
         if self.newest_timestamp(key) >= seen {
             out.push(self.value_reply(request, key));
-        } else if self
-            .waiting_reads
-            .add(now + self.settings.wait, (key, seen), request)
-        {
+        } else if self.waiting_reads.add(now + self.settings.wait, (key, seen), request) {
             out.push(Output::timer(Timer::Refuse, self.settings.wait));
         }
     }
 
     fn value_reply(&self, request: T, key: u32) -> Output<T> {
-        let answer = Reply::Value {
-            value: self.value(key),
-            timestamp: self.newest_timestamp(key),
-        };
+        let answer = Reply::Value { value: self.value(key), timestamp: self.newest_timestamp(key) };
         Output::Reply { request, answer }
     }
 
@@ -305,11 +294,7 @@ impl<T> MultiLeader<T> {
     fn reject_timed_out(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
         let (timed_out, next_timeout) = self.waiting_reads.take_timed_out(now);
         let answer = Reply::Behind;
-        out.extend(
-            timed_out
-                .into_iter()
-                .map(|request| Output::Reply { request, answer }),
-        );
+        out.extend(timed_out.into_iter().map(|request| Output::Reply { request, answer }));
         out.extend(next_timeout.map(|span| Output::timer(Timer::Refuse, span)));
     }
 
@@ -370,10 +355,8 @@ impl<T> MultiLeader<T> {
         if self.settings.conflicts == Conflicts::Union {
             return Vector::default();
         }
-        let mut history = self
-            .versions_by_key
-            .get(&key)
-            .map_or_else(Vector::default, Versions::causal_history);
+        let mut history =
+            self.versions_by_key.get(&key).map_or_else(Vector::default, Versions::causal_history);
         history.add(last);
         history
     }
@@ -441,10 +424,7 @@ impl<T> MultiLeader<T> {
     fn note_synced(&mut self, records: u64, out: &mut Vec<Output<T>>) {
         let newly_synced = records.saturating_sub(self.synced_records) as usize;
         self.synced_records = records;
-        for dot in self
-            .unsynced_dots
-            .drain(..newly_synced.min(self.unsynced_dots.len()))
-        {
+        for dot in self.unsynced_dots.drain(..newly_synced.min(self.unsynced_dots.len())) {
             self.durable_writes.add(dot);
         }
         self.make_visible(out);
@@ -453,10 +433,8 @@ impl<T> MultiLeader<T> {
 
     /// Sends the local writes that are durable and whose replication delay has elapsed.
     fn replicate_local_writes(&mut self, out: &mut Vec<Output<T>>) {
-        let end = self
-            .sendable_count
-            .min(self.durable_writes.of(self.replica_id))
-            .max(self.sent_count);
+        let end =
+            self.sendable_count.min(self.durable_writes.of(self.replica_id)).max(self.sent_count);
         let writes = &self.logs[self.replica_id as usize][self.sent_count as usize..end as usize];
         for writes in writes.chunks(MAX_BATCH) {
             self.broadcast(&Message::Writes(writes.into()), out);
@@ -466,10 +444,7 @@ impl<T> MultiLeader<T> {
 
     fn broadcast(&self, message: &Message, out: &mut Vec<Output<T>>) {
         let others = (0..self.settings.replicas).filter(|replica| *replica != self.replica_id);
-        out.extend(others.map(|to| Output::Send {
-            to,
-            message: message.clone(),
-        }));
+        out.extend(others.map(|to| Output::Send { to, message: message.clone() }));
     }
 
     /// Makes durable writes visible, in causal order if configured, and serves the reads that waited for them.

@@ -19,10 +19,7 @@ pub enum Conflicts {
 
 /// Settings of a store with several leaders.
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "each is a switch of the scenario"
-)]
+#[expect(clippy::struct_excessive_bools, reason = "each is a switch of the scenario")]
 pub struct MultiLeaderSettings {
     /// Number of replicas, each of which accepts writes. Default: 3.
     pub replicas: u32,

@@ -32,10 +32,7 @@ impl Group {
     }
 
     fn with_conflicts(conflicts: Conflicts) -> Self {
-        Self::new(MultiLeaderSettings {
-            conflicts,
-            ..MultiLeaderSettings::default()
-        })
+        Self::new(MultiLeaderSettings { conflicts, ..MultiLeaderSettings::default() })
     }
 
     fn step(&mut self, me: u32, input: Input<()>) -> Vec<Output<()>> {
@@ -53,10 +50,7 @@ impl Group {
                 Output::SetTimer { .. } | Output::CancelTimer(_) | Output::Reply { .. } => {}
             }
         }
-        if out
-            .iter()
-            .any(|output| matches!(output, Output::Persist(_)))
-        {
+        if out.iter().any(|output| matches!(output, Output::Persist(_))) {
             let records = self.record_counts[index];
             out.extend(self.step(me, Input::Synced { records }));
         }
@@ -66,15 +60,7 @@ impl Group {
     fn write(&mut self, me: u32, key: u32, value: u32) {
         self.now += 1;
         let request = ();
-        self.step(
-            me,
-            Input::Write {
-                request,
-                key,
-                value,
-                seen: 0,
-            },
-        );
+        self.step(me, Input::Write { request, key, value, seen: 0 });
     }
 
     /// Delivers the message at this index.
@@ -113,11 +99,8 @@ impl Group {
     }
 }
 
-const STRATEGIES: [Conflicts; 3] = [
-    Conflicts::LastWriteWins,
-    Conflicts::Siblings,
-    Conflicts::Union,
-];
+const STRATEGIES: [Conflicts; 3] =
+    [Conflicts::LastWriteWins, Conflicts::Siblings, Conflicts::Union];
 
 #[test]
 fn a_write_is_confirmed_by_one_replica_and_reaches_the_others_later() {
@@ -132,10 +115,7 @@ fn a_write_is_confirmed_by_one_replica_and_reaches_the_others_later() {
 
 #[test]
 fn concurrent_writes_resolve_to_the_last_writer_or_to_siblings() {
-    for (conflicts, survivors) in STRATEGIES
-        .into_iter()
-        .zip([vec![6], vec![5, 6], vec![5, 6]])
-    {
+    for (conflicts, survivors) in STRATEGIES.into_iter().zip([vec![6], vec![5, 6], vec![5, 6]]) {
         let mut group = Group::with_conflicts(conflicts);
         group.write(0, 7, 5);
         group.write(1, 7, 6);
@@ -146,10 +126,7 @@ fn concurrent_writes_resolve_to_the_last_writer_or_to_siblings() {
 
 #[test]
 fn a_write_supersedes_visible_versions_unless_the_key_is_a_set() {
-    for (conflicts, survivors) in STRATEGIES
-        .into_iter()
-        .zip([vec![8], vec![8], vec![5, 6, 8]])
-    {
+    for (conflicts, survivors) in STRATEGIES.into_iter().zip([vec![8], vec![8], vec![5, 6, 8]]) {
         let mut group = Group::with_conflicts(conflicts);
         group.write(0, 7, 5);
         group.write(1, 7, 6);
@@ -163,10 +140,8 @@ fn a_write_supersedes_visible_versions_unless_the_key_is_a_set() {
 #[test]
 fn clock_skew_loses_even_a_causally_later_write() {
     for (hybrid_clock, winner) in [(false, 5), (true, 6)] {
-        let mut group = Group::new(MultiLeaderSettings {
-            hybrid_clock,
-            ..MultiLeaderSettings::default()
-        });
+        let mut group =
+            Group::new(MultiLeaderSettings { hybrid_clock, ..MultiLeaderSettings::default() });
         group.clock_offsets[0] = 50;
         group.write(0, 7, 5);
         group.deliver_all();
@@ -179,10 +154,8 @@ fn clock_skew_loses_even_a_causally_later_write() {
 #[test]
 fn causal_order_hides_a_write_until_its_dependencies_arrive() {
     for (causal, early_value) in [(false, Some(6)), (true, None)] {
-        let mut group = Group::new(MultiLeaderSettings {
-            causal,
-            ..MultiLeaderSettings::default()
-        });
+        let mut group =
+            Group::new(MultiLeaderSettings { causal, ..MultiLeaderSettings::default() });
         group.write(0, 1, 5);
         // Deliver the write to replica 1, but not yet to replica 2.
         group.deliver(0);
@@ -197,10 +170,8 @@ fn causal_order_hides_a_write_until_its_dependencies_arrive() {
 
 #[test]
 fn a_delayed_write_is_not_sent_by_anti_entropy_either() {
-    let mut group = Group::new(MultiLeaderSettings {
-        lag: Span(10),
-        ..MultiLeaderSettings::default()
-    });
+    let mut group =
+        Group::new(MultiLeaderSettings { lag: Span(10), ..MultiLeaderSettings::default() });
     group.write(0, 7, 5);
     group.run_anti_entropy();
     assert_eq!(group.values_by_replica(7), [Some(5), None, None]);
@@ -213,17 +184,9 @@ fn a_delayed_write_is_not_sent_by_anti_entropy_either() {
 fn an_unsynced_write_is_neither_visible_nor_replicated() {
     let mut replica = MultiLeader::recover(MultiLeaderSettings::default(), 0, &[], &mut Vec::new());
     let mut out = Vec::new();
-    let write = Input::Write {
-        request: (),
-        key: 7,
-        value: 5,
-        seen: 0,
-    };
+    let write = Input::Write { request: (), key: 7, value: 5, seen: 0 };
     replica.step(Instant(1), write, &mut out);
-    assert!(matches!(
-        out[..],
-        [Output::Persist(_), Output::Reply { .. }]
-    ));
+    assert!(matches!(out[..], [Output::Persist(_), Output::Reply { .. }]));
     out.clear();
     replica.step(Instant(1), Input::Timer(Timer::Release(1)), &mut out);
     let message = Message::Digest(Vector::default());
@@ -338,15 +301,8 @@ fn a_read_waits_for_the_session_version_until_a_timeout() {
     });
     group.write(0, 7, 5);
     let timestamp = group.replicas[0].newest_timestamp(7);
-    let read = |seen| Input::Read {
-        request: (),
-        key: 7,
-        seen,
-    };
-    let empty_reply = Reply::Value {
-        value: None,
-        timestamp: 0,
-    };
+    let read = |seen| Input::Read { request: (), key: 7, seen };
+    let empty_reply = Reply::Value { value: None, timestamp: 0 };
     let value = Some(5);
     let value_reply = Reply::Value { value, timestamp };
     assert_eq!(replies(&group.step(0, read(timestamp))), [value_reply]);
@@ -365,26 +321,15 @@ fn a_read_waits_for_the_session_version_until_a_timeout() {
 
 #[test]
 fn a_write_is_newer_than_the_session_version() {
-    let mut group = Group::new(MultiLeaderSettings {
-        sessions: true,
-        ..MultiLeaderSettings::default()
-    });
-    let write = Input::Write {
-        request: (),
-        key: 7,
-        value: 5,
-        seen: 1_000,
-    };
+    let mut group =
+        Group::new(MultiLeaderSettings { sessions: true, ..MultiLeaderSettings::default() });
+    let write = Input::Write { request: (), key: 7, value: 5, seen: 1_000 };
     let expected = Reply::Written { timestamp: 1_001 };
     assert_eq!(replies(&group.step(0, write)), [expected]);
 }
 
 fn group_with_data(data: Data, conflicts: Conflicts) -> Group {
-    Group::new(MultiLeaderSettings {
-        data,
-        conflicts,
-        ..MultiLeaderSettings::default()
-    })
+    Group::new(MultiLeaderSettings { data, conflicts, ..MultiLeaderSettings::default() })
 }
 
 /// Checks the merge table in the documentation of `Data`.
@@ -413,11 +358,7 @@ fn only_a_crdt_keeps_the_updates_of_both_sides() {
 /// The reference observed-remove set: the items with an addition that no removal has observed.
 fn reference_or_set(writes: &[Write]) -> u32 {
     let is_in_set = |item: &u8| {
-        let writes_with = |update| {
-            writes
-                .iter()
-                .filter(move |write| write.update == Some(update))
-        };
+        let writes_with = |update| writes.iter().filter(move |write| write.update == Some(update));
         let is_removed =
             |dot| writes_with(Update::Remove(*item)).any(|removal| removal.after.covers(dot));
         writes_with(Update::Add(*item)).any(|addition| !is_removed(addition.dot))
@@ -433,20 +374,13 @@ fn a_set_matches_the_reference_in_any_delivery_order() {
         for turn in 0..150 {
             let draw = |purpose| rng.draw(Entity::named("test"), purpose, DrawKey::ordinal(turn));
             let (me, item) = draw(Purpose::Key).two_below(3, 2);
-            match (
-                draw(Purpose::Operation).below(20),
-                group.in_flight.len() as u32,
-            ) {
+            match (draw(Purpose::Operation).below(20), group.in_flight.len() as u32) {
                 (0, _) => group.restart(me),
                 (1..8, _) | (_, 0) => group.write(me, 7, item),
                 (_, in_flight) => group.deliver(draw(Purpose::Reorder).below(in_flight) as usize),
             }
             for (replica, disk) in group.replicas.iter().zip(&group.disks) {
-                assert_eq!(
-                    replica.content(7),
-                    Some(reference_or_set(disk)),
-                    "seed {seed}"
-                );
+                assert_eq!(replica.content(7), Some(reference_or_set(disk)), "seed {seed}");
             }
         }
     }

@@ -39,10 +39,7 @@ impl Vector {
 
     /// True if this vector dominates or equals `other`.
     pub fn includes(&self, other: &Self) -> bool {
-        self.0
-            .iter()
-            .zip(&other.0)
-            .all(|(ours, theirs)| ours >= theirs)
+        self.0.iter().zip(&other.0).all(|(ours, theirs)| ours >= theirs)
     }
 
     /// Advances the vector to cover the write `dot`, and thus all earlier writes from the same replica.

@@ -49,9 +49,7 @@ impl Versions {
         match conflicts {
             Conflicts::LastWriteWins => {
                 self.add(write);
-                let loser = (self.writes.len() > 1)
-                    .then(|| self.writes.pop_first())
-                    .flatten();
+                let loser = (self.writes.len() > 1).then(|| self.writes.pop_first()).flatten();
                 loser.into_iter().map(|(_, write)| write).collect()
             }
             Conflicts::Siblings => self.add_sibling(write),
@@ -68,11 +66,7 @@ impl Versions {
 
     /// Adds a sibling and removes the versions that it supersedes. Ignores a sibling that is already superseded.
     fn add_sibling(&mut self, write: Write) -> Vec<Write> {
-        if self
-            .writes
-            .values()
-            .any(|sibling| sibling.replaces.covers(write.dot))
-        {
+        if self.writes.values().any(|sibling| sibling.replaces.covers(write.dot)) {
             return vec![write];
         }
         let mut replaced = Vec::new();

@@ -47,8 +47,7 @@ impl<T> PendingOperation<T> {
 
     /// Timestamp of the newest version that replicas have reported.
     fn newest_timestamp(&self) -> u64 {
-        self.newest_version()
-            .map_or(0, |copy| copy.version.timestamp)
+        self.newest_version().map_or(0, |copy| copy.version.timestamp)
     }
 
     fn has_read_quorum(&self) -> bool {
@@ -90,9 +89,7 @@ impl<T> PendingOperation<T> {
             }
         };
         let key_replicas = self.ring.replicas_of(self.key);
-        key_replicas
-            .filter(|replica| !has_responded(replica))
-            .collect()
+        key_replicas.filter(|replica| !has_responded(replica)).collect()
     }
 }
 
@@ -116,10 +113,7 @@ impl<T: Clone> PendingOperation<T> {
         if self.settings.write_back
             && let Some(copy) = newest
         {
-            let up_to_date = self
-                .reported_versions
-                .iter()
-                .filter(|(_, held)| **held == newest);
+            let up_to_date = self.reported_versions.iter().filter(|(_, held)| **held == newest);
             self.up_to_date_replicas = up_to_date.map(|(replica, _)| *replica).collect();
             if !self.has_write_quorum() {
                 self.phase = Phase::WritingBack(copy);
@@ -137,10 +131,8 @@ impl<T: Clone> PendingOperation<T> {
         let newest = self.newest_version();
         let key = self.key;
         if let Some(copy) = newest {
-            let stale_replicas = self
-                .reported_versions
-                .iter_mut()
-                .filter(|(_, version)| **version < newest);
+            let stale_replicas =
+                self.reported_versions.iter_mut().filter(|(_, version)| **version < newest);
             for (to, version) in stale_replicas {
                 *version = newest;
                 let message = QuorumMessage::Write { round, key, copy };
@@ -160,13 +152,9 @@ impl<T: Clone> PendingOperation<T> {
 
     /// Requests the versions of up to `count` more replicas.
     fn read_more_replicas(&mut self, count: usize, round: Round, out: &mut Vec<Output<T>>) {
-        let message = QuorumMessage::Read {
-            round,
-            key: self.key,
-        };
-        let next_replicas = self
-            .uncontacted_replicas
-            .drain(..count.min(self.uncontacted_replicas.len()));
+        let message = QuorumMessage::Read { round, key: self.key };
+        let next_replicas =
+            self.uncontacted_replicas.drain(..count.min(self.uncontacted_replicas.len()));
         out.extend(next_replicas.map(|to| Output::Send { to, message }));
     }
 
@@ -174,10 +162,8 @@ impl<T: Clone> PendingOperation<T> {
     fn write_all(&self, round: Round, copy: Versioned, out: &mut Vec<Output<T>>) {
         let key = self.key;
         let message = QuorumMessage::Write { round, key, copy };
-        let recipients = self
-            .ring
-            .replicas_of(key)
-            .filter(|to| !self.up_to_date_replicas.contains(to));
+        let recipients =
+            self.ring.replicas_of(key).filter(|to| !self.up_to_date_replicas.contains(to));
         out.extend(recipients.map(|to| Output::Send { to, message }));
     }
 
@@ -190,21 +176,14 @@ impl<T: Clone> PendingOperation<T> {
     ) {
         let unanswered = self.pending_replicas().into_iter();
         for home in unanswered.filter(|home| reachability.is_unreachable(*home)) {
-            let Some(to) = self
-                .spare_assignments
-                .assign_spare(home, reachability, &self.settings)
+            let Some(to) = self.spare_assignments.assign_spare(home, reachability, &self.settings)
             else {
                 continue;
             };
             let key = self.key;
             let message = match self.phase.version_to_write() {
                 None => QuorumMessage::Read { round, key },
-                Some(copy) => QuorumMessage::Hint {
-                    round,
-                    home,
-                    key,
-                    copy,
-                },
+                Some(copy) => QuorumMessage::Hint { round, home, key, copy },
             };
             out.push(Output::Send { to, message });
         }
@@ -247,11 +226,7 @@ impl VersionGenerator {
     /// A version newer than both `latest` and every version generated before.
     fn next(&mut self, now: Instant, round: Round, latest: u64) -> Version {
         self.last_timestamp = now.0.max(self.last_timestamp + 1).max(latest + 1);
-        Version {
-            timestamp: self.last_timestamp,
-            coordinator: self.coordinator_id,
-            round,
-        }
+        Version { timestamp: self.last_timestamp, coordinator: self.coordinator_id, round }
     }
 }
 
@@ -261,15 +236,9 @@ impl<T: Clone> Coordinator<T> {
         Self {
             settings,
             variants: QuorumVariants::default(),
-            version_generator: VersionGenerator {
-                coordinator_id: me,
-                last_timestamp: 0,
-            },
+            version_generator: VersionGenerator { coordinator_id: me, last_timestamp: 0 },
             reachability: Reachability::default(),
-            next_round: Round {
-                incarnation,
-                number,
-            },
+            next_round: Round { incarnation, number },
             operations: SortedMap::new(),
         }
     }
@@ -318,9 +287,7 @@ impl<T: Clone> Coordinator<T> {
         if self.settings.read_before_write {
             self.request_versions(now, round, &mut operation, out);
         } else {
-            let version = self
-                .version_generator
-                .next(now, round, operation.session_timestamp);
+            let version = self.version_generator.next(now, round, operation.session_timestamp);
             operation.start_writing(round, Versioned { version, value }, out);
         }
         self.operations.insert(round, operation);
@@ -337,11 +304,8 @@ impl<T: Clone> Coordinator<T> {
     ) {
         let (key, me) = (operation.key, operation.coordinator);
         if let Some(routing) = self.variants.read_routing {
-            let is_up = |replica: &u32| {
-                !self
-                    .reachability
-                    .is_overdue(now, *replica, routing.down_after)
-            };
+            let is_up =
+                |replica: &u32| !self.reachability.is_overdue(now, *replica, routing.down_after);
             let mut live_replicas: Vec<_> = operation.ring.replicas_of(key).filter(is_up).collect();
             routing.sort_nearest_first(&mut live_replicas, me, round, &self.settings.regions);
             operation.uncontacted_replicas =
@@ -353,21 +317,11 @@ impl<T: Clone> Coordinator<T> {
                 && !operation.uncontacted_replicas.is_empty()
             {
                 let is_write_phase = false;
-                out.push(Output::timer(
-                    Timer::Silence {
-                        round,
-                        writes: is_write_phase,
-                    },
-                    delay,
-                ));
+                out.push(Output::timer(Timer::Silence { round, writes: is_write_phase }, delay));
             }
         }
         let message = QuorumMessage::Read { round, key };
-        out.extend(
-            operation
-                .contacted_replicas()
-                .map(|to| Output::Send { to, message }),
-        );
+        out.extend(operation.contacted_replicas().map(|to| Output::Send { to, message }));
     }
 
     /// Handles a replica's read response.
@@ -383,10 +337,7 @@ impl<T: Clone> Coordinator<T> {
         let Some(operation) = self.operations.get_mut(&round) else {
             return;
         };
-        let Some(from) = operation
-            .spare_assignments
-            .replica_for(from, operation.ring)
-        else {
+        let Some(from) = operation.spare_assignments.replica_for(from, operation.ring) else {
             return;
         };
         let phase = operation.phase;
@@ -409,9 +360,8 @@ impl<T: Clone> Coordinator<T> {
             Phase::Asking { value } => {
                 operation.reported_versions.insert(from, copy);
                 if operation.has_read_quorum() {
-                    let latest_timestamp = operation
-                        .newest_timestamp()
-                        .max(operation.session_timestamp);
+                    let latest_timestamp =
+                        operation.newest_timestamp().max(operation.session_timestamp);
                     let version = self.version_generator.next(now, round, latest_timestamp);
                     operation.start_writing(round, Versioned { version, value }, out);
                 }
@@ -440,10 +390,7 @@ impl<T: Clone> Coordinator<T> {
             Phase::Reading | Phase::Repairing | Phase::Asking { .. } | Phase::Spreading(_) => None,
         };
         // Count replicas, not messages: a duplicate, or a replica and its spare, must not count twice towards W.
-        if let Some(index) = operation
-            .spare_assignments
-            .replica_for(from, operation.ring)
-        {
+        if let Some(index) = operation.spare_assignments.replica_for(from, operation.ring) {
             operation.up_to_date_replicas.insert(index);
         }
         let answer = answer.filter(|_| operation.has_write_quorum());
@@ -504,10 +451,7 @@ impl<T: Clone> Coordinator<T> {
         };
         operation.send_to_spares(round, &self.reachability, out);
         let is_write_phase = operation.phase.version_to_write().is_some();
-        let timer = Timer::Silence {
-            round,
-            writes: is_write_phase,
-        };
+        let timer = Timer::Silence { round, writes: is_write_phase };
         out.push(Output::timer(timer, operation.settings.patience));
     }
 
@@ -531,13 +475,10 @@ impl<T: Clone> Coordinator<T> {
             return;
         }
         let unanswered = operation.pending_replicas();
-        let silent_processes = unanswered
-            .iter()
-            .copied()
-            .chain(operation.spare_assignments.spares_for(&unanswered));
+        let silent_processes =
+            unanswered.iter().copied().chain(operation.spare_assignments.spares_for(&unanswered));
         for process in silent_processes {
-            self.reachability
-                .mark_unreachable_if_silent(now, process, operation.settings.patience);
+            self.reachability.mark_unreachable_if_silent(now, process, operation.settings.patience);
         }
         self.fall_back_to_spares(round, out);
     }

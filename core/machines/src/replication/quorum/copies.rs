@@ -19,11 +19,7 @@ pub(super) struct VersionStore<K> {
 
 impl<K> Default for VersionStore<K> {
     fn default() -> Self {
-        Self {
-            newest: SortedMap::new(),
-            unsynced_records: SortedMap::new(),
-            record_count: 0,
-        }
+        Self { newest: SortedMap::new(), unsynced_records: SortedMap::new(), record_count: 0 }
     }
 }
 

@@ -48,10 +48,7 @@ impl Hints {
         let number = 0;
         Self {
             versions: copies,
-            next_round: Round {
-                incarnation,
-                number,
-            },
+            next_round: Round { incarnation, number },
             in_flight: SortedMap::new(),
             next_key_by_replica: SortedMap::new(),
         }
@@ -64,10 +61,7 @@ impl Hints {
     /// Stores a hint for each replica that has missed a write.
     pub(super) fn store_missed_write<T>(&mut self, write: &MissedWrite, out: &mut Vec<Output<T>>) {
         for &home in &write.replicas {
-            if self
-                .versions
-                .store_if_newer((home, write.key), write.versioned_value)
-            {
+            if self.versions.store_if_newer((home, write.key), write.versioned_value) {
                 self.persist((home, write.key), write.versioned_value, out);
             }
         }
@@ -141,11 +135,7 @@ impl Hints {
     }
 
     fn send_next<T>(&mut self, home: u32, count: usize, out: &mut Vec<Output<T>>) {
-        let next_key = self
-            .next_key_by_replica
-            .get(&home)
-            .copied()
-            .unwrap_or_default();
+        let next_key = self.next_key_by_replica.get(&home).copied().unwrap_or_default();
         let key_range = (home, next_key)..=(home, u32::MAX);
         let hints: Vec<_> = self.versions.range(key_range).take(count).collect();
         for ((home, key), copy) in hints {

@@ -90,11 +90,7 @@ impl MerkleTree {
 }
 
 fn hash(key: u32, version: Version) -> u64 {
-    let Version {
-        timestamp,
-        coordinator,
-        round,
-    } = version;
+    let Version { timestamp, coordinator, round } = version;
     let words = [key, coordinator, round.incarnation, round.number].map(u64::from);
     let all_words = words.into_iter().chain([timestamp]);
     all_words.fold(0, |hash, word| mixed(hash ^ word))
@@ -106,15 +102,8 @@ mod tests {
     use super::*;
 
     fn version(timestamp: u64) -> Version {
-        let round = Round {
-            incarnation: 0,
-            number: 0,
-        };
-        Version {
-            timestamp,
-            coordinator: 0,
-            round,
-        }
+        let round = Round { incarnation: 0, number: 0 };
+        Version { timestamp, coordinator: 0, round }
     }
 
     fn tree(versions: &[(u32, u64)]) -> MerkleTree {

@@ -89,10 +89,7 @@ pub use wars::{Trip, fresh_after};
 pub use crate::deprecated::quorum::*;
 
 /// Settings of a store with quorums.
-#[expect(
-    clippy::struct_excessive_bools,
-    reason = "independent choices, each asked by its name"
-)]
+#[expect(clippy::struct_excessive_bools, reason = "independent choices, each asked by its name")]
 #[derive(Clone, Copy, PartialEq, Eq, Hash, Debug)]
 pub struct QuorumSettings {
     /// The replication factor N: the number of replicas of each key. Default: 3.
@@ -161,10 +158,7 @@ pub struct Round {
 
 impl Round {
     /// A placeholder for writes whose acknowledgement is ignored.
-    const UNTRACKED: Self = Self {
-        incarnation: u32::MAX,
-        number: u32::MAX,
-    };
+    const UNTRACKED: Self = Self { incarnation: u32::MAX, number: u32::MAX };
 }
 
 /// The version of a write. Versions are ordered by timestamp, then coordinator, then operation ID, so all replicas agree on which is newest.
@@ -296,14 +290,9 @@ impl<T: Clone> Quorum<T> {
             Input::Read { request, key, seen } => {
                 self.coordinator.read(now, request, (key, seen), out);
             }
-            Input::Write {
-                request,
-                key,
-                value,
-                seen,
-            } => self
-                .coordinator
-                .write(now, request, (key, seen), value, out),
+            Input::Write { request, key, value, seen } => {
+                self.coordinator.write(now, request, (key, seen), value, out)
+            }
             Input::Received { from, message } => {
                 self.coordinator.mark_reachable(now, from);
                 self.receive(now, from, message, out);
@@ -327,8 +316,7 @@ impl<T: Clone> Quorum<T> {
                 }
             }
             Timer::Silence { round, writes } => {
-                self.coordinator
-                    .handle_slow_replicas(now, (round, writes), out);
+                self.coordinator.handle_slow_replicas(now, (round, writes), out);
             }
             Timer::HandOver => self.hints.start_handoff(self.node_count(), out),
             Timer::Compare => self.replica.start_anti_entropy(self.process_id, out),
@@ -356,18 +344,14 @@ impl<T: Clone> Quorum<T> {
             QuorumMessage::Write { round, key, copy } => {
                 self.replica.write(from, round, key, copy, out);
             }
-            QuorumMessage::Hint {
-                round,
-                home,
-                key,
-                copy,
-            } => self.hints.write(from, round, (home, key), copy, out),
+            QuorumMessage::Hint { round, home, key, copy } => {
+                self.hints.write(from, round, (home, key), copy, out)
+            }
             QuorumMessage::Compare { node, sums } => {
                 self.replica.compare_subtrees(from, node, sums, out);
             }
             QuorumMessage::Value { round, copy } => {
-                self.coordinator
-                    .handle_read_response(now, from, round, copy, out);
+                self.coordinator.handle_read_response(now, from, round, copy, out);
             }
             // Either the coordinator or the hint store recognises the round, never both: a spare does not coordinate, and a coordinator's handoffs use
             // separate rounds.

@@ -66,10 +66,7 @@ mod tests {
             let count = |index: usize| cells[index].parse::<u32>().expect("a count");
             let (replicas, read, write) = (count(0), count(1), count(2));
             let expected: f64 = cells[3].parse().expect("a probability");
-            assert!(
-                (miss_probability(replicas, write, read) - expected).abs() < 1e-12,
-                "{line}"
-            );
+            assert!((miss_probability(replicas, write, read) - expected).abs() < 1e-12, "{line}");
             assert_eq!(write + read > replicas, cells[4] == "yes", "{line}");
         }
     }

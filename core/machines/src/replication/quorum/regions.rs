@@ -14,9 +14,7 @@ impl Regions {
     pub fn of<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
         let (mut known_names, mut regions) = (Vec::new(), [0; MAX_PROCESSES]);
         for (region, name) in regions.iter_mut().zip(names) {
-            let index = known_names
-                .iter()
-                .position(|known_name| *known_name == name);
+            let index = known_names.iter().position(|known_name| *known_name == name);
             *region = index.unwrap_or(known_names.len()) as u8;
             if index.is_none() {
                 known_names.push(name);

@@ -46,10 +46,7 @@ impl Replica {
     /// Counts the hint records in `outputs`, because hints share this replica's write-ahead log and so advance its record numbers.
     pub(super) fn count_hint_records<T>(&mut self, outputs: &[Output<T>]) {
         for output in outputs {
-            if matches!(
-                output,
-                Output::Persist(Record::Hint { .. } | Record::HandedOver { .. })
-            ) {
+            if matches!(output, Output::Persist(Record::Hint { .. } | Record::HandedOver { .. })) {
                 self.versions.count_record();
             }
         }

@@ -12,10 +12,7 @@ impl Ring {
     /// A ring with this replication factor. It has at least as many nodes as replicas.
     pub fn new(nodes: u32, replicas: u32) -> Self {
         let nodes = nodes.max(replicas);
-        Self {
-            node_count: nodes,
-            replication_factor: replicas,
-        }
+        Self { node_count: nodes, replication_factor: replicas }
     }
 
     /// The number of nodes that store data.
@@ -33,11 +30,7 @@ impl Ring {
         // Fibonacci hashing spreads even a few consecutive keys evenly.
         let token = u64::from(key.wrapping_mul(0x9e37_79b9));
         let token_range_index = ((token * u64::from(self.node_count)) >> 32) as u32;
-        self.replicas_of_range(if self.is_sharded() {
-            token_range_index
-        } else {
-            0
-        })
+        self.replicas_of_range(if self.is_sharded() { token_range_index } else { 0 })
     }
 
     /// The nodes that store the token range of the node `owner`.

@@ -31,9 +31,7 @@ impl Reachability {
 
     /// True if a read sent to `process` has gone unanswered for at least `timeout`.
     pub(super) fn is_overdue(&self, now: Instant, process: u32, timeout: Span) -> bool {
-        self.awaited_since
-            .get(&process)
-            .is_some_and(|sent_at| *sent_at + timeout <= now)
+        self.awaited_since.get(&process).is_some_and(|sent_at| *sent_at + timeout <= now)
     }
 
     /// Marks an unresponsive process as unreachable, unless it sent any message within `timeout`.

@@ -42,11 +42,7 @@ pub struct ReadRouting {
 impl ReadRouting {
     /// Creates read routing that marks a replica as down after `down_after`. All other settings have their defaults.
     pub fn new(down_after: Span) -> Self {
-        Self {
-            down_after,
-            speculate_after: None,
-            regions: Regions::default(),
-        }
+        Self { down_after, speculate_after: None, regions: Regions::default() }
     }
 
     /// Sorts replicas nearest first. Ties are broken pseudo-randomly per operation, which spreads the load.

@@ -51,12 +51,7 @@ mod tests {
 
     fn trip(times: [u64; 4]) -> Trip {
         let [write, acknowledgement, read, answer] = times.map(Span);
-        Trip {
-            write,
-            acknowledgement,
-            read,
-            answer,
-        }
+        Trip { write, acknowledgement, read, answer }
     }
 
     #[test]

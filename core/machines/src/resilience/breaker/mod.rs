@@ -204,10 +204,7 @@ impl CircuitBreaker {
         }
         self.counts.requests += 1;
         self.last_admitted = now;
-        Ok(Permit {
-            generation: self.generation,
-            issued_at: now,
-        })
+        Ok(Permit { generation: self.generation, issued_at: now })
     }
 
     /// Records a successful call.
@@ -371,10 +368,8 @@ impl CircuitBreaker {
         if permit.generation != self.generation {
             return;
         }
-        let exceeded_threshold = self
-            .settings
-            .slow
-            .filter(|slow| now - permit.issued_at > slow.longer_than);
+        let exceeded_threshold =
+            self.settings.slow.filter(|slow| now - permit.issued_at > slow.longer_than);
         match self.state {
             State::Closed => {
                 let failed = failed || exceeded_threshold.is_some_and(|slow| slow.fails);
@@ -390,14 +385,9 @@ impl CircuitBreaker {
         self.counts.record_outcome(failed);
         self.completed_calls += 1;
         let (bucket, bucket_count) = self.current_bucket(now);
-        let tally = Tally {
-            calls: 1,
-            failures: u32::from(failed),
-            slow: u32::from(slow),
-        };
+        let tally = Tally { calls: 1, failures: u32::from(failed), slow: u32::from(slow) };
         self.window.add(bucket, tally);
-        self.window
-            .drop_before((bucket + 1).saturating_sub(bucket_count));
+        self.window.drop_before((bucket + 1).saturating_sub(bucket_count));
         if self.settings.trip.is_met(self.window()) {
             self.transition_to(State::Open, now);
         }

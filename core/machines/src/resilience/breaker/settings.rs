@@ -94,11 +94,9 @@ impl Trip {
     pub(super) fn minimum_calls(self) -> u32 {
         match self {
             Self::Failures { .. } => 1,
-            Self::Rate {
-                minimum_calls,
-                window: Window::Calls(size),
-                ..
-            } => minimum_calls.min(size).max(1),
+            Self::Rate { minimum_calls, window: Window::Calls(size), .. } => {
+                minimum_calls.min(size).max(1)
+            }
             Self::Rate { minimum_calls, .. } => minimum_calls.max(1),
         }
     }
@@ -133,10 +131,7 @@ impl BreakerSettings {
 impl Trial {
     /// The maximum number of probes needed to close or reopen a half-open breaker.
     pub(super) fn max_deciding_probes(self) -> u32 {
-        self.successes
-            .saturating_add(self.failures)
-            .saturating_sub(1)
-            .max(1)
+        self.successes.saturating_add(self.failures).saturating_sub(1).max(1)
     }
 }
 
@@ -148,11 +143,7 @@ impl Default for BreakerSettings {
             open_for: Span::from_millis(30_000),
             growth: 1000,
             longest: Span::from_millis(3_600_000),
-            trial: Trial {
-                probes: 1,
-                successes: 1,
-                failures: 1,
-            },
+            trial: Trial { probes: 1, successes: 1, failures: 1 },
         }
     }
 }

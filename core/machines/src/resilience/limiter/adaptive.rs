@@ -30,13 +30,7 @@ pub struct AdaptiveSettings {
 
 impl Default for AdaptiveSettings {
     fn default() -> Self {
-        Self {
-            search: Search::Aimd,
-            initial: 20,
-            min: 1,
-            max: 200,
-            slow: Span::from_millis(5_000),
-        }
+        Self { search: Search::Aimd, initial: 20, min: 1, max: 200, slow: Span::from_millis(5_000) }
     }
 }
 
@@ -158,10 +152,7 @@ mod tests {
     use super::*;
 
     fn adaptive_limiter(search: Search) -> AdaptiveLimit {
-        AdaptiveLimit::new(AdaptiveSettings {
-            search,
-            ..AdaptiveSettings::default()
-        })
+        AdaptiveLimit::new(AdaptiveSettings { search, ..AdaptiveSettings::default() })
     }
 
     /// Repeatedly sends as many calls as the limit allows to a callee that runs `capacity` calls at once and queues the rest.
@@ -182,10 +173,7 @@ mod tests {
     #[test]
     fn a_new_initial_limit_resets_the_limiter() {
         let mut limiter = adaptive_limiter(Search::Aimd);
-        limiter.configure(AdaptiveSettings {
-            initial: 30,
-            ..AdaptiveSettings::default()
-        });
+        limiter.configure(AdaptiveSettings { initial: 30, ..AdaptiveSettings::default() });
         assert_eq!(limiter.limit(), 30);
     }
 
@@ -218,10 +206,7 @@ mod tests {
     fn the_gradient_converges_to_the_callee_capacity() {
         let mut limiter = adaptive_limiter(Search::Gradient);
         let high_limit = run_saturated_rounds(&mut limiter, 100, 200);
-        assert!(
-            (90..=200).contains(&high_limit),
-            "{high_limit} for 100 at once"
-        );
+        assert!((90..=200).contains(&high_limit), "{high_limit} for 100 at once");
         let low_limit = run_saturated_rounds(&mut limiter, 10, 50);
         assert!(low_limit < high_limit / 2, "{low_limit} for 10 at once");
     }
@@ -234,10 +219,7 @@ mod tests {
             limiter.leave(Span::ZERO, false);
         }
         assert_eq!(limiter.limit(), 1);
-        limiter.configure(AdaptiveSettings {
-            max: 5,
-            ..AdaptiveSettings::default()
-        });
+        limiter.configure(AdaptiveSettings { max: 5, ..AdaptiveSettings::default() });
         assert_eq!(run_saturated_rounds(&mut limiter, 1000, 100), 5);
     }
 }

@@ -19,10 +19,7 @@ pub struct ThrottleSettings {
 
 impl Default for ThrottleSettings {
     fn default() -> Self {
-        Self {
-            multiplier: 2000,
-            window: Span::from_millis(120_000),
-        }
+        Self { multiplier: 2000, window: Span::from_millis(120_000) }
     }
 }
 
@@ -123,10 +120,7 @@ mod tests {
         // At equilibrium, sent = requests * (1 - rejection probability) = K * accepts.
         for (multiplier, expected) in [(2000, 200.0), (1100, 110.0), (4000, 400.0)] {
             let rate = send_rate(multiplier, 100);
-            assert!(
-                (rate / expected - 1.0).abs() < 0.05,
-                "{multiplier}: {rate} a second"
-            );
+            assert!((rate / expected - 1.0).abs() < 0.05, "{multiplier}: {rate} a second");
         }
     }
 
@@ -140,11 +134,7 @@ mod tests {
         let mut throttle = AdaptiveThrottle::new(ThrottleSettings::default());
         let rng = Luck::new(Seed(1));
         for key in 0..100 {
-            let draw = rng.draw(
-                Entity::named("caller"),
-                Purpose::Error,
-                DrawKey::ordinal(key),
-            );
+            let draw = rng.draw(Entity::named("caller"), Purpose::Error, DrawKey::ordinal(key));
             throttle.ask(at(0), draw);
         }
         assert_eq!(throttle.chance_to_refuse(at(0)), 100.0 / 101.0);

@@ -53,11 +53,7 @@ impl TokenBucket {
 
     /// Requests a token for a call that can wait up to `patience`, capped by [`TokenBucketSettings::wait`].
     pub fn take(&mut self, now: Instant, patience: Span) -> Grant {
-        let TokenBucketSettings {
-            interval,
-            burst,
-            wait,
-        } = self.settings;
+        let TokenBucketSettings { interval, burst, wait } = self.settings;
         let full_at = self.full_at.max(now);
         // A token is available while the bucket is at most `burst - 1` tokens short of full.
         let burst_tolerance = interval * u64::from(burst.saturating_sub(1));
@@ -66,11 +62,7 @@ impl TokenBucket {
             return Grant::Denied(token_delay);
         }
         self.full_at = full_at + interval;
-        if token_delay == Span::ZERO {
-            Grant::Now
-        } else {
-            Grant::After(token_delay)
-        }
+        if token_delay == Span::ZERO { Grant::Now } else { Grant::After(token_delay) }
     }
 }
 
@@ -111,10 +103,7 @@ mod tests {
         let mut limiter = bucket(10, 3, 0);
         let mut admits = |millis| limiter.take(at(millis), UNLIMITED_WAIT) == Grant::Now;
         let decisions = [0, 0, 0, 0, 99, 100, 100, 199, 200].map(&mut admits);
-        assert_eq!(
-            decisions,
-            [true, true, true, false, false, true, false, false, true]
-        );
+        assert_eq!(decisions, [true, true, true, false, false, true, false, false, true]);
         // An idle bucket refills to its capacity and no further.
         let burst = [5000; 5].map(admits);
         assert_eq!(burst, [true, true, true, false, false]);
@@ -126,16 +115,7 @@ mod tests {
         let grants = [0; 5].map(|millis| limiter.take(at(millis), UNLIMITED_WAIT));
         let grant_after = |millis| Grant::After(Span::from_millis(millis));
         let denied = Grant::Denied(Span::from_millis(300));
-        assert_eq!(
-            grants,
-            [
-                Grant::Now,
-                grant_after(100),
-                grant_after(200),
-                denied,
-                denied
-            ]
-        );
+        assert_eq!(grants, [Grant::Now, grant_after(100), grant_after(200), denied, denied]);
         // A denied request reserves no token.
         assert_eq!(limiter.take(at(0), Span::from_millis(50)), denied);
         assert_eq!(limiter.take(at(100), UNLIMITED_WAIT), grant_after(200));
@@ -144,22 +124,15 @@ mod tests {
     /// The expected admission ratios come from an independent simulation of Poisson arrivals, with a steady refill rate of 1.
     #[test]
     fn the_admission_ratio_matches_an_independent_simulation() {
-        for (arrival_rate, burst, expected) in [
-            (1.0, 1, 0.5),
-            (1.0, 5, 0.8970),
-            (1.0, 10, 0.9492),
-            (0.9, 10, 0.9830),
-            (2.0, 10, 0.5),
-        ] {
+        for (arrival_rate, burst, expected) in
+            [(1.0, 1, 0.5), (1.0, 5, 0.8970), (1.0, 10, 0.9492), (0.9, 10, 0.9830), (2.0, 10, 0.5)]
+        {
             let rng = Luck::new(Seed(u64::from(burst)));
             let mut limiter = bucket(1, burst, 0);
             let (mut now, mut admitted) = (0.0, 0);
             for key in 0..200_000 {
-                let draw = rng.draw(
-                    Entity::named("calls"),
-                    Purpose::Arrival,
-                    DrawKey::ordinal(key),
-                );
+                let draw =
+                    rng.draw(Entity::named("calls"), Purpose::Arrival, DrawKey::ordinal(key));
                 now -= luck::ln(draw.uniform()) / arrival_rate;
                 admitted +=
                     u32::from(limiter.take(Instant::from_secs(now), UNLIMITED_WAIT) == Grant::Now);

@@ -87,11 +87,7 @@ impl WindowLimiter {
 
     fn take_by_log(&mut self, now: Instant) -> Grant {
         let WindowSettings { limit, window, .. } = self.settings;
-        while self
-            .admission_times
-            .front()
-            .is_some_and(|at| *at + window <= now)
-        {
+        while self.admission_times.front().is_some_and(|at| *at + window <= now) {
             self.admission_times.pop_front();
         }
         if self.admission_times.len() < limit as usize {
@@ -129,11 +125,8 @@ impl WindowLimiter {
         if window_index <= self.window_index {
             return;
         }
-        let previous_count = if window_index == self.window_index + 1 {
-            self.admitted_counts.0
-        } else {
-            0
-        };
+        let previous_count =
+            if window_index == self.window_index + 1 { self.admitted_counts.0 } else { 0 };
         self.admitted_counts = (0, previous_count);
         self.window_index = window_index;
     }
@@ -148,11 +141,7 @@ mod tests {
     }
 
     fn limiter(counting: Counting) -> WindowLimiter {
-        WindowLimiter::new(WindowSettings {
-            counting,
-            limit: 10,
-            window: Span::from_millis(1000),
-        })
+        WindowLimiter::new(WindowSettings { counting, limit: 10, window: Span::from_millis(1000) })
     }
 
     /// Makes `calls` calls at each of the given times, and returns how many were admitted each time.
@@ -174,21 +163,15 @@ mod tests {
             (Counting::Sliding, [10, 0, 5, 4]),
         ] {
             let mut limiter = limiter(counting);
-            assert_eq!(
-                count_admitted(&mut limiter, 20, &times_ms),
-                expected,
-                "{counting:?}"
-            );
+            assert_eq!(count_admitted(&mut limiter, 20, &times_ms), expected, "{counting:?}");
         }
     }
 
     #[test]
     fn a_rejection_gives_the_retry_after_delay() {
-        for (counting, wait) in [
-            (Counting::Fixed, 700),
-            (Counting::Log, 900),
-            (Counting::Sliding, 700),
-        ] {
+        for (counting, wait) in
+            [(Counting::Fixed, 700), (Counting::Log, 900), (Counting::Sliding, 700)]
+        {
             let mut limiter = limiter(counting);
             assert_eq!(count_admitted(&mut limiter, 10, &[200]), [10]);
             let denial = Grant::Denied(Span::from_millis(wait));
@@ -199,14 +182,8 @@ mod tests {
     #[test]
     fn a_new_window_length_resets_the_count_and_a_clock_set_back_does_not() {
         let mut limiter = limiter(Counting::Fixed);
-        assert_eq!(
-            count_admitted(&mut limiter, 20, &[5000, 4000, 6000]),
-            [10, 0, 10]
-        );
-        let settings = WindowSettings {
-            window: Span::from_millis(100),
-            ..limiter.settings
-        };
+        assert_eq!(count_admitted(&mut limiter, 20, &[5000, 4000, 6000]), [10, 0, 10]);
+        let settings = WindowSettings { window: Span::from_millis(100), ..limiter.settings };
         limiter.configure(settings);
         assert_eq!(count_admitted(&mut limiter, 20, &[6050]), [10]);
     }

@@ -75,11 +75,7 @@ impl ScalingRules {
     };
 
     /// The Kubernetes default for scaling down: a 300 s stabilisation window, and up to 100% of the pods per 15 s.
-    pub const DOWN: Self = Self {
-        window: DOWNSCALE_WINDOW,
-        pods: None,
-        ..Self::UP
-    };
+    pub const DOWN: Self = Self { window: DOWNSCALE_WINDOW, pods: None, ..Self::UP };
 
     /// The largest change from `start` replicas within one period; `None` if scaling is disabled.
     fn max_change(&self, start: u32) -> Option<u32> {
@@ -122,12 +118,7 @@ pub struct Pod {
 impl Pod {
     /// Creates a ready pod that is long past its startup period. `usage` is its utilisation, as a fraction of its resource request.
     pub fn ready(usage: Option<f64>) -> Self {
-        Self {
-            age: Some(Span(u64::MAX)),
-            is_ready: true,
-            unchanged_for: Span(u64::MAX),
-            usage,
-        }
+        Self { age: Some(Span(u64::MAX)), is_ready: true, unchanged_for: Span(u64::MAX), usage }
     }
 
     /// True if the pod is too new for its sample to reflect the load.
@@ -174,11 +165,7 @@ pub struct Autoscaler {
 impl Autoscaler {
     /// Creates an autoscaler with no earlier recommendations or scaling events.
     pub fn new(settings: AutoscalerSettings) -> Self {
-        Self {
-            settings,
-            recommendations: VecDeque::new(),
-            scaling_history: VecDeque::new(),
-        }
+        Self { settings, recommendations: VecDeque::new(), scaling_history: VecDeque::new() }
     }
 
     /// Computes the new replica count from the pods' utilisation. `current` is the current desired count. Call it once per period.
@@ -191,16 +178,8 @@ impl Autoscaler {
     /// `demand` is the metric's value divided by its target per pod (`AverageValue` in Kubernetes).
     pub fn step_external(&mut self, now: Instant, current: u32, demand: f64) -> ScalingDecision {
         let is_within_tolerance = self.is_tolerated(demand / f64::from(current));
-        let desired = if is_within_tolerance {
-            current
-        } else {
-            round_up(demand)
-        };
-        self.decide(
-            now,
-            current,
-            Some((desired, mean_usage_percent(demand, current))),
-        )
+        let desired = if is_within_tolerance { current } else { round_up(demand) };
+        self.decide(now, current, Some((desired, mean_usage_percent(demand, current))))
     }
 
     fn decide(
@@ -227,10 +206,7 @@ impl Autoscaler {
             let change = i64::from(replicas) - i64::from(current);
             self.scaling_history.push_back((now, change));
         }
-        ScalingDecision {
-            replicas,
-            utilisation,
-        }
+        ScalingDecision { replicas, utilisation }
     }
 
     /// Returns the replica count that meets the target, and the utilisation in percent; `None` if no ready pod has a sample.
@@ -250,10 +226,8 @@ impl Autoscaler {
             return None;
         }
         let ratio_of = |usage, count| f64::from(mean_usage_percent(usage, count)) / 100.0 / target;
-        let (ratio, utilisation) = (
-            ratio_of(usage, ready_pods),
-            mean_usage_percent(usage, ready_pods),
-        );
+        let (ratio, utilisation) =
+            (ratio_of(usage, ready_pods), mean_usage_percent(usage, ready_pods));
         let is_scale_up = ratio > 1.0 + EPSILON;
         let (adjusted_ratio, counted_pods) = if is_scale_up {
             let all_pods = ready_pods + unsampled_pods + unready_pods;
@@ -303,20 +277,12 @@ impl Autoscaler {
     /// Applies stabilisation and rate limits to the recommendations.
     fn stabilised_replicas(&self, now: Instant, current: u32) -> u32 {
         let Some((up, down)) = self.settings.behavior else {
-            let highest = self
-                .recent_recommendations(now, DOWNSCALE_WINDOW)
-                .max()
-                .unwrap_or(current);
+            let highest =
+                self.recent_recommendations(now, DOWNSCALE_WINDOW).max().unwrap_or(current);
             return highest.min(current.saturating_mul(2).max(4));
         };
-        let lowest = self
-            .recent_recommendations(now, up.window)
-            .min()
-            .unwrap_or(current);
-        let highest = self
-            .recent_recommendations(now, down.window)
-            .max()
-            .unwrap_or(current);
+        let lowest = self.recent_recommendations(now, up.window).min().unwrap_or(current);
+        let highest = self.recent_recommendations(now, down.window).max().unwrap_or(current);
         let stabilised = current.max(lowest).min(highest);
         let rules = if stabilised > current { up } else { down };
         let start_count = self.replicas_at_period_start(now, rules.period, current);
@@ -333,10 +299,7 @@ impl Autoscaler {
 
     /// The replica count at the start of the period that ends now.
     fn replicas_at_period_start(&self, now: Instant, period: Span, current: u32) -> u32 {
-        let recent_changes = self
-            .scaling_history
-            .iter()
-            .filter(|(at, _)| now - *at < period);
+        let recent_changes = self.scaling_history.iter().filter(|(at, _)| now - *at < period);
         let change: i64 = recent_changes.map(|(_, change)| change).sum();
         (i64::from(current) - change).max(0) as u32
     }

@@ -6,10 +6,7 @@ fn seconds(count: u64) -> Span {
 
 /// Settings for 1 to 100 replicas, with a target utilisation of 50%.
 fn settings(behavior: Option<(ScalingRules, ScalingRules)>) -> AutoscalerSettings {
-    AutoscalerSettings {
-        behavior,
-        ..AutoscalerSettings::new(1, 100, 0.5)
-    }
+    AutoscalerSettings { behavior, ..AutoscalerSettings::new(1, 100, 0.5) }
 }
 
 /// Returns the replica count after each 15 s step. `usages` gives every pod's utilisation in each step.
@@ -25,18 +22,12 @@ fn replica_counts(settings: AutoscalerSettings, mut current: u32, usages: &[f64]
 }
 
 fn immediate_scale_down() -> ScalingRules {
-    ScalingRules {
-        window: Span::ZERO,
-        ..ScalingRules::DOWN
-    }
+    ScalingRules { window: Span::ZERO, ..ScalingRules::DOWN }
 }
 
 /// The replica count from one decision, without a stabilisation window or rate limit.
 fn raw_decision(pods: &[Pod]) -> u32 {
-    let up = ScalingRules {
-        pods: Some(100),
-        ..ScalingRules::UP
-    };
+    let up = ScalingRules { pods: Some(100), ..ScalingRules::UP };
     let mut autoscaler = Autoscaler::new(settings(Some((up, immediate_scale_down()))));
     let current = pods.len() as u32;
     autoscaler.step(Instant::ZERO, current, pods).replicas
@@ -47,21 +38,14 @@ fn ready_pod(usage: f64) -> Pod {
 }
 
 fn pending_pod() -> Pod {
-    Pod {
-        age: None,
-        is_ready: false,
-        ..Pod::ready(None)
-    }
+    Pod { age: None, is_ready: false, ..Pod::ready(None) }
 }
 
 #[test]
 fn the_scale_up_limit_depends_on_the_presence_of_behavior() {
     assert_eq!(replica_counts(settings(None), 1, &[50.0; 3]), [4, 8, 16]);
     let defaults = Some((ScalingRules::UP, ScalingRules::DOWN));
-    assert_eq!(
-        replica_counts(settings(defaults), 1, &[50.0; 3]),
-        [5, 10, 20]
-    );
+    assert_eq!(replica_counts(settings(defaults), 1, &[50.0; 3]), [5, 10, 20]);
 }
 
 #[test]
@@ -73,22 +57,10 @@ fn the_tolerance_includes_its_bounds_and_percentages_round_down() {
 
 #[test]
 fn unready_pods_dampen_scaling_up_and_are_ignored_for_scaling_down() {
-    assert_eq!(
-        raw_decision(&[ready_pod(1.0), ready_pod(1.0), pending_pod(), pending_pod()]),
-        4
-    );
-    assert_eq!(
-        raw_decision(&[ready_pod(0.6), pending_pod(), pending_pod()]),
-        3
-    );
-    assert_eq!(
-        raw_decision(&[ready_pod(1.5), ready_pod(1.5), pending_pod(), pending_pod()]),
-        6
-    );
-    assert_eq!(
-        raw_decision(&[ready_pod(0.2), ready_pod(0.2), pending_pod(), pending_pod()]),
-        1
-    );
+    assert_eq!(raw_decision(&[ready_pod(1.0), ready_pod(1.0), pending_pod(), pending_pod()]), 4);
+    assert_eq!(raw_decision(&[ready_pod(0.6), pending_pod(), pending_pod()]), 3);
+    assert_eq!(raw_decision(&[ready_pod(1.5), ready_pod(1.5), pending_pod(), pending_pod()]), 6);
+    assert_eq!(raw_decision(&[ready_pod(0.2), ready_pod(0.2), pending_pod(), pending_pod()]), 1);
     assert_eq!(raw_decision(&[pending_pod(), pending_pod()]), 2);
 }
 
@@ -96,10 +68,7 @@ fn unready_pods_dampen_scaling_up_and_are_ignored_for_scaling_down() {
 fn missing_pods_count_against_the_change() {
     let unsampled = Pod::ready(None);
     // (0.3 + 1) / 4 = 32 %, and 4 x 32 / 50 rounds up to 3.
-    assert_eq!(
-        raw_decision(&[ready_pod(0.1), ready_pod(0.1), ready_pod(0.1), unsampled]),
-        3
-    );
+    assert_eq!(raw_decision(&[ready_pod(0.1), ready_pod(0.1), ready_pod(0.1), unsampled]), 3);
     assert_eq!(raw_decision(&[ready_pod(0.4), unsampled]), 2);
     assert_eq!(raw_decision(&[ready_pod(2.0), unsampled]), 4);
 }
@@ -130,15 +99,9 @@ fn scaling_down_waits_for_the_stabilisation_window() {
 
 #[test]
 fn a_window_for_scaling_up_ignores_a_short_spike() {
-    let up = ScalingRules {
-        window: seconds(30),
-        ..ScalingRules::UP
-    };
+    let up = ScalingRules { window: seconds(30), ..ScalingRules::UP };
     let settings = settings(Some((up, ScalingRules::DOWN)));
-    assert_eq!(
-        replica_counts(settings, 2, &[1.0, 0.5, 1.0, 1.0]),
-        [2, 2, 2, 4]
-    );
+    assert_eq!(replica_counts(settings, 2, &[1.0, 0.5, 1.0, 1.0]), [2, 2, 2, 4]);
 }
 
 #[test]
@@ -150,13 +113,8 @@ fn policies_count_from_the_start_of_their_period() {
         select,
         ..immediate_scale_down()
     };
-    let run = |select| {
-        replica_counts(
-            settings(Some((ScalingRules::UP, down(select)))),
-            80,
-            &[0.0; 3],
-        )
-    };
+    let run =
+        |select| replica_counts(settings(Some((ScalingRules::UP, down(select)))), 80, &[0.0; 3]);
     assert_eq!(run(SelectPolicy::Max), [72, 72, 64]);
     assert_eq!(run(SelectPolicy::Min), [76, 76, 72]);
     assert_eq!(run(SelectPolicy::Disabled), [80, 80, 80]);

@@ -15,10 +15,7 @@ impl LoadBalancer {
         if self.draws_start {
             self.randomise_cursor(draw, avoid);
         }
-        let (count, avoid) = (
-            self.outstanding.len() as u32,
-            self.effective_avoid_list(avoid),
-        );
+        let (count, avoid) = (self.outstanding.len() as u32, self.effective_avoid_list(avoid));
         self.current_weights.resize(count as usize, 0);
         let (mut total_weight, mut max_weight, mut chosen) = (0, i64::MIN, 0);
         for process in (self.round_robin_cursor..count).chain(0..self.round_robin_cursor) {
@@ -72,14 +69,9 @@ mod tests {
         assert!(text.lines().count() > 1);
         for line in text.lines().skip(1) {
             let row: Vec<_> = line.split(',').collect();
-            let weights: Vec<u32> = row[0]
-                .split(' ')
-                .map(|weight| weight.parse().unwrap())
-                .collect();
-            assert_eq!(
-                pick_sequence(&weights, &[], row[1].parse().unwrap()),
-                row[2]
-            );
+            let weights: Vec<u32> =
+                row[0].split(' ').map(|weight| weight.parse().unwrap()).collect();
+            assert_eq!(pick_sequence(&weights, &[], row[1].parse().unwrap()), row[2]);
         }
     }
 }

@@ -76,22 +76,19 @@ impl RolloutSettings {
         match self.strategy {
             Strategy::Recreate => 0,
             Strategy::BlueGreen => desired,
-            Strategy::Rolling | Strategy::Canary(_) => self
-                .max_surge
-                .unwrap_or(rounded_up(self.surge_ratio, desired)),
+            Strategy::Rolling | Strategy::Canary(_) => {
+                self.max_surge.unwrap_or(rounded_up(self.surge_ratio, desired))
+            }
         }
     }
 
     /// The number of `available` replicas that a rolling update may stop now.
     pub fn spare(&self, desired: u32, available: u32) -> u32 {
-        let unavailable = self
-            .max_unavailable
-            .unwrap_or(rounded_down(self.unavailable_ratio, desired));
+        let unavailable =
+            self.max_unavailable.unwrap_or(rounded_down(self.unavailable_ratio, desired));
         // Without surge, at least one replica must be allowed to stop, or the rollout could not progress.
         let unavailable = unavailable.max(u32::from(self.surge(desired) == 0));
-        let min_running = self
-            .min_available
-            .unwrap_or(desired.saturating_sub(unavailable));
+        let min_running = self.min_available.unwrap_or(desired.saturating_sub(unavailable));
         available.saturating_sub(min_running)
     }
 }
@@ -124,12 +121,7 @@ pub struct Analysis {
 impl Analysis {
     /// Creates a canary analysis with `min_requests` set to 1.
     pub fn new(interval: Span, checks: u32, max_error_rate: f64) -> Self {
-        Self {
-            interval,
-            checks,
-            max_error_rate,
-            min_requests: 1,
-        }
+        Self { interval, checks, max_error_rate, min_requests: 1 }
     }
 }
 
@@ -209,12 +201,7 @@ pub struct Deployment {
 impl Deployment {
     /// A deployment of `desired` replicas.
     pub fn new(desired: u32) -> Self {
-        Self {
-            desired_replicas: desired,
-            stable_version: 0,
-            target_version: 0,
-            rollout: None,
-        }
+        Self { desired_replicas: desired, stable_version: 0, target_version: 0, rollout: None }
     }
 
     /// The desired number of replicas.
@@ -264,9 +251,8 @@ impl Deployment {
 
     /// The settings of the running error rate analysis; `None` if none is running.
     pub fn analysis(&self) -> Option<Analysis> {
-        let active_rollout = self
-            .rollout
-            .filter(|progress| progress.is_exposed && progress.checks_left > 0);
+        let active_rollout =
+            self.rollout.filter(|progress| progress.is_exposed && progress.checks_left > 0);
         active_rollout?.settings.analysis
     }
 
@@ -298,11 +284,7 @@ impl Deployment {
             progress.checks_left = 0;
             self.target_version = self.stable_version;
         }
-        Some(Check {
-            requests,
-            failures,
-            passed,
-        })
+        Some(Check { requests, failures, passed })
     }
 
     /// Compares the replica counts in `census` with the desired state, and returns the changes to make. Call it whenever the counts change.
@@ -315,9 +297,9 @@ impl Deployment {
             };
         };
         let target_new = match progress.settings.strategy {
-            Strategy::Canary(replicas) if progress.checks_left > 0 => replicas
-                .max(rounded_up(progress.settings.canary_ratio, desired))
-                .min(desired),
+            Strategy::Canary(replicas) if progress.checks_left > 0 => {
+                replicas.max(rounded_up(progress.settings.canary_ratio, desired)).min(desired)
+            }
             Strategy::Canary(_) | Strategy::Rolling | Strategy::Recreate | Strategy::BlueGreen => {
                 desired
             }
@@ -335,12 +317,7 @@ impl Deployment {
         if is_complete {
             (self.stable_version, self.rollout) = (self.target_version, None);
         }
-        Adjustment {
-            new,
-            old,
-            starts_analysis,
-            is_complete,
-        }
+        Adjustment { new, old, starts_analysis, is_complete }
     }
 }
 
@@ -349,11 +326,7 @@ impl ActiveRollout {
     fn replica_deltas(&self, census: Census, desired: u32, target_new: u32) -> (i64, i64) {
         let (new, old) = (i64::from(census.new), i64::from(census.old));
         let existing = new + old + i64::from(census.terminating);
-        let counted_replicas = if self.settings.waits_for_exit {
-            existing
-        } else {
-            new + old
-        };
+        let counted_replicas = if self.settings.waits_for_exit { existing } else { new + old };
         let surge_room =
             (i64::from(desired + self.settings.surge(desired)) - counted_replicas).max(0);
         let new_shortfall = i64::from(target_new) - new;
@@ -369,10 +342,7 @@ impl ActiveRollout {
                 let max_removals =
                     i64::from(self.settings.spare(desired, census.old + census.new_ready));
                 let old_change = i64::from(desired - target_new) - old;
-                (
-                    new_change,
-                    old_change.clamp(-max_removals, surge_room - new_change.max(0)),
-                )
+                (new_change, old_change.clamp(-max_removals, surge_room - new_change.max(0)))
             }
         }
     }

@@ -1,12 +1,7 @@
 use super::*;
 
 fn census(new: u32, new_ready: u32, old: u32) -> Census {
-    Census {
-        new,
-        new_ready,
-        old,
-        terminating: 0,
-    }
+    Census { new, new_ready, old, terminating: 0 }
 }
 
 fn start_rollout(desired: u32, settings: RolloutSettings) -> Deployment {
@@ -42,10 +37,7 @@ fn a_rolling_update_reaches_its_limits_and_never_exceeds_them() {
             counts.new_ready = counts.new.min(counts.new_ready + 1);
         }
     }
-    assert_eq!(
-        (max_total, min_available, counts),
-        (13, 8, census(10, 10, 0))
-    );
+    assert_eq!((max_total, min_available, counts), (13, 8, census(10, 10, 0)));
     assert_eq!((deployment.is_rolling(), deployment.stable()), (false, 1));
 }
 
@@ -53,10 +45,7 @@ fn a_rolling_update_reaches_its_limits_and_never_exceeds_them() {
 fn recreate_waits_until_the_old_replicas_have_exited() {
     let mut deployment = start_rollout(3, RolloutSettings::new(Strategy::Recreate));
     assert_eq!(reconcile_deltas(&mut deployment, census(0, 0, 3)), (0, -3));
-    let draining = Census {
-        terminating: 1,
-        ..Census::default()
-    };
+    let draining = Census { terminating: 1, ..Census::default() };
     assert_eq!(reconcile_deltas(&mut deployment, draining), (0, 0));
     assert_eq!(reconcile_deltas(&mut deployment, census(0, 0, 0)), (3, 0));
 }
@@ -85,10 +74,7 @@ fn blue_green_switches_back_to_the_old_set_at_once() {
     deployment.record(1, true);
     assert!(!deployment.check().unwrap().passed);
     assert_eq!(reconcile_deltas(&mut deployment, census(2, 2, 2)), (0, -2));
-    assert_eq!(
-        (active(&deployment), deployment.target()),
-        ([true, false], 0)
-    );
+    assert_eq!((active(&deployment), deployment.target()), ([true, false], 0));
 }
 
 #[test]

@@ -50,11 +50,7 @@ impl Certifier {
         newest: u32,
         oldest: u32,
     ) -> bool {
-        let CommitCandidate {
-            transaction,
-            reads,
-            writes,
-        } = candidate;
+        let CommitCandidate { transaction, reads, writes } = candidate;
         let concurrent_accesses = |items: &[u32], wrote: bool| {
             let accesses = items.iter().filter_map(|item| self.0.get(item)).flatten();
             let accesses = accesses
@@ -65,10 +61,7 @@ impl Certifier {
         let has_outgoing_rw = !concurrent_writes.is_empty();
         let has_incoming_rw = !concurrent_accesses(writes, false).is_empty();
         if has_outgoing_rw
-            && (has_incoming_rw
-                || concurrent_writes
-                    .iter()
-                    .any(|write| write.has_rw_dependency))
+            && (has_incoming_rw || concurrent_writes.iter().any(|write| write.has_rw_dependency))
         {
             return false;
         }
@@ -110,10 +103,7 @@ impl Certifier {
             for item in items {
                 let accesses = self.0.entry(*item).or_default();
                 accesses.retain(|earlier| earlier.last_concurrent >= oldest);
-                accesses.push(Access {
-                    is_write: wrote,
-                    ..access
-                });
+                accesses.push(Access { is_write: wrote, ..access });
             }
         }
     }
@@ -127,11 +117,7 @@ mod tests {
     fn commit_outcomes(transactions: [(u32, &[u32], &[u32]); 3]) -> [bool; 3] {
         let mut certifier = Certifier::default();
         transactions.map(|(transaction, reads, writes)| {
-            let candidate = CommitCandidate {
-                transaction,
-                reads,
-                writes,
-            };
+            let candidate = CommitCandidate { transaction, reads, writes };
             certifier.certify(candidate, 3, 1)
         })
     }
@@ -153,11 +139,7 @@ mod tests {
     fn transactions_that_are_not_concurrent_do_not_conflict() {
         let mut certifier = Certifier::default();
         for transaction in 1..=9 {
-            let candidate = CommitCandidate {
-                transaction,
-                reads: &[7, 8],
-                writes: &[7],
-            };
+            let candidate = CommitCandidate { transaction, reads: &[7, 8], writes: &[7] };
             assert!(certifier.certify(candidate, transaction, transaction));
         }
         assert_eq!(certifier.0[&7].len(), 2, "old traces are dropped");

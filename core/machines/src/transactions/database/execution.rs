@@ -43,21 +43,13 @@ impl Formula {
             let index = columns.iter().position(|column| column == name);
             index.map(|index| index as u32).ok_or_else(|| name.clone())
         };
-        let columns = expression
-            .names()
-            .iter()
-            .map(column_index)
-            .collect::<Result<_, _>>()?;
-        Ok(Self {
-            expression,
-            columns,
-        })
+        let columns = expression.names().iter().map(column_index).collect::<Result<_, _>>()?;
+        Ok(Self { expression, columns })
     }
 
     /// Evaluates the formula, given each column's value. Returns `None` on overflow.
     pub fn evaluate(&self, value_of: impl Fn(u32) -> i64) -> Option<i64> {
-        self.expression
-            .evaluate(|name| value_of(self.columns[name]))
+        self.expression.evaluate(|name| value_of(self.columns[name]))
     }
 
     /// The source text of the expression.
@@ -79,11 +71,7 @@ pub struct Execution {
 impl Execution {
     /// Starts executing an open transaction on `row`, in a table with `columns` columns.
     pub fn new(transaction: u32, row: u32, columns: u32) -> Self {
-        Self {
-            transaction,
-            first_item: row * columns,
-            column_values: vec![None; columns as usize],
-        }
+        Self { transaction, first_item: row * columns, column_values: vec![None; columns as usize] }
     }
 
     /// Executes a statement. After [`Stop::Waits`], execute it again once the lock is granted.
@@ -127,9 +115,8 @@ impl Execution {
         for (column, _) in assignments {
             database.prepare(self.transaction, self.first_item + column)?;
         }
-        let values = assignments
-            .iter()
-            .map(|(_, formula)| self.evaluate_formula(formula, database));
+        let values =
+            assignments.iter().map(|(_, formula)| self.evaluate_formula(formula, database));
         let values = values.collect::<Result<Vec<_>, _>>()?;
         for ((column, _), value) in assignments.iter().zip(values) {
             database.write(self.transaction, self.first_item + column, value);

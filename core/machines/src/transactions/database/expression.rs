@@ -140,12 +140,8 @@ impl<'a> Parser<'a> {
                 "expected an expression of at most {MAX_LENGTH} bytes, found {length}"
             ));
         }
-        let mut parser = Self {
-            text,
-            offset: 0,
-            variable_names: Vec::new(),
-            postfix_ops: Vec::new(),
-        };
+        let mut parser =
+            Self { text, offset: 0, variable_names: Vec::new(), postfix_ops: Vec::new() };
         rule(&mut parser)?;
         if !parser.skip_whitespace().is_empty() {
             return Err(parser.syntax_error("+, -, * or the end"));
@@ -265,11 +261,7 @@ impl<'a> Parser<'a> {
     fn syntax_error(&mut self, allowed: &str) -> String {
         let found = match self.skip_whitespace().chars().next() {
             Some(next) if next.is_control() => {
-                format!(
-                    "U+{:04X} at character {}",
-                    u32::from(next),
-                    self.char_position()
-                )
+                format!("U+{:04X} at character {}", u32::from(next), self.char_position())
             }
             Some(next) => format!("\"{next}\" at character {}", self.char_position()),
             None => "the end".to_owned(),
@@ -286,13 +278,7 @@ mod tests {
     fn evaluate_text(text: &str) -> Option<i64> {
         let parse_result = Expression::sum(text).or_else(|_| Expression::condition(text));
         let expression = parse_result.unwrap_or_else(|error| panic!("{text}: {error}"));
-        expression.evaluate(|index| {
-            if expression.names()[index] == "a" {
-                7
-            } else {
-                100
-            }
-        })
+        expression.evaluate(|index| if expression.names()[index] == "a" { 7 } else { 100 })
     }
 
     #[test]
@@ -340,27 +326,12 @@ mod tests {
         for (text, message) in [
             ("", "expected a number, a name, - or (, found the end"),
             ("a + ", "expected a number, a name, - or (, found the end"),
-            (
-                "a + * 2",
-                "expected a number, a name, - or (, found \"*\" at character 5",
-            ),
-            (
-                "a 2",
-                "expected +, -, * or the end, found \"2\" at character 3",
-            ),
-            (
-                "a\0",
-                "expected +, -, * or the end, found U+0000 at character 2",
-            ),
+            ("a + * 2", "expected a number, a name, - or (, found \"*\" at character 5"),
+            ("a 2", "expected +, -, * or the end, found \"2\" at character 3"),
+            ("a\0", "expected +, -, * or the end, found U+0000 at character 2"),
             ("(a + 2", "expected +, -, * or ), found the end"),
-            (
-                "a / 2",
-                "expected +, -, * or the end, found \"/\" at character 3",
-            ),
-            (
-                "ä",
-                "expected a number, a name, - or (, found \"ä\" at character 1",
-            ),
+            ("a / 2", "expected +, -, * or the end, found \"/\" at character 3"),
+            ("ä", "expected a number, a name, - or (, found \"ä\" at character 1"),
             (
                 "a - 9223372036854775808",
                 "expected a whole number up to 9223372036854775807, found 9223372036854775808 at character 5",

@@ -153,13 +153,8 @@ impl Database {
     pub fn begin(&mut self, transaction: u32) {
         let snapshot = self.visible_commit;
         self.latest_transaction = transaction;
-        self.open_transactions.insert(
-            transaction,
-            OpenTransaction {
-                snapshot,
-                ..OpenTransaction::default()
-            },
-        );
+        self.open_transactions
+            .insert(transaction, OpenTransaction { snapshot, ..OpenTransaction::default() });
     }
 
     /// Reads an item (one column of one row) as `transaction` sees it at the database's isolation level.
@@ -195,10 +190,7 @@ impl Database {
     /// # Errors
     /// Returns [`Stop::Waits`] if the transaction is blocked on a lock, or [`Stop::Aborted`] if it must roll back.
     pub fn prepare(&mut self, transaction: u32, item: u32) -> Result<(), Stop> {
-        let snapshot = self
-            .open_transactions
-            .get(&transaction)
-            .map_or(0, |state| state.snapshot);
+        let snapshot = self.open_transactions.get(&transaction).map_or(0, |state| state.snapshot);
         let has_newer_version = match self.isolation {
             Isolation::ReadCommitted | Isolation::Serializable => false,
             Isolation::Snapshot | Isolation::SerializableSnapshot => {
@@ -260,15 +252,9 @@ impl Database {
     /// # Errors
     /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn begin_commit(&mut self, transaction: u32) -> Result<Commit, Abort> {
-        let state = self
-            .open_transactions
-            .remove(&transaction)
-            .unwrap_or_default();
-        let last_concurrent = if state.writes.is_empty() {
-            self.latest_transaction
-        } else {
-            PENDING
-        };
+        let state = self.open_transactions.remove(&transaction).unwrap_or_default();
+        let last_concurrent =
+            if state.writes.is_empty() { self.latest_transaction } else { PENDING };
         if !state.is_prepared && !self.may_commit(transaction, &state, last_concurrent) {
             self.abort(transaction);
             return Err(Abort::Conflict);
@@ -276,11 +262,7 @@ impl Database {
         let mut commit = Commit {
             number: 0,
             reads: state.reads.clone(),
-            writes: state
-                .writes
-                .iter()
-                .map(|(item, value)| (*item, *value))
-                .collect(),
+            writes: state.writes.iter().map(|(item, value)| (*item, *value)).collect(),
         };
         if commit.writes.is_empty() {
             self.finish_transaction(transaction, &state);
@@ -294,9 +276,8 @@ impl Database {
     /// Completes the oldest pending commit: makes its writes visible and releases its locks. Call it once that commit is durable.
     pub fn finish_commit(&mut self) {
         if let Some((transaction, state)) = self.committing.pop_front() {
-            self.visible_commit = self
-                .visible_commit
-                .max(self.commit_count - self.committing.len() as u32);
+            self.visible_commit =
+                self.visible_commit.max(self.commit_count - self.committing.len() as u32);
             self.finish_transaction(transaction, &state);
         }
     }
@@ -317,8 +298,7 @@ impl Database {
         if self.isolation == Isolation::SerializableSnapshot {
             self.record_decided(transaction, state);
         }
-        self.unblocked_transactions
-            .extend(self.locks.release_all(transaction));
+        self.unblocked_transactions.extend(self.locks.release_all(transaction));
     }
 
     /// True if no concurrent transaction conflicts with this one. Transactions with IDs up to `last_concurrent` count as concurrent.
@@ -336,11 +316,7 @@ impl Database {
             Isolation::SerializableSnapshot => {
                 let (reads, writes) = state.read_write_sets();
                 let oldest_open = self.open_transactions.keys().next().copied();
-                let candidate = CommitCandidate {
-                    transaction,
-                    reads: &reads,
-                    writes: &writes,
-                };
+                let candidate = CommitCandidate { transaction, reads: &reads, writes: &writes };
                 !writes.iter().any(has_newer_version)
                     && self.certifier.certify(
                         candidate,
@@ -357,8 +333,7 @@ impl Database {
         if let Some(open) = open.filter(|open| open.is_prepared) {
             self.record_decided(transaction, &open);
         }
-        self.unblocked_transactions
-            .extend(self.locks.release_all(transaction));
+        self.unblocked_transactions.extend(self.locks.release_all(transaction));
     }
 
     /// Dequeues the ID of a transaction that was blocked and has now been granted its lock. The caller should retry the blocked statement.
@@ -381,8 +356,7 @@ impl Database {
             .map_or(self.visible_commit, |state| state.snapshot);
         for (item, value) in writes {
             let value = *value;
-            self.versions
-                .write(*item, Version { commit, value }, oldest_snapshot);
+            self.versions.write(*item, Version { commit, value }, oldest_snapshot);
         }
         commit
     }

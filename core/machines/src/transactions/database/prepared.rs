@@ -12,10 +12,7 @@ impl Database {
     /// # Errors
     /// Returns [`Abort::Conflict`] on a serialization failure, and rolls the transaction back.
     pub fn vote(&mut self, transaction: u32) -> Result<Commit, Abort> {
-        let state = self
-            .open_transactions
-            .remove(&transaction)
-            .unwrap_or_default();
+        let state = self.open_transactions.remove(&transaction).unwrap_or_default();
         if !self.may_commit(transaction, &state, self.latest_transaction) {
             self.abort(transaction);
             return Err(Abort::Conflict);
@@ -55,17 +52,8 @@ impl Database {
         let (reads, writes) = state.read_write_sets();
         self.open_transactions.insert(transaction, state);
         if self.isolation == Isolation::SerializableSnapshot {
-            let oldest_open = self
-                .open_transactions
-                .keys()
-                .next()
-                .copied()
-                .unwrap_or(transaction);
-            let candidate = CommitCandidate {
-                transaction,
-                reads: &reads,
-                writes: &writes,
-            };
+            let oldest_open = self.open_transactions.keys().next().copied().unwrap_or(transaction);
+            let candidate = CommitCandidate { transaction, reads: &reads, writes: &writes };
             self.certifier.record_prepared(candidate, oldest_open);
         }
     }
@@ -73,12 +61,7 @@ impl Database {
     /// Records the end of a prepared or committing transaction, so that transactions that begin later do not count as concurrent with it.
     pub(super) fn record_decided(&mut self, transaction: u32, state: &OpenTransaction) {
         let (reads, writes) = state.read_write_sets();
-        let candidate = CommitCandidate {
-            transaction,
-            reads: &reads,
-            writes: &writes,
-        };
-        self.certifier
-            .record_decided(candidate, self.latest_transaction);
+        let candidate = CommitCandidate { transaction, reads: &reads, writes: &writes };
+        self.certifier.record_decided(candidate, self.latest_transaction);
     }
 }

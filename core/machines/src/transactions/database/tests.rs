@@ -82,14 +82,8 @@ fn an_update_is_lost_between_a_read_and_its_write() {
     ] {
         let mut database = bank(isolation);
         let outcomes = interleave(&mut database, &withdraw, &withdraw);
-        let actual_stop = outcomes
-            .iter()
-            .find_map(|outcome| outcome.as_ref().err().copied());
-        assert_eq!(
-            actual_stop,
-            expected_abort.map(Stop::Aborted),
-            "{isolation:?}"
-        );
+        let actual_stop = outcomes.iter().find_map(|outcome| outcome.as_ref().err().copied());
+        assert_eq!(actual_stop, expected_abort.map(Stop::Aborted), "{isolation:?}");
         assert_eq!(balances(&database)[0], final_balance, "{isolation:?}");
     }
 }
@@ -100,10 +94,7 @@ fn an_atomic_update_is_never_lost() {
     for isolation in [Isolation::ReadCommitted, Isolation::Serializable] {
         let mut database = bank(isolation);
         let outcomes = interleave(&mut database, &withdraw, &withdraw);
-        assert!(
-            outcomes.iter().all(Result::is_ok),
-            "{isolation:?}: {outcomes:?}"
-        );
+        assert!(outcomes.iter().all(Result::is_ok), "{isolation:?}: {outcomes:?}");
         assert_eq!(balances(&database), [80, 100], "{isolation:?}");
     }
 }
@@ -119,11 +110,7 @@ fn snapshot_isolation_allows_write_skew_and_locking_does_not() {
         (Isolation::SerializableSnapshot, false),
     ] {
         let mut database = bank(isolation);
-        let outcomes = interleave(
-            &mut database,
-            &withdraw(0, "a - 200"),
-            &withdraw(1, "b - 200"),
-        );
+        let outcomes = interleave(&mut database, &withdraw(0, "a - 200"), &withdraw(1, "b - 200"));
         let [a, b] = balances(&database);
         assert_eq!(a + b < 0, has_write_skew, "{isolation:?}: {outcomes:?}");
     }
@@ -132,10 +119,7 @@ fn snapshot_isolation_allows_write_skew_and_locking_does_not() {
 #[test]
 fn snapshot_reads_see_one_point_in_time() {
     let read_both = [read(0), read(1)];
-    let transfer = [Statement::Write(vec![
-        (0, formula("a - 50")),
-        (1, formula("b + 50")),
-    ])];
+    let transfer = [Statement::Write(vec![(0, formula("a - 50")), (1, formula("b + 50"))])];
     for (isolation, versions_read) in [
         (Isolation::ReadCommitted, [0, 1]),
         (Isolation::Snapshot, [0, 0]),
@@ -145,11 +129,7 @@ fn snapshot_reads_see_one_point_in_time() {
         let statements = [read_both[0].clone(), Statement::Work, read_both[1].clone()];
         let [reader_outcome, _] = interleave(&mut database, &statements, &transfer);
         let reads = reader_outcome.unwrap().reads;
-        assert_eq!(
-            reads,
-            [(0, versions_read[0]), (1, versions_read[1])],
-            "{isolation:?}"
-        );
+        assert_eq!(reads, [(0, versions_read[0]), (1, versions_read[1])], "{isolation:?}");
     }
 }
 
@@ -161,15 +141,9 @@ fn a_declined_or_overflowing_transaction_rolls_back() {
         let overflowing_write = [write(1, "9223372036854775807 + b")];
         let outcomes = interleave(&mut database, &statements, &overflowing_write);
         let aborted = |reason| Err(Stop::Aborted(reason));
-        assert_eq!(
-            outcomes,
-            [aborted(Abort::Declined), aborted(Abort::Overflow)]
-        );
+        assert_eq!(outcomes, [aborted(Abort::Declined), aborted(Abort::Overflow)]);
         assert_eq!(balances(&database), [100, 100], "{isolation:?}");
-        assert_eq!(
-            (database.waiting(), database.open_transactions.len()),
-            (0, 0)
-        );
+        assert_eq!((database.waiting(), database.open_transactions.len()), (0, 0));
     }
 }
 
@@ -214,9 +188,7 @@ fn a_prepared_transaction_keeps_its_locks_and_always_commits() {
         let mut database = bank(isolation);
         database.begin(1);
         let mut execution = Execution::new(1, 0, 2);
-        execution
-            .carry_out(&write(0, "b - 10"), &mut database)
-            .unwrap();
+        execution.carry_out(&write(0, "b - 10"), &mut database).unwrap();
         let vote = database.vote(1).unwrap();
         let mut recovered = bank(isolation);
         recovered.restore_prepared(1, &vote);

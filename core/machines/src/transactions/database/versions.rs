@@ -30,10 +30,7 @@ pub(super) struct Versions {
 
 impl Versions {
     pub(super) fn new(start: Vec<i64>) -> Self {
-        Self {
-            initial_values: start,
-            items: SortedMap::new(),
-        }
+        Self { initial_values: start, items: SortedMap::new() }
     }
 
     /// The version of `item` that a snapshot taken after `commit` sees.
@@ -80,13 +77,7 @@ mod tests {
         }
         let values = [0, 1, 2, 3].map(|commit| versions.visible_at(4, commit).value);
         assert_eq!(values, [7, 10, 10, 30]);
-        assert_eq!(
-            versions.latest_version(5),
-            Version {
-                commit: 0,
-                value: 8
-            }
-        );
+        assert_eq!(versions.latest_version(5), Version { commit: 0, value: 8 });
     }
 
     #[test]

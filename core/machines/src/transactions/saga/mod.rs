@@ -140,9 +140,7 @@ impl SagaOutcome {
     /// True if this outcome matches the participants' records, given as one item per step. After `Completed` every step must be in effect, and
     /// after `Compensated` no step may be.
     pub fn agrees_with(self, steps: impl IntoIterator<Item = Option<Effect>>) -> bool {
-        let mut steps_in_effect = steps
-            .into_iter()
-            .map(|effect| effect == Some(Effect::Acted));
+        let mut steps_in_effect = steps.into_iter().map(|effect| effect == Some(Effect::Acted));
         match self {
             Self::Completed => steps_in_effect.all(|in_effect| in_effect),
             Self::Compensated => !steps_in_effect.any(|in_effect| in_effect),

@@ -208,11 +208,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
     /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: Input<C, T>, out: &mut Vec<Output<C, T>>) {
         match input {
-            Input::Begin {
-                request,
-                saga,
-                steps,
-            } => self.begin(request, saga, steps, out),
+            Input::Begin { request, saga, steps } => self.begin(request, saga, steps, out),
             Input::Received(report) => self.handle_report(report, out),
             Input::TimedOut(saga) => self.handle_timeout(saga, out),
             Input::Overdue(saga) => self.start_compensation(saga, out),
@@ -297,20 +293,15 @@ impl<C: Clone, T> Orchestrator<C, T> {
         );
         let is_last_reply = saga.replied_steps.len() == steps.len();
         let record = match report {
-            Report::Acted(_) if is_last_reply => Record::Done {
-                saga: id,
-                step: steps.end - 1,
-            },
-            Report::Compensated(_) if is_last_reply => Record::Compensated {
-                saga: id,
-                step: steps.start,
-            },
+            Report::Acted(_) if is_last_reply => Record::Done { saga: id, step: steps.end - 1 },
+            Report::Compensated(_) if is_last_reply => {
+                Record::Compensated { saga: id, step: steps.start }
+            }
             Report::Acted(_) | Report::Compensated(_) => return,
             // Parallel steps may have executed, so compensate the whole group.
-            Report::Refused(_) => Record::Aborted {
-                saga: id,
-                left: if steps.len() == 1 { step } else { steps.end },
-            },
+            Report::Refused(_) => {
+                Record::Aborted { saga: id, left: if steps.len() == 1 { step } else { steps.end } }
+            }
         };
         saga.log_and_proceed(record, self.settings, out);
     }
@@ -322,10 +313,7 @@ impl<C: Clone, T> Orchestrator<C, T> {
         {
             let steps_to_compensate = saga.active_steps().end;
             saga.log_and_proceed(
-                Record::Aborted {
-                    saga: id,
-                    left: steps_to_compensate,
-                },
+                Record::Aborted { saga: id, left: steps_to_compensate },
                 self.settings,
                 out,
             );
@@ -375,11 +363,7 @@ impl<C: Clone, T> Saga<C, T> {
 
     /// The group of parallel steps that contains `step`.
     fn parallel_group(&self, step: u32) -> Range<u32> {
-        let is_joined = |step: u32| {
-            self.steps
-                .get(step as usize)
-                .is_some_and(|step| step.joined)
-        };
+        let is_joined = |step: u32| self.steps.get(step as usize).is_some_and(|step| step.joined);
         let group_start = (1..=step).rev().find(|step| !is_joined(*step));
         let step_count = self.steps.len() as u32;
         let group_end = (step + 1..=step_count).find(|step| !is_joined(*step));
@@ -529,10 +513,7 @@ impl<C: Clone, T> Saga<C, T> {
         };
         match completed_steps.checked_sub(1) {
             Some(step) => Record::Done { saga, step },
-            None => Record::Begun {
-                saga,
-                steps: Arc::clone(&self.steps),
-            },
+            None => Record::Begun { saga, steps: Arc::clone(&self.steps) },
         }
     }
 
@@ -541,10 +522,6 @@ impl<C: Clone, T> Saga<C, T> {
         let doublings = (self.attempt - 1).min(32);
         let min = (settings.timeout * (1 << doublings)).min(settings.longest);
         let max = min.scaled(1.5);
-        Output::SetTimer {
-            timer: id,
-            min,
-            max,
-        }
+        Output::SetTimer { timer: id, min, max }
     }
 }

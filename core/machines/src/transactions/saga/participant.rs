@@ -38,12 +38,7 @@ impl Command {
 
     /// Creates a saga step that runs this command on `participant`, with the inverse command as its compensation.
     pub fn at(self, participant: u32) -> Step<Self> {
-        Step {
-            participant,
-            action: self,
-            compensation: self.inverse(),
-            joined: false,
-        }
+        Step { participant, action: self, compensation: self.inverse(), joined: false }
     }
 
     /// The command's effect as `(account ID, balance change)`. The change is negative for a debit.
@@ -57,14 +52,8 @@ impl Command {
 
 /// The two steps of a money transfer. `from` and `to` are `(participant, account)` pairs.
 pub fn transfer(from: (u32, u32), to: (u32, u32), amount: u32) -> Arc<[Step<Command>]> {
-    let debit = Command::Debit {
-        account: from.1,
-        amount,
-    };
-    let credit = Command::Credit {
-        account: to.1,
-        amount,
-    };
+    let debit = Command::Debit { account: from.1, amount };
+    let credit = Command::Credit { account: to.1, amount };
     Arc::new([debit.at(from.0), credit.at(to.0)])
 }
 
@@ -117,10 +106,8 @@ pub struct Participant {
 impl Participant {
     /// Starts a participant by replaying `log`. `opened` lists its bank accounts as `(account ID, initial balance)` pairs.
     pub fn recover(opened: &[(u32, i64)], log: &[Entry]) -> Self {
-        let mut participant = Self {
-            balances: opened.iter().copied().collect(),
-            effects: SortedMap::new(),
-        };
+        let mut participant =
+            Self { balances: opened.iter().copied().collect(), effects: SortedMap::new() };
         for entry in log {
             participant.apply(*entry);
         }
@@ -176,12 +163,7 @@ impl Participant {
 
     fn action_entry(&self, key: Key, command: Command, accepts_action: bool) -> Entry {
         let (account, change) = command.change();
-        let entry = |effect, change| Entry {
-            key,
-            effect,
-            account,
-            change,
-        };
+        let entry = |effect, change| Entry { key, effect, account, change };
         match self.effect(key) {
             // The orchestrator may already have acted on the first outcome, so a retry must not be evaluated again.
             Some(effect) => entry(effect, 0),
@@ -201,12 +183,7 @@ impl Participant {
         // Record the compensation even if the action never arrived. The action may still be in flight, and must then be rejected, because nothing
         // would undo it later.
         let effect = Effect::Compensated;
-        Entry {
-            key,
-            effect,
-            account,
-            change,
-        }
+        Entry { key, effect, account, change }
     }
 
     /// True if an action is possible: the account exists and covers a debit.

@@ -97,20 +97,12 @@ impl<C: Clone, T> Coordinator<C, T> {
         let mut transactions = SortedMap::new();
         for record in log {
             match record {
-                CoordinatorRecord::Begun {
-                    transaction,
-                    life,
-                    parts,
-                } => {
+                CoordinatorRecord::Begun { transaction, life, parts } => {
                     let parts = Arc::clone(parts);
                     let state = Transaction::new(*life, parts, Phases::Three, Phase::Asking);
                     transactions.insert(*transaction, state);
                 }
-                CoordinatorRecord::Committed {
-                    transaction,
-                    life,
-                    parts,
-                } => {
+                CoordinatorRecord::Committed { transaction, life, parts } => {
                     let parts = Arc::clone(parts);
                     // After the decision, all protocols behave alike.
                     let state = Transaction::new(*life, parts, Phases::Two, Phase::Committing);
@@ -131,22 +123,15 @@ impl<C: Clone, T> Coordinator<C, T> {
                 Phase::Voting | Phase::PreCommitting | Phase::Ended(_) => {}
             }
         }
-        Self {
-            timeouts: patience,
-            incarnation: life,
-            transactions,
-        }
+        Self { timeouts: patience, incarnation: life, transactions }
     }
 
     /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: CoordinatorInput<C, T>, out: &mut Vec<CoordinatorOutput<C, T>>) {
         match input {
-            CoordinatorInput::Begin {
-                request,
-                transaction,
-                parts,
-                phases,
-            } => self.begin(request, transaction, (parts, phases), out),
+            CoordinatorInput::Begin { request, transaction, parts, phases } => {
+                self.begin(request, transaction, (parts, phases), out)
+            }
             CoordinatorInput::Received { from, answer } => self.handle_response(from, answer, out),
             CoordinatorInput::TimedOut(transaction) => self.handle_timeout(transaction, out),
         }
@@ -271,10 +256,7 @@ impl<C: Clone, T> Coordinator<C, T> {
 fn presume_abort<C, T>(from: u32, answer: Answer, out: &mut Vec<CoordinatorOutput<C, T>>) {
     match answer {
         Answer::Yes(key) | Answer::Ask(key) | Answer::Ready(key) => {
-            out.push(machine::Output::Send {
-                to: from,
-                message: Order::Abort(key),
-            });
+            out.push(machine::Output::Send { to: from, message: Order::Abort(key) });
         }
         Answer::No(_) | Answer::Done(_) => {}
     }

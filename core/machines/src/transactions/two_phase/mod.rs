@@ -70,11 +70,7 @@ pub struct Patience {
 
 impl Default for Patience {
     fn default() -> Self {
-        Self {
-            timeout: Span::from_millis(1_000),
-            longest: Span::from_millis(30_000),
-            attempts: 1,
-        }
+        Self { timeout: Span::from_millis(1_000), longest: Span::from_millis(30_000), attempts: 1 }
     }
 }
 

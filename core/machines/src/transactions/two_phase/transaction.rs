@@ -55,11 +55,7 @@ impl<C: Clone, T> Transaction<C, T> {
     }
 
     fn branch_key(&self, transaction: u64, part: u32) -> Key {
-        Key {
-            transaction,
-            life: self.incarnation,
-            part,
-        }
+        Key { transaction, life: self.incarnation, part }
     }
 
     /// Sends the current phase's message to every branch that has not responded.
@@ -90,11 +86,7 @@ impl<C: Clone, T> Transaction<C, T> {
             out.push(machine::Output::Send { to, message });
         }
         let (min, max) = timeouts.wait(self.attempt);
-        out.push(machine::Output::SetTimer {
-            timer: id,
-            min,
-            max,
-        });
+        out.push(machine::Output::SetTimer { timer: id, min, max });
     }
 
     /// Starts a phase in which every branch must respond.
@@ -206,9 +198,7 @@ impl<C: Clone, T> Transaction<C, T> {
     /// Resends `Commit` to one branch, once the commit record is durable.
     pub(super) fn repeat_commit(&self, to: u32, key: Key, out: &mut Vec<CoordinatorOutput<C, T>>) {
         if self.phase == Phase::Committing {
-            out.push(machine::Output::Persist(
-                self.commit_record(key.transaction),
-            ));
+            out.push(machine::Output::Persist(self.commit_record(key.transaction)));
         }
         let message = Order::Commit(key);
         out.push(machine::Output::Send { to, message });

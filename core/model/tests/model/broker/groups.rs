@@ -13,10 +13,7 @@ fn group_scenario(group: &Value, faults: &Value) -> Document {
     let mut document = broker_scenario(&json!({ "group": group }), "disk", faults);
     for (path, value) in [
         ("nodes.worker.replicas", json!(3)),
-        (
-            "nodes.worker.registers",
-            json!({ "at": "events", "every": "500ms" }),
-        ),
+        ("nodes.worker.registers", json!({ "at": "events", "every": "500ms" })),
     ] {
         document.set(path, value).unwrap();
     }
@@ -27,9 +24,7 @@ fn group_scenario(group: &Value, faults: &Value) -> Document {
 fn consumers_without_a_partition_are_reported() {
     let mut document = group_scenario(&json!({}), &json!([]));
     assert_eq!(runner::plan(&document).unwrap().notices, []);
-    document
-        .set("nodes.events.topics.jobs.parallel", json!(2))
-        .unwrap();
+    document.set("nodes.events.topics.jobs.parallel", json!(2)).unwrap();
     let notices = runner::plan(&document).unwrap().notices;
     let [notice] = &notices[..] else {
         panic!("{notices:?}");
@@ -49,22 +44,17 @@ fn second_worker_fault(fault: &str, duration: &str) -> Value {
 fn partition_owners(run: &Run) -> [Vec<u32>; 8] {
     let mut owners: [Vec<u32>; 8] = Default::default();
     for entry in &run.recording.observations {
-        if let Observed::Event {
-            event,
-            change: netsplit_machines::events::EventChange::Handled,
-        } = entry.what
+        if let Observed::Event { event, change: netsplit_machines::events::EventChange::Handled } =
+            entry.what
         {
             let publishing_request =
-                run.recording
-                    .observations
-                    .iter()
-                    .find_map(|observation| match observation.what {
-                        Observed::Event {
-                            event: published_event,
-                            change: netsplit_machines::events::EventChange::Published { request },
-                        } if published_event == event => Some(request),
-                        _ => None,
-                    });
+                run.recording.observations.iter().find_map(|observation| match observation.what {
+                    Observed::Event {
+                        event: published_event,
+                        change: netsplit_machines::events::EventChange::Published { request },
+                    } if published_event == event => Some(request),
+                    _ => None,
+                });
             let request = publishing_request.expect("it was published") as usize;
             let partition = run.recording.operations[request].key as usize % 8;
             if !owners[partition].contains(&entry.process) {
@@ -84,10 +74,7 @@ fn each_partition_has_one_owner_and_keeps_its_order() {
     assert_eq!(metric_value(&run, "rebalances"), 0.0);
     assert_eq!(metric_value(&run, "ownerless"), 0.0);
     let owners = partition_owners(&run);
-    assert!(
-        owners.iter().all(|consumers| consumers.len() == 1),
-        "{owners:?}"
-    );
+    assert!(owners.iter().all(|consumers| consumers.len() == 1), "{owners:?}");
 }
 
 #[test]
@@ -100,11 +87,7 @@ fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
     for run in [&eager, &cooperative] {
         assert!(verdict_passed(run, "no-event-lost"));
         assert!(verdict_passed(run, "events-in-order"));
-        assert_eq!(
-            metric_value(run, "rebalances"),
-            2.0,
-            "when it fails, and when it is back"
-        );
+        assert_eq!(metric_value(run, "rebalances"), 2.0, "when it fails, and when it is back");
         // A partition is unowned for the session timeout minus at most one heartbeat, plus at most one heartbeat while the other consumers rejoin.
         let unowned_seconds = metric_value(run, "ownerless");
         assert!((2.5..3.6).contains(&unowned_seconds), "{unowned_seconds}");
@@ -147,18 +130,12 @@ fn a_long_paused_consumer_finishes_events_that_were_reassigned() {
     assert_eq!(metric_value(&run, "rebalances"), 2.0);
     assert!(verdict_passed(&run, "no-event-lost"));
     assert!(metric_value(&run, "redelivered") >= 1.0);
-    assert!(
-        metric_value(&run, "events_twice") >= 1.0,
-        "what it had in its hands"
-    );
+    assert!(metric_value(&run, "events_twice") >= 1.0, "what it had in its hands");
 }
 
 #[test]
 fn polling_adds_half_the_poll_interval() {
-    let run = run_checked(&group_scenario(
-        &json!({ "sends": "when asked" }),
-        &json!([]),
-    ));
+    let run = run_checked(&group_scenario(&json!({ "sends": "when asked" }), &json!([])));
     assert!(verdict_passed(&run, "no-event-lost"));
     let mean = metric_value(&run, "event_mean");
     // The mean is half the 500 ms poll interval, plus 10 ms of work for each earlier event in the partition.
@@ -179,16 +156,8 @@ fn consumer_groups_survive_a_broker_restart() {
 #[test]
 fn invalid_consumer_groups_are_rejected() {
     for (path, value, message) in [
-        (
-            "nodes.events.topics.jobs.delivery",
-            json!("queue"),
-            "set `delivery` to log",
-        ),
-        (
-            "nodes.worker.registers",
-            Value::Null,
-            "found none from worker",
-        ),
+        ("nodes.events.topics.jobs.delivery", json!("queue"), "set `delivery` to log"),
+        ("nodes.worker.registers", Value::Null, "found none from worker"),
         (
             "calls.events->worker.retry",
             json!({ "attempts": 3 }),

@@ -15,10 +15,7 @@ fn replicated_scenario(replicated: &Value, faults: &Value) -> Document {
     }
     let mut document = broker_scenario(&json!({}), "disk", faults);
     let retry = json!({ "timeout": "1s", "retry": { "attempts": 20, "base": "100ms", "backoff": "exponential", "cap": "500ms" } });
-    for (path, value) in [
-        ("nodes.events.replicated", settings),
-        ("calls.shop->events", retry),
-    ] {
+    for (path, value) in [("nodes.events.replicated", settings), ("calls.shop->events", retry)] {
         document.set(path, value).unwrap();
     }
     document
@@ -73,11 +70,7 @@ fn unreplicated_events_are_lost_with_the_leader() {
         let document = replicated_scenario(&json!({ "acknowledge": acknowledge }), &faults);
         for seed in 1..=3 {
             let run = run_checked(&document, seed);
-            assert_eq!(
-                verdict_passed(&run, "no-event-lost"),
-                is_durable,
-                "{acknowledge}"
-            );
+            assert_eq!(verdict_passed(&run, "no-event-lost"), is_durable, "{acknowledge}");
             let lost_events = metric_value(&run, "events_lost");
             assert!(
                 is_durable || (150.0..250.0).contains(&lost_events),
@@ -99,11 +92,7 @@ fn an_unclean_election_loses_committed_events() {
     for (unclean, is_durable) in [(false, true), (true, false)] {
         let settings = json!({ "minimum": 1, "unclean": unclean });
         let run = run_checked(&replicated_scenario(&settings, &faults), 1);
-        assert_eq!(
-            verdict_passed(&run, "no-event-lost"),
-            is_durable,
-            "unclean: {unclean}"
-        );
+        assert_eq!(verdict_passed(&run, "no-event-lost"), is_durable, "unclean: {unclean}");
         assert_eq!(metric_value(&run, "in_sync"), 1.0);
     }
 }

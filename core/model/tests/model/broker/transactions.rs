@@ -36,11 +36,7 @@ fn repeated_crashes(target: &str) -> Value {
 }
 
 fn run_with_crashes(transactional: bool, acknowledge: &str, target: &str) -> Run {
-    run_checked(&payment_scenario(
-        transactional,
-        acknowledge,
-        &repeated_crashes(target),
-    ))
+    run_checked(&payment_scenario(transactional, acknowledge, &repeated_crashes(target)))
 }
 
 /// True if each order produced one event. Shipping may still have processed that event twice.
@@ -64,29 +60,17 @@ fn a_consumer_crash_breaks_exactly_once_without_a_transaction() {
         !verdict_passed(&run_with_crashes(false, "after", "payment"), "exactly-once"),
         "more than one"
     );
-    assert!(
-        !verdict_passed(
-            &run_with_crashes(false, "before", "payment"),
-            "exactly-once"
-        ),
-        "none"
-    );
+    assert!(!verdict_passed(&run_with_crashes(false, "before", "payment"), "exactly-once"), "none");
     let transactional_run = run_with_crashes(true, "after", "payment");
     assert!(verdict_passed(&transactional_run, "exactly-once"));
-    assert!(
-        metric_value(&transactional_run, "redelivered") > 0.0,
-        "some crashes hit"
-    );
+    assert!(metric_value(&transactional_run, "redelivered") > 0.0, "some crashes hit");
 }
 
 #[test]
 fn acknowledgement_and_output_are_atomic_across_a_broker_crash() {
     let run = run_with_crashes(true, "after", "events");
     assert!(has_one_output_each(&run));
-    assert!(
-        !verdict_passed(&run, "no-event-twice"),
-        "the work is done again, and told once"
-    );
+    assert!(!verdict_passed(&run, "no-event-twice"), "the work is done again, and told once");
 }
 
 /// The acknowledgement and its output events form one log entry, so a leader has either both or neither.
@@ -139,11 +123,7 @@ fn invalid_transaction_settings_are_rejected() {
     let publish = json!({ "publish": "paid", "to": "events", "transactional": true });
     let too_many_steps = Value::from(vec![publish.clone(); 5]);
     for (path, value, message) in [
-        (
-            "nodes.shop.handlers.any",
-            json!([publish]),
-            "one of that broker's topics (order, paid)",
-        ),
+        ("nodes.shop.handlers.any", json!([publish]), "one of that broker's topics (order, paid)"),
         (
             "nodes.payment.handlers.order",
             too_many_steps,

@@ -51,9 +51,7 @@ impl History {
 
 /// Generates the history of a breaker whose calls begin and end at random.
 fn random_history(plan: &Plan, seed: u64) -> History {
-    let settings = *plan.settings[0].routes[0]
-        .gate_as()
-        .expect("there is a breaker");
+    let settings = *plan.settings[0].routes[0].gate_as().expect("there is a breaker");
     let mut breaker = CircuitBreaker::new(settings, at(0));
     let mut history = History::default();
     let mut in_flight = Vec::new();
@@ -104,10 +102,7 @@ fn generated_histories_are_legal() {
         assert_eq!(verdict.holds, Holds::Yes, "{}", verdict.says);
         transition_count += history.recording.observations.len();
     }
-    assert!(
-        transition_count > 500,
-        "only {transition_count} changes of state"
-    );
+    assert!(transition_count > 500, "only {transition_count} changes of state");
 }
 
 #[test]
@@ -136,19 +131,11 @@ fn a_missing_or_duplicate_transition_is_detected() {
             };
             // A missing transition to half-open cannot be detected after the last call.
             if turn < last_call_sequence {
-                assert_eq!(
-                    verdict_status(&plan, &history),
-                    Holds::No,
-                    "without change {index}"
-                );
+                assert_eq!(verdict_status(&plan, &history), Holds::No, "without change {index}");
             }
             history.recording.observations.insert(index, transition);
             history.recording.observations.insert(index, transition);
-            assert_eq!(
-                verdict_status(&plan, &history),
-                Holds::No,
-                "change {index} twice"
-            );
+            assert_eq!(verdict_status(&plan, &history), Holds::No, "change {index} twice");
             history.recording.observations.remove(index);
         }
     }

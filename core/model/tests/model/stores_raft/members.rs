@@ -41,10 +41,7 @@ fn assert_change_completes(controls: &[(&str, &str)], seed: u32, members: &str) 
         );
     }
     for guarantee in ["one-majority", "nothing-lost", "linearizable"] {
-        assert!(
-            verdict_passed(&summary, guarantee),
-            "{controls:?}, seed {seed}: {guarantee}"
-        );
+        assert!(verdict_passed(&summary, guarantee), "{controls:?}, seed {seed}: {guarantee}");
     }
 }
 
@@ -56,12 +53,7 @@ fn every_membership_change_completes_under_faults() {
         ("replace 3 by 4", "1 2 4"),
         ("remove two", "1 2 3"),
     ];
-    let faults = [
-        "the network splits",
-        "the leader crashes",
-        "server 3 is dead",
-        "nothing",
-    ];
+    let faults = ["the network splits", "the leader crashes", "server 3 is dead", "nothing"];
     for transition in ["joint", "one-by-one"] {
         for (change, members) in membership_changes {
             for fault in faults {
@@ -82,11 +74,8 @@ fn every_membership_change_completes_under_faults() {
 fn a_leader_may_crash_at_any_moment_of_a_change() {
     for millisecond in 0..60 {
         let crash_time = format!("{}ms", 3_970 + millisecond);
-        let controls = [
-            ("transition", "joint"),
-            ("trouble", "the leader crashes"),
-            ("at", &*crash_time),
-        ];
+        let controls =
+            [("transition", "joint"), ("trouble", "the leader crashes"), ("at", &*crash_time)];
         assert_change_completes(&controls, 1, "1 2 3 4 5");
     }
 }
@@ -95,18 +84,10 @@ fn a_leader_may_crash_at_any_moment_of_a_change() {
 fn members_must_be_unique_and_exist() {
     let mut document = membership_lab(&[]);
     for (members, problem) in [
-        (
-            json!(["1", "2", "2"]),
-            "expected each replica number only once, found 2",
-        ),
-        (
-            json!(["1", "6"]),
-            "expected a replica number from 1 to 5, found 6",
-        ),
+        (json!(["1", "2", "2"]), "expected each replica number only once, found 2"),
+        (json!(["1", "6"]), "expected a replica number from 1 to 5, found 6"),
     ] {
-        document
-            .set("faults.change.value", members.clone())
-            .unwrap();
+        document.set("faults.change.value", members.clone()).unwrap();
         let error = runner::run(&document, 1).unwrap_err().to_string();
         assert!(error.contains(problem), "{error}");
         assert!(error.contains("faults.change"), "{error}");

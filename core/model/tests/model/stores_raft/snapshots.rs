@@ -13,11 +13,7 @@ fn compacting_store(faults: &Value) -> Document {
 
 fn assert_safe(summary: &Summary) {
     for id in INVARIANTS.into_iter().chain(["linearizable"]) {
-        let verdict = summary
-            .verdicts
-            .iter()
-            .find(|verdict| verdict.id == id)
-            .unwrap();
+        let verdict = summary.verdicts.iter().find(|verdict| verdict.id == id).unwrap();
         assert_eq!(verdict.holds, Holds::Yes, "{id}: {}", verdict.says);
     }
 }
@@ -40,11 +36,7 @@ fn a_follower_that_misses_compacted_entries_installs_a_snapshot() {
     assert!(installed_at >= at_secs(5.0));
     let replay = Replay::new(run.plan, run.recording);
     let lines = replay.log(installed_at, 200);
-    assert!(
-        lines
-            .iter()
-            .any(|line| line.says.contains("installs a snapshot"))
-    );
+    assert!(lines.iter().any(|line| line.says.contains("installs a snapshot")));
     let netsplit_model::figures::Body::Consensus(figure) =
         replay.figure("consensus", installed_at).unwrap().body
     else {

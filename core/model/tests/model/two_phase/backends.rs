@@ -55,23 +55,14 @@ fn a_failed_service_call_causes_a_no_vote() {
     let run = run_with_service(&[("faults", json!([crash("risk", 2050, "1s")]))]);
     assert_verdicts_pass(&run, "the service is down");
     assert!((0.18..0.26).contains(&metric_value(&run, "transactions_aborted")));
-    assert!(
-        metric_value(&run, "p99") < 0.05,
-        "the coordinator did not wait"
-    );
+    assert!(metric_value(&run, "p99") < 0.05, "the coordinator did not wait");
 }
 
 #[test]
 fn the_log_is_read_back_from_a_store_of_any_mode() {
-    for mode in [
-        "single",
-        "leader-follower",
-        "multi-leader",
-        "quorum",
-        "raft",
-        "paxos",
-        "multi-paxos",
-    ] {
+    for mode in
+        ["single", "leader-follower", "multi-leader", "quorum", "raft", "paxos", "multi-paxos"]
+    {
         let faults = ("faults", json!([crash("b", 3015, "300ms")]));
         let run = run_with_store("10/s", &json!({ "mode": mode }), &[faults]).unwrap();
         assert_verdicts_pass(&run, mode);
@@ -83,10 +74,8 @@ fn the_log_is_read_back_from_a_store_of_any_mode() {
 fn atomicity_holds_whenever_a_participant_or_its_store_crashes() {
     for protocol in ["two-phase", "cooperative"] {
         for crash_ms in 2000..2030 {
-            let (participant, store) = (
-                crash("b", crash_ms, "120ms"),
-                crash("db", crash_ms, "400ms"),
-            );
+            let (participant, store) =
+                (crash("b", crash_ms, "120ms"), crash("db", crash_ms, "400ms"));
             // The participant crashes again while it recovers its log.
             let both_crashes = json!([participant, store, crash("b", crash_ms + 250, "10ms")]);
             for faults in [json!([participant]), json!([store]), both_crashes] {
@@ -125,15 +114,9 @@ fn a_store_that_loses_acknowledged_writes_breaks_atomicity() {
     // The prepare and commit records are acknowledged, but neither is replicated.
     let run = run_failover("async", 2028);
     let evidence = verdict(&run, "atomic").evidence.as_ref().unwrap();
-    assert!(
-        evidence.says.contains("no longer has its write"),
-        "{evidence:?}"
-    );
+    assert!(evidence.says.contains("no longer has its write"), "{evidence:?}");
     for crash_ms in (2005..2095).step_by(5) {
-        assert!(
-            verdict_passed(&run_failover("sync", crash_ms), "atomic"),
-            "at {crash_ms} ms"
-        );
+        assert!(verdict_passed(&run_failover("sync", crash_ms), "atomic"), "at {crash_ms} ms");
     }
 }
 
@@ -158,10 +141,7 @@ fn invalid_participant_backends_are_rejected() {
         let error = run_with_store("1/s", &single_node(), &[(path, json!(name))]).unwrap_err();
         assert!(error.contains(message), "{error}");
     }
-    let calls_in_saga = [
-        ("nodes.transfer.protocol", json!("saga")),
-        ("nodes.a.call", json!("x")),
-    ];
+    let calls_in_saga = [("nodes.transfer.protocol", json!("saga")), ("nodes.a.call", json!("x"))];
     let error = run_with_store("1/s", &single_node(), &calls_in_saga).unwrap_err();
     assert!(error.contains("found saga"), "{error}");
 }

@@ -11,9 +11,9 @@ pub(super) fn holds(cursor: &Cursor<'_>, Cause { mechanism, place }: Cause) -> O
     let shape = &cursor.plan.shape;
     let node = &shape.topology.nodes[usize::from(place.node(shape))];
     Some(match (mechanism, mechanism.delay(), place) {
-        (Mechanism::ReplicaDown, ..) | (_, Some(Delay::NoQuorum), _) => node
-            .member_processes()
-            .any(|process| cursor.status(process) != Status::Up),
+        (Mechanism::ReplicaDown, ..) | (_, Some(Delay::NoQuorum), _) => {
+            node.member_processes().any(|process| cursor.status(process) != Status::Up)
+        }
         (Mechanism::Minority | Mechanism::IsolatedReplica, ..) | (_, Some(Delay::Partition), _) => {
             any_link(cursor, place, &|link| cursor.conditions.links[link].cut)
         }
@@ -25,19 +25,14 @@ pub(super) fn holds(cursor: &Cursor<'_>, Cause { mechanism, place }: Cause) -> O
             })
         }
         (_, Some(Delay::Leaderless(_)), _) => {
-            let (_, periods) = cursor
-                .causes?
-                .vacancies
-                .iter()
-                .find(|(store, _)| *store == node.first)?;
+            let (_, periods) =
+                cursor.causes?.vacancies.iter().find(|(store, _)| *store == node.first)?;
             let next = periods.get(periods.partition_point(|period| period.to <= cursor.at));
             next.is_some_and(|period| period.from <= cursor.at)
         }
         (Mechanism::Failed(Outcome::BreakerOpen), _, Place::Call(route)) => {
             let caller = &shape.topology.nodes[usize::from(shape.routes[usize::from(route)].from)];
-            caller
-                .processes()
-                .any(|process| cursor.breaker(process, route) != BreakerState::Closed)
+            caller.processes().any(|process| cursor.breaker(process, route) != BreakerState::Closed)
         }
         (_, Some(Delay::Queue), _)
             if node

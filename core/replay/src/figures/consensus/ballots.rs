@@ -78,9 +78,8 @@ impl Slot {
                 DecreeChange::Begun | DecreeChange::Learned(_) => None,
             };
             let request = kind.filter(|_| proposer != step.member).and_then(|kind| {
-                let start = starts[proposer as usize]
-                    .iter()
-                    .rfind(|start| start.ballot == step.ballot)?;
+                let start =
+                    starts[proposer as usize].iter().rfind(|start| start.ballot == step.ballot)?;
                 traffic.first_sent(
                     [proposer, step.member].map(|end| processes.start + end),
                     &[kind],
@@ -95,16 +94,14 @@ impl Slot {
                 starts[member].push(*step);
             }
             self.votes.extend(kind.map(|_| *step));
-            self.acceptances
-                .extend(step.accepted_value().map(|_| *step));
+            self.acceptances.extend(step.accepted_value().map(|_| *step));
         }
         netsplit_base::sort::by_key(&mut self.votes, |vote| vote.ballot);
     }
 
     /// The number of ballots that have started by an instant.
     pub(super) fn ballots_started_by(&self, at: Instant) -> usize {
-        self.ballots
-            .partition_point(|start| self.steps[*start].at <= at)
+        self.ballots.partition_point(|start| self.steps[*start].at <= at)
     }
 }
 
@@ -119,11 +116,7 @@ impl BallotHistory {
         let mut decrees = Decrees::new(processes.start, acceptors);
         let mut slots: Vec<Slot> = Vec::new();
         for observation in &recording.observations {
-            if let Observed::Decree {
-                decree,
-                ballot,
-                change,
-            } = observation.what
+            if let Observed::Decree { decree, ballot, change } = observation.what
                 && processes.contains(&observation.process)
             {
                 decrees.take(observation);
@@ -200,9 +193,7 @@ impl BallotHistory {
             return;
         };
         let x = |step: &BallotEvent| time_fraction(first.at, last.at, step.at);
-        let promised = steps
-            .iter()
-            .filter(|step| step.change != DecreeChange::Begun);
+        let promised = steps.iter().filter(|step| step.change != DecreeChange::Begun);
         let highest_promised = promised.map(|step| step.ballot).max();
         let mut events = Vec::new();
         for step in &steps {
@@ -262,10 +253,7 @@ impl Source for BallotHistory {
             let ballot_count = slot.ballots_started_by(at);
             let start =
                 slot.ballots[ballot_count.saturating_sub(TIMELINE_BALLOTS)..ballot_count].first();
-            let chosen = slot
-                .chosen
-                .filter(|step| step.at <= at)
-                .map(|step| step.ballot);
+            let chosen = slot.chosen.filter(|step| step.at <= at).map(|step| step.ballot);
             let steps = &slot.steps[start.map_or(0, |start| *start)..end];
             self.add_timeline(&mut figure, steps, chosen);
             figure.caption = match chosen {
@@ -293,35 +281,22 @@ impl Source for BallotHistory {
 
     fn episode(&self, (_, recording): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let sequence = BallotDiagram::for_focus(self, recording, focus)?;
-        Some(Episode {
-            clutter: sequence.clutter_penalty(),
-            ..sequence.axis.episode(focus)?
-        })
+        Some(Episode { clutter: sequence.clutter_penalty(), ..sequence.axis.episode(focus)? })
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let mut drawing = Drawing {
-            callout: Style::Plain.label("No proposal yet"),
-            ..Drawing::default()
-        };
+        let mut drawing =
+            Drawing { callout: Style::Plain.label("No proposal yet"), ..Drawing::default() };
         for (process, rank) in self.processes.clone().zip(0..) {
             let number_in_role = rank + 1 - self.acceptors * u32::from(rank >= self.acceptors);
             let name = format!(
                 "{} {number_in_role}",
-                if rank < self.acceptors {
-                    "Acceptor"
-                } else {
-                    "Proposer"
-                }
+                if rank < self.acceptors { "Acceptor" } else { "Proposer" }
             );
-            drawing.lanes.push(Lane::new(
-                &crate::figures::process_id(moment, process),
-                &name,
-            ));
+            drawing.lanes.push(Lane::new(&crate::figures::process_id(moment, process), &name));
         }
-        let focused = moment
-            .focus
-            .and_then(|focus| BallotDiagram::for_focus(self, moment.recording, focus));
+        let focused =
+            moment.focus.and_then(|focus| BallotDiagram::for_focus(self, moment.recording, focus));
         if let Some(sequence) = focused.or_else(|| BallotDiagram::at(self, moment.example_time())) {
             sequence.draw(moment, &mut drawing);
         }

@@ -34,9 +34,7 @@ struct ClusterPainter<'a> {
 
 pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus) -> Drawing {
     let (store, at, leaders) = (view.store, cursor.at, view.role_mask(ReplicaRole::Leader));
-    let leaders = view
-        .replicas()
-        .filter(|replica| leaders >> replica & 1 == 1);
+    let leaders = view.replicas().filter(|replica| leaders >> replica & 1 == 1);
     let cluster = ClusterPainter {
         view,
         cursor,
@@ -55,18 +53,12 @@ pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus)
     let table = cluster.log_table(active_write);
     let mut drawing = Drawing {
         callout: cluster.callout(active_write),
-        cards: view
-            .replicas()
-            .map(|replica| cluster.server_card(replica, table.first))
-            .collect(),
+        cards: view.replicas().map(|replica| cluster.server_card(replica, table.first)).collect(),
         is_cluster: true,
         logs: table,
         ..Drawing::default()
     };
-    let votes: Vec<_> = view
-        .replicas()
-        .map(|voter| cluster.voted_for(voter))
-        .collect();
+    let votes: Vec<_> = view.replicas().map(|voter| cluster.voted_for(voter)).collect();
     network::add_to_drawing(&mut drawing, cursor, &store.processes, &votes, active_write);
     // A stuck write has no messages to step through, so the election or catch-up messages are kept instead.
     if let Some(path) =
@@ -84,10 +76,8 @@ impl ClusterPainter<'_> {
 
     /// True from just before a write's request until just after it.
     fn is_in_progress(&self, path: &WritePath) -> bool {
-        let (request, at) = (
-            &self.cursor.recording.operations[path.request as usize],
-            self.cursor.at,
-        );
+        let (request, at) =
+            (&self.cursor.recording.operations[path.request as usize], self.cursor.at);
         let margin = self.view.store.max_timeout.scaled(0.25);
         request.arrived <= at + margin && at.since(request.completed) <= margin
     }
@@ -102,41 +92,29 @@ impl ClusterPainter<'_> {
 
     /// The votes that have reached a candidate, and its own.
     fn votes_received(&self, election: &Election, candidate: u32) -> u32 {
-        let (traffic, kinds) = (
-            &self.view.store.appends.traffic,
-            [MessageKind::Granted, MessageKind::Promise],
-        );
+        let (traffic, kinds) =
+            (&self.view.store.appends.traffic, [MessageKind::Granted, MessageKind::Promise]);
         let granted = election
             .vote_events
             .iter()
             .filter(|ballot| ballot.candidate == candidate && ballot.granted);
         let arrived = granted.filter(|ballot| {
             let ends = [ballot.voter, candidate].map(|replica| self.process_of(replica));
-            traffic
-                .last_arrived(ends, &kinds, (ballot.at, self.cursor.at))
-                .is_some()
+            traffic.last_arrived(ends, &kinds, (ballot.at, self.cursor.at)).is_some()
         });
-        arrived
-            .fold(1_u32 << candidate, |voters, ballot| {
-                voters | 1 << ballot.voter
-            })
-            .count_ones()
+        arrived.fold(1_u32 << candidate, |voters, ballot| voters | 1 << ballot.voter).count_ones()
     }
 
     fn entry(&self, replica: u32, index: u32) -> Option<Append> {
         let latest =
-            self.view
-                .store
-                .appends
-                .latest_append(self.process_of(replica), index, self.cursor.at);
+            self.view.store.appends.latest_append(self.process_of(replica), index, self.cursor.at);
         latest.filter(|_| index <= self.state.members[replica as usize].last_index)
     }
 
     /// The replicas whose logs hold an entry.
     fn replicas_with_entry(&self, entry: Append) -> u16 {
         self.view.mask_of(|replica| {
-            self.entry(replica, entry.index)
-                .is_some_and(|held| held.term == entry.term)
+            self.entry(replica, entry.index).is_some_and(|held| held.term == entry.term)
         })
     }
 
@@ -149,26 +127,18 @@ impl ClusterPainter<'_> {
     fn recently_overwritten(&self) -> impl Iterator<Item = &Append> {
         let (all, at) = (&self.view.store.appends.overwritten, self.cursor.at);
         let past = all[..all.partition_point(|entry| entry.at <= at)].iter();
-        past.rev()
-            .take_while(move |entry| at - entry.at < HIGHLIGHT_DURATION)
+        past.rev().take_while(move |entry| at - entry.at < HIGHLIGHT_DURATION)
     }
 
     fn log_table(&self, path: Option<&WritePath>) -> LogTable {
         let state = self.state;
-        let longest_log = state
-            .members
-            .iter()
-            .map(|member| member.log.len() as u32)
-            .max()
-            .unwrap_or(0);
+        let longest_log =
+            state.members.iter().map(|member| member.log.len() as u32).max().unwrap_or(0);
         let end =
             (state.first_index + longest_log).min(state.focus_index + 1 + COLUMNS_AFTER_FOCUS);
-        let followed_entry = path
-            .map(|path| path.entry)
-            .filter(|entry| entry.at <= self.cursor.at);
-        let marked_entry = followed_entry.or(self
-            .first_uncommitted()
-            .filter(|_| !self.cursor.is_playing && path.is_none()));
+        let followed_entry = path.map(|path| path.entry).filter(|entry| entry.at <= self.cursor.at);
+        let marked_entry = followed_entry
+            .or(self.first_uncommitted().filter(|_| !self.cursor.is_playing && path.is_none()));
         LogTable {
             first: end
                 .saturating_sub(LOG_COLUMNS)
@@ -177,11 +147,7 @@ impl ClusterPainter<'_> {
             epoch: self.view.epoch_word().to_owned(),
             marked: marked_entry.map(|entry| {
                 let is_committed = path.is_some_and(|path| path.committed <= self.cursor.at);
-                let style = if is_committed {
-                    Style::Good
-                } else {
-                    Style::Active
-                };
+                let style = if is_committed { Style::Good } else { Style::Active };
                 let replication_text = format!(
                     "on {} of {}",
                     self.replicas_with_entry(entry).count_ones(),
@@ -193,10 +159,7 @@ impl ClusterPainter<'_> {
     }
 
     fn server_card(&self, replica: u32, first_index: u32) -> Card {
-        let (member, process) = (
-            &self.state.members[replica as usize],
-            self.process_of(replica),
-        );
+        let (member, process) = (&self.state.members[replica as usize], self.process_of(replica));
         let status = cards::fault_status(self.cursor, process).0;
         let hears_leader =
             self.view.reachable[replica as usize] & self.view.role_mask(ReplicaRole::Leader) != 0;
@@ -236,11 +199,9 @@ impl ClusterPainter<'_> {
                     self.votes_received(election, replica).min(election_quorum)
                 ))
             }
-            (Tone::Plain, _) => self
-                .voted_for(replica)
-                .map_or_else(Label::default, |choice| {
-                    Style::Good.label(format!("votes for {}", choice + 1))
-                }),
+            (Tone::Plain, _) => self.voted_for(replica).map_or_else(Label::default, |choice| {
+                Style::Good.label(format!("votes for {}", choice + 1))
+            }),
             _ => Label::default(),
         }
     }
@@ -248,10 +209,7 @@ impl ClusterPainter<'_> {
     fn log_note(&self, replica: u32) -> Label {
         let logs = &self.view.store.logs;
         let lag = logs.missing_entries(self.cursor.recording, replica as usize, self.cursor.at);
-        match self
-            .recently_overwritten()
-            .find(|entry| entry.process == self.process_of(replica))
-        {
+        match self.recently_overwritten().find(|entry| entry.process == self.process_of(replica)) {
             Some(entry) => Style::Bad.label(format!(
                 "lost entry {} of {} {}",
                 entry.index,
@@ -266,25 +224,21 @@ impl ClusterPainter<'_> {
     }
 
     fn log_row(&self, replica: u32, first_index: u32) -> Row {
-        let mut row = Row {
-            content: Content::Log,
-            ..Row::default()
-        };
+        let mut row = Row { content: Content::Log, ..Row::default() };
         for index in first_index..first_index + LOG_COLUMNS {
             let entry = self.state.members[replica as usize]
                 .log
                 .get((index - self.state.first_index) as usize);
             row.terms.push(entry.map_or(0, |(term, _)| *term));
-            row.chips
-                .push(entry.map_or_else(Label::default, |&(term, tone)| {
-                    let style = match tone {
-                        // A replica that is down has no commit index.
-                        Tone::Plain if index <= self.max_commit_index => Style::Good,
-                        Tone::Plain => Style::Waiting,
-                        tone => tone.into(),
-                    };
-                    style.label(term.to_string())
-                }));
+            row.chips.push(entry.map_or_else(Label::default, |&(term, tone)| {
+                let style = match tone {
+                    // A replica that is down has no commit index.
+                    Tone::Plain if index <= self.max_commit_index => Style::Good,
+                    Tone::Plain => Style::Waiting,
+                    tone => tone.into(),
+                };
+                style.label(term.to_string())
+            }));
         }
         row
     }
@@ -292,9 +246,8 @@ impl ClusterPainter<'_> {
     fn callout(&self, path: Option<&WritePath>) -> Label {
         let (view, caption) = (self.view, &self.state.caption);
         let headline = Style::from(caption.tone).label(&caption.headline);
-        let Some(leader) = self
-            .leader
-            .filter(|_| view.role_mask(ReplicaRole::Leader).is_power_of_two())
+        let Some(leader) =
+            self.leader.filter(|_| view.role_mask(ReplicaRole::Leader).is_power_of_two())
         else {
             return headline;
         };
@@ -303,11 +256,9 @@ impl ClusterPainter<'_> {
                 .map(|follower| Mechanism::Spent(Delay::FollowerLag).at(self.process_of(follower)));
             return match view.leaderless_headline().filter(|_| cause.is_none()) {
                 Some((tone, headline)) => Style::from(tone).label(headline),
-                None => Style::Bad.label(effect_with_cause(
-                    self.cursor.plan,
-                    "No write commits",
-                    cause,
-                )),
+                None => {
+                    Style::Bad.label(effect_with_cause(self.cursor.plan, "No write commits", cause))
+                }
             };
         }
         let term = view.store.elections.state_at(leader, self.cursor.at).term;
@@ -338,14 +289,10 @@ impl ClusterPainter<'_> {
     /// The stage that a write has reached.
     fn write_stage_label(&self, leader: u32, path: &WritePath) -> Label {
         let (at, request, index) = (self.cursor.at, path.request, path.entry.index);
-        let (holders, quorum) = (
-            self.replicas_with_entry(path.entry),
-            self.view.quorum_word(),
-        );
+        let (holders, quorum) = (self.replicas_with_entry(path.entry), self.view.quorum_word());
         if path.committed <= at {
-            return Style::Good.label(format!(
-                "A {quorum} has acknowledged: write #{request} is committed"
-            ));
+            return Style::Good
+                .label(format!("A {quorum} has acknowledged: write #{request} is committed"));
         }
         Style::Active.label(if at < path.entry.at {
             format!("The client sends write #{request}")

@@ -105,10 +105,7 @@ impl Elections {
         (per_round, rounds): (u32, &mut Vec<Option<usize>>),
     ) {
         let before = self.state_at(replica, Instant::NEVER);
-        let mut state = ReplicaState {
-            since: at,
-            ..before
-        };
+        let mut state = ReplicaState { since: at, ..before };
         match what {
             Observed::Became { role, term } => (state.role, state.term) = (Some(role), term),
             Observed::Crashed { .. } => state.role = None,
@@ -213,13 +210,7 @@ impl Elections {
         let known_count = states.partition_point(|state| state.since <= at && state.term <= term);
         let (election, started) = states[known_count.checked_sub(1)?].candidacy?;
         let ballots = &mut self.by_start_time[election].vote_events;
-        ballots.push(VoteEvent {
-            at,
-            voter,
-            candidate,
-            candidacy_start: started,
-            granted: false,
-        });
+        ballots.push(VoteEvent { at, voter, candidate, candidacy_start: started, granted: false });
         Some((election, ballots.len() - 1))
     }
 
@@ -242,9 +233,7 @@ impl Elections {
 
     /// The last election that has started.
     pub(super) fn latest_started(&self, at: Instant) -> Option<&Election> {
-        self.by_start_time[..self
-            .by_start_time
-            .partition_point(|election| election.started <= at)]
+        self.by_start_time[..self.by_start_time.partition_point(|election| election.started <= at)]
             .last()
     }
 }
@@ -255,8 +244,6 @@ impl Election {
         let ballots = self.vote_events.iter();
         let votes_cast =
             ballots.filter(|ballot| ballot.voter == voter && ballot.granted && ballot.at <= at);
-        votes_cast
-            .max_by_key(|ballot| ballot.at)
-            .map(|ballot| ballot.candidate)
+        votes_cast.max_by_key(|ballot| ballot.at).map(|ballot| ballot.candidate)
     }
 }

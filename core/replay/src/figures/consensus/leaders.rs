@@ -71,37 +71,27 @@ impl LeadershipHistory {
         let raft = settings.machine_as::<raft::Parameters>();
         let max_timeout = raft.map(|raft| raft.election_max);
         let per_round = paxos.map_or(1, |paxos| paxos.replicas);
-        let snapshots = recording
-            .observations
-            .iter()
-            .filter_map(|seen| match seen.what {
-                Observed::Installed { index, .. } if processes.contains(&seen.process) => {
-                    Some(InstalledSnapshot {
-                        at: seen.at,
-                        replica: seen.process - processes.start,
-                        index,
-                    })
-                }
-                _ => None,
-            });
-        let vacancies_by_store = recording
-            .seed()
-            .map(|_| vacancies(&Facts::new(plan, recording)));
-        let store_vacancies = vacancies_by_store
-            .into_iter()
-            .flatten()
-            .find(|(first, _)| *first == processes.start);
+        let snapshots = recording.observations.iter().filter_map(|seen| match seen.what {
+            Observed::Installed { index, .. } if processes.contains(&seen.process) => {
+                Some(InstalledSnapshot {
+                    at: seen.at,
+                    replica: seen.process - processes.start,
+                    index,
+                })
+            }
+            _ => None,
+        });
+        let vacancies_by_store = recording.seed().map(|_| vacancies(&Facts::new(plan, recording)));
+        let store_vacancies =
+            vacancies_by_store.into_iter().flatten().find(|(first, _)| *first == processes.start);
         Self {
             appends: AppendHistory::new(plan, recording, processes.clone()),
-            leaderless_periods: store_vacancies
-                .map(|(_, periods)| periods)
-                .unwrap_or_default(),
+            leaderless_periods: store_vacancies.map(|(_, periods)| periods).unwrap_or_default(),
             snapshots: snapshots.collect(),
             stale_reads: StaleReads::new(plan, recording, &processes),
             quorums: paxos.map(|paxos| (paxos.election_quorum, paxos.commit_quorum)),
-            max_timeout: paxos.map_or(max_timeout.unwrap_or(Span::ZERO), |paxos| {
-                paxos.election_max
-            }),
+            max_timeout: paxos
+                .map_or(max_timeout.unwrap_or(Span::ZERO), |paxos| paxos.election_max),
             is_traced: plan.tracing.share >= 1.0,
             elections: Elections::new(plan, recording, &processes, per_round),
             logs: ReplicaGroup::new(recording, processes.start, processes.len() as u32, "term"),
@@ -114,9 +104,7 @@ impl Source for LeadershipHistory {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let view = StoreView::new(self, moment);
         let mut figure = Consensus::default();
-        figure
-            .members
-            .extend(view.replicas().map(|replica| view.member(replica)));
+        figure.members.extend(view.replicas().map(|replica| view.member(replica)));
         self.add_logs(moment, &mut figure);
         let election = self.elections.latest_started(moment.at);
         if let Some(election) = election {
@@ -156,18 +144,12 @@ impl Source for LeadershipHistory {
             .latest_started(focus.at)
             .into_iter()
             .flat_map(|election| &election.vote_events);
-        let last_vote_time = ballots
-            .map(|ballot| ballot.at)
-            .filter(|at| (focus.at..end).contains(at))
-            .max();
-        let mid_flight_time = pace
-            .get(1..3)
-            .map(|flight| Instant(flight[0].0.0.midpoint(flight[1].0.0)));
+        let last_vote_time =
+            ballots.map(|ballot| ballot.at).filter(|at| (focus.at..end).contains(at)).max();
+        let mid_flight_time =
+            pace.get(1..3).map(|flight| Instant(flight[0].0.0.midpoint(flight[1].0.0)));
         let still_frame_time = last_vote_time.or(mid_flight_time).unwrap_or(focus.at);
-        Some(Episode {
-            pace,
-            ..Episode::at(focus, still_frame_time)
-        })
+        Some(Episode { pace, ..Episode::at(focus, still_frame_time) })
     }
 
     fn draw(&self, moment: &Cursor<'_>, body: &Body) -> Drawing {
@@ -193,19 +175,12 @@ impl LeadershipHistory {
 
 impl<'a> StoreView<'a> {
     fn new(store: &'a LeadershipHistory, moment: &Moment<'a>) -> Self {
-        let mut view = Self {
-            store,
-            plan: moment.plan,
-            at: moment.at,
-            reachable: Vec::new(),
-        };
+        let mut view = Self { store, plan: moment.plan, at: moment.at, reachable: Vec::new() };
         let live_mask = view.mask_of(|replica| {
             outage_label(moment.status(store.processes.start + replica)).is_none()
         });
-        view.reachable = view
-            .replicas()
-            .map(|replica| live_mask * (live_mask >> replica & 1))
-            .collect();
+        view.reachable =
+            view.replicas().map(|replica| live_mask * (live_mask >> replica & 1)).collect();
         for (link, condition) in (0..).zip(&moment.conditions.links) {
             let cut = link_endpoints(moment.plan, &store.processes, link).filter(|_| condition.cut);
             if let Some((from, to)) = cut {
@@ -225,11 +200,9 @@ impl<'a> StoreView<'a> {
     fn describe_replicas(&self, set: u16) -> String {
         let included = self.replicas().filter(|replica| set >> replica & 1 == 1);
         match set.count_ones() {
-            ..=2 => join_names(
-                &included
-                    .map(|replica| self.replica_name(replica))
-                    .collect::<Vec<_>>(),
-            ),
+            ..=2 => {
+                join_names(&included.map(|replica| self.replica_name(replica)).collect::<Vec<_>>())
+            }
             count => format!("{count} replicas"),
         }
     }
@@ -298,10 +271,7 @@ impl<'a> StoreView<'a> {
                 self.store.elections.state_at(*replica, self.at).term,
             )
         })?;
-        Some((
-            tone,
-            words::callouts::leaderless(reason, &self.term_label(best_connected)),
-        ))
+        Some((tone, words::callouts::leaderless(reason, &self.term_label(best_connected))))
     }
 
     fn member(&self, replica: u32) -> Member {
@@ -382,32 +352,24 @@ impl<'a> StoreView<'a> {
         let shown = (0..election.vote_events.len()).filter(is_shown);
         let shown = shown.map(|index| election.vote_events[index]);
         let shown_votes: Vec<_> = shown.filter(|ballot| ballot.at <= limit).collect();
-        let end = shown_votes
-            .iter()
-            .fold(election.started, |end, ballot| end.max(ballot.at));
+        let end = shown_votes.iter().fold(election.started, |end, ballot| end.max(ballot.at));
         let x = |at| time_fraction(election.started, end, at);
-        let events = shown_votes
-            .iter()
-            .filter(|ballot| ballot.at <= self.at)
-            .map(|ballot| {
-                let is_timeout = ballot.voter == ballot.candidate;
-                let (label, tone) = match (is_timeout, ballot.granted) {
-                    (true, _) => ("timeout", Tone::Busy),
-                    (false, true) => ("granted", Tone::Good),
-                    (false, false) => ("denied", Tone::Bad),
-                };
-                Event {
-                    row: ballot.voter,
-                    x: x(ballot.at),
-                    cause: (!is_timeout).then(|| (ballot.candidate, x(ballot.candidacy_start))),
-                    label: label.to_owned(),
-                    tone,
-                }
-            });
-        let (duration, start) = (
-            format_elapsed(election.started, end),
-            election.started.as_secs(),
-        );
+        let events = shown_votes.iter().filter(|ballot| ballot.at <= self.at).map(|ballot| {
+            let is_timeout = ballot.voter == ballot.candidate;
+            let (label, tone) = match (is_timeout, ballot.granted) {
+                (true, _) => ("timeout", Tone::Busy),
+                (false, true) => ("granted", Tone::Good),
+                (false, false) => ("denied", Tone::Bad),
+            };
+            Event {
+                row: ballot.voter,
+                x: x(ballot.at),
+                cause: (!is_timeout).then(|| (ballot.candidate, x(ballot.candidacy_start))),
+                label: label.to_owned(),
+                tone,
+            }
+        });
+        let (duration, start) = (format_elapsed(election.started, end), election.started.as_secs());
         let title = match self.store.quorums {
             Some(_) => "Phase 1".to_owned(),
             None => format!("Term {} election", election.round),
@@ -437,11 +399,7 @@ impl<'a> StoreView<'a> {
             let reason = format!(
                 "An election needs a quorum of {election_quorum} votes, but a candidate can get at most {reachable}."
             );
-            (
-                Tone::Bad,
-                "No leader: no election quorum".to_owned(),
-                reason,
-            )
+            (Tone::Bad, "No leader: no election quorum".to_owned(), reason)
         } else if self.store.quorums.is_some() {
             let reason = format!(
                 "{names} timed out and sent Paxos prepare requests. To become leader, a candidate needs promises from {election_quorum} of {} replicas.",
@@ -449,10 +407,8 @@ impl<'a> StoreView<'a> {
             );
             (Tone::Busy, "Phase 1: electing a leader".to_owned(), reason)
         } else if can_win == 0 && candidates.count_ones() > 1 {
-            let timeouts = election
-                .vote_events
-                .iter()
-                .filter(|ballot| ballot.voter == ballot.candidate);
+            let timeouts =
+                election.vote_events.iter().filter(|ballot| ballot.voter == ballot.candidate);
             let last_timeout = timeouts.map(|ballot| ballot.at).rfind(|at| *at <= self.at);
             let reason = format!(
                 "{names} timed out within {}, before any vote request reached them. Each candidate voted for itself, so none can get {election_quorum} votes.",
@@ -462,9 +418,7 @@ impl<'a> StoreView<'a> {
         } else {
             let reason = format!(
                 "{names} timed out and requested votes. Each replica votes once per term; a leader needs {election_quorum} of {} votes.",
-                self.known_membership(election.vote_events[0].candidate)
-                    .members
-                    .count_ones()
+                self.known_membership(election.vote_events[0].candidate).members.count_ones()
             );
             (Tone::Busy, format!("Election in term {term}"), reason)
         };
@@ -481,11 +435,8 @@ impl<'a> StoreView<'a> {
     }
 
     fn leader_caption(&self, leader: u32, members: &[Member]) -> Caption {
-        let headline = format!(
-            "{} is the leader of {}",
-            self.replica_name(leader),
-            self.term_label(leader)
-        );
+        let headline =
+            format!("{} is the leader of {}", self.replica_name(leader), self.term_label(leader));
         let (tone, reason) = match self.check_can_commit(leader, members) {
             Err(None) => (Tone::Bad, self.describe_quorum(leader)),
             Ok(()) => {
@@ -526,9 +477,7 @@ impl<'a> StoreView<'a> {
         if self.is_commit_quorum(leader, reachable & !lagging_mask) {
             return Ok(());
         }
-        Err(self
-            .is_commit_quorum(leader, reachable)
-            .then(|| lagging_mask.trailing_zeros()))
+        Err(self.is_commit_quorum(leader, reachable).then(|| lagging_mask.trailing_zeros()))
     }
 
     fn rival_leaders_caption(&self, leaders: u16) -> Caption {
@@ -538,23 +487,13 @@ impl<'a> StoreView<'a> {
             self.reachable[leaders_with_quorum.trailing_zeros() as usize % self.reachable.len()];
         let count = leaders.count_ones();
         let (tone, headline) = if leaders_with_quorum & !first_partition == 0 {
-            let active_count_text = if leaders_with_quorum == 0 {
-                "none"
-            } else {
-                "only one"
-            };
+            let active_count_text = if leaders_with_quorum == 0 { "none" } else { "only one" };
             (
                 Tone::Busy,
                 format!("{count} replicas act as leader, but {active_count_text} can commit"),
             )
         } else {
-            (
-                Tone::Bad,
-                format!(
-                    "Split brain: {} leaders commit",
-                    leaders_with_quorum.count_ones()
-                ),
-            )
+            (Tone::Bad, format!("Split brain: {} leaders commit", leaders_with_quorum.count_ones()))
         };
         let rivals = self.replicas().filter(|leader| leaders >> leader & 1 == 1);
         let reasons: Vec<_> = rivals.map(|leader| self.describe_quorum(leader)).collect();
@@ -569,15 +508,8 @@ impl<'a> StoreView<'a> {
             0 => count(members.members),
             old => format!("{} old and {} new", count(old), count(members.members)),
         };
-        let can = if self.is_commit_quorum(leader, reachable) {
-            "can"
-        } else {
-            "cannot"
-        };
-        format!(
-            "{} reaches {reached} members and {can} commit.",
-            self.replica_name(leader)
-        )
+        let can = if self.is_commit_quorum(leader, reachable) { "can" } else { "cannot" };
+        format!("{} reaches {reached} members and {can} commit.", self.replica_name(leader))
     }
 }
 

@@ -23,11 +23,8 @@ use serde::{Deserialize, Serialize};
 
 use super::{Body, FigureFamily, Source, Subject};
 
-pub(super) const FAMILY: FigureFamily = FigureFamily {
-    id_prefix: "consensus",
-    subjects,
-    build_source,
-};
+pub(super) const FAMILY: FigureFamily =
+    FigureFamily { id_prefix: "consensus", subjects, build_source };
 
 /// The maximum number of messages in flight that a figure holds.
 const MAX_MESSAGES: usize = 40;
@@ -144,11 +141,7 @@ pub struct Event {
 
 impl Caption {
     pub(super) fn new(tone: Tone, headline: String, reason: String) -> Self {
-        Self {
-            headline,
-            reason,
-            tone,
-        }
+        Self { headline, reason, tone }
     }
 
     pub(super) fn description(&self) -> String {
@@ -215,9 +208,9 @@ fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dy
     let node = subject.index as usize;
     let processes = plan.shape.topology.nodes[node].processes();
     match plan.settings[0].nodes[node].machine_as::<paxos::Parameters>() {
-        Some(settings) => Box::new(ballots::BallotHistory::new(
-            plan, recording, processes, settings,
-        )),
+        Some(settings) => {
+            Box::new(ballots::BallotHistory::new(plan, recording, processes, settings))
+        }
         None => Box::new(leaders::LeadershipHistory::new(plan, recording, node)),
     }
 }

@@ -25,17 +25,10 @@ pub(super) fn add_to_drawing(
     let topology = &cursor.plan.shape.topology;
     let store_node = topology.processes[servers.start as usize].node;
     // The processes of each card.
-    let mut processes: Vec<_> = servers
-        .clone()
-        .map(|server| Range {
-            start: server,
-            end: server + 1,
-        })
-        .collect();
-    let inbound_routes = topology
-        .routes
-        .iter()
-        .filter(|route| route.to == store_node && route.from != store_node);
+    let mut processes: Vec<_> =
+        servers.clone().map(|server| Range { start: server, end: server + 1 }).collect();
+    let inbound_routes =
+        topology.routes.iter().filter(|route| route.to == store_node && route.from != store_node);
     for route in inbound_routes.take(MAX_CLIENTS) {
         let client = &topology.nodes[route.from as usize];
         processes.push(client.processes());
@@ -50,9 +43,7 @@ pub(super) fn add_to_drawing(
         let card_index = |process| processes.iter().position(|range| range.contains(&process));
         Some([card_index(link.from)? as u32, card_index(link.to)? as u32])
     };
-    let cut_links = (0..)
-        .zip(&cursor.conditions.links)
-        .filter(|(_, link)| link.cut);
+    let cut_links = (0..).zip(&cursor.conditions.links).filter(|(_, link)| link.cut);
     let cut_pairs: Vec<_> = cut_links.filter_map(|(link, _)| cards_of(link)).collect();
     let is_cut =
         |from: u32, to: u32| cut_pairs.contains(&[from, to]) || cut_pairs.contains(&[to, from]);
@@ -105,11 +96,7 @@ fn assign_sides(cards: &mut [Card], servers: u32, is_cut: &dyn Fn(u32, u32) -> b
     }
     if groups.iter().any(|group| Some(*group) != largest) {
         for (card, group) in cards.iter_mut().zip(groups) {
-            card.side = if Some(group) == largest {
-                1
-            } else {
-                group as u8 + 2
-            };
+            card.side = if Some(group) == largest { 1 } else { group as u8 + 2 };
         }
     }
 }
@@ -126,12 +113,7 @@ fn add_messages(
     let mut transits = path.iter().flat_map(|path| &path.transits);
     let should_label_all = !cursor.is_playing
         && !transits.any(|transit| (transit.sent..transit.arrives).contains(&cursor.at));
-    for flight in cursor
-        .state
-        .flights
-        .iter()
-        .filter(|flight| cursor.at < flight.arrives)
-    {
+    for flight in cursor.state.flights.iter().filter(|flight| cursor.at < flight.arrives) {
         let Some([from, to]) = cards_of(flight.link) else {
             continue;
         };
@@ -170,14 +152,8 @@ fn add_messages(
             },
             progress: time_fraction(flight.sent, flight.arrives, cursor.at),
             label: style.label(if is_named { name } else { "" }),
-            message: followed_message.or_else(|| {
-                Some(Message::new(
-                    plan,
-                    name,
-                    ends,
-                    (flight.sent, flight.arrives),
-                ))
-            }),
+            message: followed_message
+                .or_else(|| Some(Message::new(plan, name, ends, (flight.sent, flight.arrives)))),
             ..Token::default()
         });
     }

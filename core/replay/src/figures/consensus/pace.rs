@@ -31,9 +31,8 @@ pub(super) fn message_schedule(
 ) -> Vec<(Instant, f64)> {
     let (entries, horizon) = (&recording.entries, from + playback_second(plan) * 4);
     let later = entries[entries.partition_point(|entry| entry.at < from)..].iter();
-    let flights = later
-        .take_while(|entry| entry.at < horizon)
-        .filter_map(|entry| match entry.what {
+    let flights =
+        later.take_while(|entry| entry.at < horizon).filter_map(|entry| match entry.what {
             What::Sent { link, arrives, .. } if entry.at < arrives && arrives < horizon => {
                 link_endpoints(plan, processes, link).map(|_| (entry.at, arrives - entry.at))
             }
@@ -48,10 +47,9 @@ pub(super) fn message_schedule(
     let playback_seconds = |span: Span| MESSAGE_SECONDS * span.as_secs() / median_latency.as_secs();
     let (mut pace, mut at, mut seconds) = (vec![(from, 0.0)], from, 0.0);
     for (sent, latency) in flights {
-        for (until, max) in [
-            (sent, MAX_GAP_SECONDS),
-            (sent + latency.min(median_latency * 3), EPISODE_SECONDS),
-        ] {
+        for (until, max) in
+            [(sent, MAX_GAP_SECONDS), (sent + latency.min(median_latency * 3), EPISODE_SECONDS)]
+        {
             if at < until && seconds < EPISODE_SECONDS {
                 (at, seconds) = (until, seconds + playback_seconds(until - at).min(max));
                 pace.push((at, seconds));
@@ -67,9 +65,7 @@ pub(super) fn write_episode(
     recording: &Recording,
     focus: Focus,
 ) -> Option<Episode> {
-    let path = store
-        .appends
-        .write_path(recording, focus.request?, focus.at)?;
+    let path = store.appends.write_path(recording, focus.request?, focus.at)?;
     let (completed, limit) = (
         recording.operations[path.request as usize].completed,
         focus.at + store.max_timeout.scaled(0.5),
@@ -77,18 +73,12 @@ pub(super) fn write_episode(
     if path.committed.max(completed) > limit {
         return None;
     }
-    let times = path
-        .transits
-        .iter()
-        .flat_map(|transit| [transit.sent, transit.arrives]);
+    let times = path.transits.iter().flat_map(|transit| [transit.sent, transit.arrives]);
     let axis = Axis::new(times.filter(|at| *at <= completed).collect(), (0.05, 0.0));
     let mut pace = axis.episode(focus)?.pace;
     for (_, seconds) in &mut pace {
         *seconds *= WRITE_SLOWDOWN;
     }
     let still_frame_time = path.entry.at + (path.committed - path.entry.at).scaled(0.8);
-    Some(Episode {
-        pace,
-        ..Episode::at(focus, still_frame_time)
-    })
+    Some(Episode { pace, ..Episode::at(focus, still_frame_time) })
 }

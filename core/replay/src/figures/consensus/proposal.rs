@@ -75,9 +75,7 @@ impl Proposal {
             let ends = [start.member, acceptor].map(|member| store.processes.start + member);
             for kind in [MessageKind::Prepare, MessageKind::Accept] {
                 let Some(request) =
-                    store
-                        .traffic
-                        .first_sent(ends, &[kind], (start.at, proposal.until))
+                    store.traffic.first_sent(ends, &[kind], (start.at, proposal.until))
                 else {
                     continue;
                 };
@@ -93,9 +91,7 @@ impl Proposal {
                     .filter(|(ballot, _)| *ballot < start.ballot);
                 if let Some(response) = response_to(store, request, vote.map(|vote| vote.at)) {
                     promises.extend((!response.is_lost).then_some((response.arrives, reported)));
-                    proposal
-                        .transits
-                        .push((response, reported.map(|(_, value)| value)));
+                    proposal.transits.push((response, reported.map(|(_, value)| value)));
                 }
             }
         }
@@ -106,21 +102,14 @@ impl Proposal {
                 .filter(|(arrives, _)| *arrives <= at)
                 .filter_map(|(_, accepted)| *accepted);
             let derived_value = reported.max().map_or(start.ballot, |(_, value)| value);
-            (
-                at,
-                steps
-                    .iter()
-                    .find_map(|step| step.accepted_value())
-                    .unwrap_or(derived_value),
-            )
+            (at, steps.iter().find_map(|step| step.accepted_value()).unwrap_or(derived_value))
         });
         proposal
     }
 
     /// True if the ballot proposes another proposer's value.
     pub(super) fn adopts_other_value(&self) -> bool {
-        self.proposed
-            .is_some_and(|(_, value)| value.proposer() != self.start.member)
+        self.proposed.is_some_and(|(_, value)| value.proposer() != self.start.member)
     }
 }
 
@@ -141,10 +130,7 @@ fn response_to(store: &BallotHistory, request: Transit, voted: Option<Instant>) 
 
 fn preemption_time(store: &BallotHistory, slot: &Slot, start: BallotEvent) -> Option<Instant> {
     let refusal_time = |acceptor: u32| {
-        let mut steps = slot
-            .votes_from(start.ballot)
-            .iter()
-            .filter(|step| step.member == acceptor);
+        let mut steps = slot.votes_from(start.ballot).iter().filter(|step| step.member == acceptor);
         let decisive = steps.find(|step| {
             step.ballot > start.ballot
                 || step.ballot == start.ballot && step.accepted_value().is_some()

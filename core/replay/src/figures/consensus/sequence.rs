@@ -45,17 +45,11 @@ impl<'a> BallotDiagram<'a> {
             earlier.filter(|earlier| earlier.transits.iter().any(|(transit, _)| transit.is_lost));
         let from = earlier.as_ref().unwrap_or(&ballot).start.at;
         let mut times = vec![from];
-        for (transit, _) in earlier
-            .iter()
-            .chain([&ballot])
-            .flat_map(|ballot| &ballot.transits)
-        {
+        for (transit, _) in earlier.iter().chain([&ballot]).flat_map(|ballot| &ballot.transits) {
             times.extend([transit.sent, transit.arrives]);
         }
         times.extend(
-            slot.chosen
-                .filter(|step| step.ballot == ballot.start.ballot)
-                .map(|step| step.at),
+            slot.chosen.filter(|step| step.ballot == ballot.start.ballot).map(|step| step.at),
         );
         let range = (from, times.iter().copied().fold(from, Instant::max));
         Some(Self {
@@ -74,40 +68,26 @@ impl<'a> BallotDiagram<'a> {
         recording: &Recording,
         focus: Focus,
     ) -> Option<Self> {
-        let Some(id) = focus
-            .request
-            .filter(|id| recording.operations[*id as usize].is_success())
+        let Some(id) = focus.request.filter(|id| recording.operations[*id as usize].is_success())
         else {
             return Self::next_ballot(store, focus.at);
         };
         let request_span = focus.at..=recording.operations[id as usize].completed;
         let decided = store.slots.iter().filter_map(|slot| {
-            Some((
-                slot,
-                slot.chosen.filter(|step| request_span.contains(&step.at))?,
-            ))
+            Some((slot, slot.chosen.filter(|step| request_span.contains(&step.at))?))
         });
         // Only the first write of a batch is recorded.
         let has_write = |step: &BallotEvent| matches!(step.change, DecreeChange::Accepted(value) if writer_of(value.writes) == Some(id));
         let (slot, chosen) = decided.max_by_key(|(_, chosen)| has_write(chosen))?;
         let mut starts = slot.ballots.iter();
-        Self::new(
-            store,
-            slot,
-            starts.position(|start| slot.steps[*start].ballot == chosen.ballot)?,
-        )
+        Self::new(store, slot, starts.position(|start| slot.steps[*start].ballot == chosen.ballot)?)
     }
 
     /// The ballot that starts at an instant, or else the next one, preferably one that reaches phase 2.
     fn next_ballot(store: &'a BallotHistory, at: Instant) -> Option<Self> {
-        let current = store
-            .slots
-            .partition_point(|slot| slot.started <= at)
-            .saturating_sub(1);
+        let current = store.slots.partition_point(|slot| slot.started <= at).saturating_sub(1);
         let later = store.slots[current..].iter().flat_map(|slot| {
-            let first = slot
-                .ballots
-                .partition_point(|start| slot.steps[*start].at < at);
+            let first = slot.ballots.partition_point(|start| slot.steps[*start].at < at);
             (first..slot.ballots.len()).filter_map(move |number| Self::new(store, slot, number))
         });
         let best = later
@@ -146,10 +126,7 @@ impl<'a> BallotDiagram<'a> {
 
     /// The time at which a ballot's value was chosen in that ballot.
     fn chosen_at(&self, ballot: &Proposal) -> Option<Instant> {
-        self.slot
-            .chosen
-            .filter(|step| step.ballot == ballot.start.ballot)
-            .map(|step| step.at)
+        self.slot.chosen.filter(|step| step.ballot == ballot.start.ballot).map(|step| step.at)
     }
 
     /// The letter that stands for a value, such as `A` for a value of proposer 1.
@@ -188,56 +165,39 @@ impl<'a> BallotDiagram<'a> {
         let steps: Vec<_> = steps
             .filter(|(_, step)| step.member == member && step.taken <= self.time_range.1)
             .collect();
-        let first = steps
-            .partition_point(|(_, step)| step.taken <= self.time_range.0)
-            .saturating_sub(1);
+        let first =
+            steps.partition_point(|(_, step)| step.taken <= self.time_range.0).saturating_sub(1);
         let mut bars = Vec::new();
         for (index, &(position, step)) in steps.iter().enumerate().skip(first).take(MAX_STATES) {
             let from = self.axis.x_at(step.taken);
-            let to = steps
-                .get(index + 1)
-                .map_or(1.0, |(_, next)| self.axis.x_at(next.taken));
+            let to = steps.get(index + 1).map_or(1.0, |(_, next)| self.axis.x_at(next.taken));
             let name = self.store.ballot_label(step.ballot);
             let accepted_letter = steps[..=index]
                 .iter()
                 .rev()
                 .find_map(|(_, step)| step.accepted_value())
                 .map(|value| self.value_letter(value));
-            let promise_style = if step.ballot > self.ballot.start.ballot {
-                Style::Waiting
-            } else {
-                Style::Plain
-            };
+            let promise_style =
+                if step.ballot > self.ballot.start.ballot { Style::Waiting } else { Style::Plain };
             let (label, short) = match (step.change, accepted_letter) {
                 (DecreeChange::Begun, _) => {
-                    self.add_ballot(
-                        &Proposal::new(self.store, self.slot, position),
-                        to,
-                        &mut bars,
-                    );
+                    self.add_ballot(&Proposal::new(self.store, self.slot, position), to, &mut bars);
                     continue;
                 }
                 (DecreeChange::Learned(value), _) => {
                     let letter = self.value_letter(value.proposed);
-                    (
-                        Style::Good.label(format!("learned {letter}")),
-                        letter.to_string(),
-                    )
+                    (Style::Good.label(format!("learned {letter}")), letter.to_string())
                 }
-                (DecreeChange::Accepted(_), Some(letter)) => (
-                    Style::Good.label(format!("accepted {letter} in {name}")),
-                    letter.to_string(),
-                ),
+                (DecreeChange::Accepted(_), Some(letter)) => {
+                    (Style::Good.label(format!("accepted {letter} in {name}")), letter.to_string())
+                }
                 (_, Some(letter)) => (
                     Style::Good.label(format!("holds {letter}, promised {name}")),
                     format!("{letter}, {name}"),
                 ),
                 (_, None) => (promise_style.label(format!("promised {name}")), name),
             };
-            bars.extend((from < to).then(|| Bar {
-                short,
-                ..label.bar_over(from, to)
-            }));
+            bars.extend((from < to).then(|| Bar { short, ..label.bar_over(from, to) }));
         }
         bars
     }
@@ -253,14 +213,10 @@ impl<'a> BallotDiagram<'a> {
         } else {
             Style::Plain
         };
-        let (name, own_value) = (
-            self.store.ballot_label(start.ballot),
-            self.value_letter(start.ballot),
-        );
-        let (from, middle) = (
-            axis.x_at(start.at),
-            ballot.proposed.map_or(to, |(at, _)| axis.x_at(at).min(to)),
-        );
+        let (name, own_value) =
+            (self.store.ballot_label(start.ballot), self.value_letter(start.ballot));
+        let (from, middle) =
+            (axis.x_at(start.at), ballot.proposed.map_or(to, |(at, _)| axis.x_at(at).min(to)));
         let label = style.label(if is_followed {
             format!("ballot {name} for {own_value}")
         } else {
@@ -277,10 +233,7 @@ impl<'a> BallotDiagram<'a> {
             } else {
                 style.label(format!("proposes {letter}"))
             };
-            bars.push(Bar {
-                short: letter.to_string(),
-                ..label.bar_over(middle, to)
-            });
+            bars.push(Bar { short: letter.to_string(), ..label.bar_over(middle, to) });
         }
         let outcome_mark = match self.chosen_at(ballot) {
             Some(at) => Some((at, Style::Good.label("chosen"))),
@@ -296,11 +249,8 @@ impl<'a> BallotDiagram<'a> {
 
     fn add_messages(&self, plan: &Plan, ballot: &Proposal, drawing: &mut Drawing) {
         let ballot_label = self.store.ballot_label(ballot.start.ballot);
-        let value = self.value_letter(
-            ballot
-                .proposed
-                .map_or(ballot.start.ballot, |(_, value)| value),
-        );
+        let value =
+            self.value_letter(ballot.proposed.map_or(ballot.start.ballot, |(_, value)| value));
         let mut labelled_kinds = Vec::new();
         for (transit, reported) in &ballot.transits {
             let (style, meaning) = match (transit.kind, reported) {
@@ -308,10 +258,9 @@ impl<'a> BallotDiagram<'a> {
                     Style::Network,
                     format!("It asks for a promise to reject ballots below {ballot_label}."),
                 ),
-                (MessageKind::Promise, None) => (
-                    Style::Network,
-                    "The acceptor has accepted no value yet.".to_owned(),
-                ),
+                (MessageKind::Promise, None) => {
+                    (Style::Network, "The acceptor has accepted no value yet.".to_owned())
+                }
                 (MessageKind::Promise, Some(held)) => (
                     Style::Good,
                     format!(
@@ -319,10 +268,9 @@ impl<'a> BallotDiagram<'a> {
                         self.value_letter(*held)
                     ),
                 ),
-                (MessageKind::Accept, _) => (
-                    Style::Active,
-                    format!("It proposes {value} in ballot {ballot_label}."),
-                ),
+                (MessageKind::Accept, _) => {
+                    (Style::Active, format!("It proposes {value} in ballot {ballot_label}."))
+                }
                 (MessageKind::Accepted, _) => {
                     (Style::Good, format!("The acceptor has stored {value}."))
                 }
@@ -335,18 +283,12 @@ impl<'a> BallotDiagram<'a> {
                 ),
             };
             let name = message_label(transit.kind).0;
-            let label = style.label(if labelled_kinds.contains(&transit.kind) {
-                ""
-            } else {
-                name
-            });
+            let label = style.label(if labelled_kinds.contains(&transit.kind) { "" } else { name });
             labelled_kinds.push(transit.kind);
             let lanes = transit.ends.map(|end| end - self.store.processes.start);
             let mut message = transit.message(plan, name).meaning(meaning);
             message.labels = lanes.map(|lane| drawing.lanes[lane as usize].name.text.clone());
-            drawing
-                .arrows
-                .push(transit.arrow(&self.axis, label, lanes).carrying(message));
+            drawing.arrows.push(transit.arrow(&self.axis, label, lanes).carrying(message));
         }
     }
 
@@ -356,23 +298,15 @@ impl<'a> BallotDiagram<'a> {
             .as_ref()
             .filter(|_| now < self.ballot.start.at)
             .unwrap_or(&self.ballot);
-        let (count, name) = (
-            self.slot.ballots_started_by(now),
-            self.store.ballot_label(ballot.start.ballot),
-        );
-        let proposed = ballot
-            .proposed
-            .filter(|(at, _)| *at <= now)
-            .map(|(_, value)| self.value_letter(value));
-        let chosen = self
-            .slot
-            .chosen
-            .filter(|step| step.at <= now)
-            .and_then(|step| step.accepted_value());
+        let (count, name) =
+            (self.slot.ballots_started_by(now), self.store.ballot_label(ballot.start.ballot));
+        let proposed =
+            ballot.proposed.filter(|(at, _)| *at <= now).map(|(_, value)| self.value_letter(value));
+        let chosen =
+            self.slot.chosen.filter(|step| step.at <= now).and_then(|step| step.accepted_value());
         match (chosen.map(|value| self.value_letter(value)), proposed) {
-            (Some(value), Some(adopted)) if ballot.adopts_other_value() => Style::Good.label(
-                format!("{proposer} has adopted {adopted}, and {value} is chosen"),
-            ),
+            (Some(value), Some(adopted)) if ballot.adopts_other_value() => Style::Good
+                .label(format!("{proposer} has adopted {adopted}, and {value} is chosen")),
             (Some(value), _) => {
                 Style::Good.label(format!("{value} is chosen: a majority has accepted it"))
             }
@@ -390,9 +324,8 @@ impl<'a> BallotDiagram<'a> {
                     Some(cause),
                 ))
             }
-            (_, Some(value)) if ballot.adopts_other_value() => Style::Active.label(format!(
-                "{proposer} adopts {value}, which a promise has reported"
-            )),
+            (_, Some(value)) if ballot.adopts_other_value() => Style::Active
+                .label(format!("{proposer} adopts {value}, which a promise has reported")),
             (_, Some(value)) => {
                 Style::Active.label(format!("Phase 2: {proposer} proposes {value}"))
             }

@@ -22,10 +22,7 @@ impl StaleReads {
         let mut reads = versions_read(plan, recording);
         reads.retain(|read| read.is_stale && processes.contains(&read.process));
         sort::by_key(&mut reads, |read| read.at);
-        Self {
-            reads,
-            first_process: processes.start,
-        }
+        Self { reads, first_process: processes.start }
     }
 
     /// Marks each server with a recent stale read. The callout names the latest, unless it follows a write or reports a failure.

@@ -87,10 +87,7 @@ fn active_subscriptions_at<'a>(
     moment: &Cursor<'_>,
 ) -> Vec<(&'a SubscriptionHistory, Subscription)> {
     let (log, sampled) = (&index.log, moment.sampled_moment());
-    let moment = &Cursor {
-        moment: &sampled,
-        ..*moment
-    };
+    let moment = &Cursor { moment: &sampled, ..*moment };
     let mut active: Vec<_> = log
         .subscriptions
         .iter()
@@ -98,16 +95,10 @@ fn active_subscriptions_at<'a>(
         .map(|history| (history, describe_subscription(log, history, moment).0))
         .collect();
     active.retain(|(history, _)| {
-        history
-            .partitions
-            .iter()
-            .any(|partition| !partition.published.is_empty())
+        history.partitions.iter().any(|partition| !partition.published.is_empty())
     });
     netsplit_base::sort::by_key(&mut active, |(history, _)| {
-        history
-            .counters
-            .iter()
-            .all(|counter| counter.series.at(moment.recording.end) == 0)
+        history.counters.iter().all(|counter| counter.series.at(moment.recording.end) == 0)
     });
     active
 }
@@ -127,17 +118,11 @@ fn staleness_label(lag: u32) -> Label {
 /// A row with the newest events of a log that ends at `end`. Events beyond the reader's `offset` are blank.
 fn event_row(offset: u32, end: u32) -> Row {
     let chip = |event: u32| {
-        if event <= offset {
-            Style::Active.label(event.to_string())
-        } else {
-            Label::default()
-        }
+        if event <= offset { Style::Active.label(event.to_string()) } else { Label::default() }
     };
     Row {
         content: Content::Log,
-        chips: (end.saturating_sub(MAX_ROW_EVENTS) + 1..=end)
-            .map(chip)
-            .collect(),
+        chips: (end.saturating_sub(MAX_ROW_EVENTS) + 1..=end).map(chip).collect(),
         ..Row::default()
     }
 }
@@ -149,16 +134,8 @@ fn backlog_row(
     history: &SubscriptionHistory,
     partition: &Partition,
 ) -> Row {
-    let readers = index
-        .log
-        .subscriptions
-        .iter()
-        .filter(|other| other.topic == history.topic);
-    let name = if readers.count() > 1 {
-        &history.subscriber
-    } else {
-        &history.topic
-    };
+    let readers = index.log.subscriptions.iter().filter(|other| other.topic == history.topic);
+    let name = if readers.count() > 1 { &history.subscriber } else { &history.topic };
     let node = moment.plan.shape.processes[history.processes.start as usize].node;
     let (label, callees) = match history.partitions.len() {
         1 => (name.clone(), index.system.graph.cards_of(node.into())),
@@ -167,16 +144,10 @@ fn backlog_row(
     let first_deliveries = partition.in_flight.saturating_sub(partition.redelivered);
     Row {
         label,
-        queue: vec![(
-            partition.lag.saturating_sub(partition.in_flight),
-            Style::Waiting,
-        )],
+        queue: vec![(partition.lag.saturating_sub(partition.in_flight), Style::Waiting)],
         queue_scale: index.log.scale(moment.at).max(1),
         callees,
-        slots: vec![
-            (partition.redelivered, Style::Repeat),
-            (first_deliveries, Style::Active),
-        ],
+        slots: vec![(partition.redelivered, Style::Repeat), (first_deliveries, Style::Active)],
         places: partition.in_flight.max(16),
         ..Row::default()
     }

@@ -23,11 +23,7 @@ use netsplit_scenario::internal::log_history::{
 use netsplit_scenario::internal::{index_broker, index_event_store};
 use status::Health;
 
-pub(super) const FAMILY: FigureFamily = FigureFamily {
-    id_prefix: "log",
-    subjects,
-    build_source,
-};
+pub(super) const FAMILY: FigureFamily = FigureFamily { id_prefix: "log", subjects, build_source };
 
 /// The maximum number of subscriptions in the figure. The same limit applies to each subscription's partitions and consumers.
 const MAX_ROWS: usize = 16;
@@ -120,9 +116,7 @@ impl Log {
     pub fn most_serious(&self, count: usize) -> Vec<&Subscription> {
         let ranks = self.subscriptions.iter().map(Subscription::severity);
         let top_indices = highest_ranked(ranks.collect(), count).into_iter();
-        top_indices
-            .map(|index| &self.subscriptions[index])
-            .collect()
+        top_indices.map(|index| &self.subscriptions[index]).collect()
     }
 }
 
@@ -163,11 +157,7 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
             "event-store" => "Event log",
             _ => return None,
         };
-        Some(Subject {
-            name: node.name.clone(),
-            title: format!("{kind}: {}", node.label),
-            index,
-        })
+        Some(Subject { name: node.name.clone(), title: format!("{kind}: {}", node.label), index })
     });
     subjects.collect()
 }
@@ -190,9 +180,8 @@ struct LogSource {
 impl Source for LogSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let histories = self.log.subscriptions.iter();
-        let (subscriptions, sentences): (Vec<_>, Vec<_>) = histories
-            .map(|history| describe_subscription(&self.log, history, moment))
-            .unzip();
+        let (subscriptions, sentences): (Vec<_>, Vec<_>) =
+            histories.map(|history| describe_subscription(&self.log, history, moment)).unzip();
         let ranks = subscriptions.iter().map(Subscription::severity);
         let most_severe = highest_ranked(ranks.collect(), 2).into_iter();
         let top_sentences: Vec<_> = most_severe.map(|index| sentences[index].as_str()).collect();

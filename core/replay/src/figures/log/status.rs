@@ -78,11 +78,7 @@ pub(super) struct LagStatus {
 
 impl LagStatus {
     fn new(tone: Tone, state: &str, cause: Option<Cause>) -> Self {
-        Self {
-            tone,
-            state: state.to_owned(),
-            cause,
-        }
+        Self { tone, state: state.to_owned(), cause }
     }
 
     pub(super) fn label(&self, plan: &Plan) -> String {
@@ -99,10 +95,7 @@ impl LagStatus {
 /// The total lag, produce rate and consume rate.
 fn total_lag_and_rates(partitions: &[Partition]) -> (u32, f64, f64) {
     partitions.iter().fold((0, 0.0, 0.0), |sum, partition| {
-        let (produced, consumed) = (
-            sum.1 + partition.produce_rate,
-            sum.2 + partition.consume_rate,
-        );
+        let (produced, consumed) = (sum.1 + partition.produce_rate, sum.2 + partition.consume_rate);
         (sum.0 + partition.lag, produced, consumed)
     })
 }
@@ -124,11 +117,7 @@ pub(super) fn lag_status(
         return LagStatus::new(Tone::Bad, "", outage);
     }
     if let Some(first) = health.first().filter(|_| !health.contains(&Health::Up)) {
-        let state = if health.len() > 1 {
-            "no consumer is available"
-        } else {
-            ""
-        };
+        let state = if health.len() > 1 { "no consumer is available" } else { "" };
         return LagStatus::new(Tone::Bad, state, first.cause(consumer));
     }
     if history.replaying.at(moment.at) > 0 {
@@ -146,35 +135,20 @@ fn blocked_status(
     let consumer = history.processes.start;
     if history.assignment == Assignment::Group {
         if partitions.iter().any(|partition| partition.owner.is_none()) {
-            return Some(LagStatus::new(
-                Tone::Busy,
-                "",
-                Some(Mechanism::Rebalancing.at(consumer)),
-            ));
+            return Some(LagStatus::new(Tone::Busy, "", Some(Mechanism::Rebalancing.at(consumer))));
         }
         let mut owners = partitions.iter().filter_map(|partition| partition.owner);
         if let outage @ Some(_) =
             owners.find_map(|owner| health.get(owner as usize)?.cause(consumer + owner))
         {
-            return Some(LagStatus::new(
-                Tone::Bad,
-                "partitions await reassignment",
-                outage,
-            ));
+            return Some(LagStatus::new(Tone::Bad, "partitions await reassignment", outage));
         }
     }
-    let Partition {
-        number, attempts, ..
-    } = partitions
-        .iter()
-        .max_by_key(|partition| partition.attempts)?;
+    let Partition { number, attempts, .. } =
+        partitions.iter().max_by_key(|partition| partition.attempts)?;
     (history.is_ordered && *attempts >= BLOCKING_ATTEMPTS).then(|| {
         let state = format!("P{number} is stuck after {attempts} deliveries");
-        LagStatus::new(
-            Tone::Bad,
-            &state,
-            Some(Mechanism::FailingEvent.at(consumer)),
-        )
+        LagStatus::new(Tone::Bad, &state, Some(Mechanism::FailingEvent.at(consumer)))
     })
 }
 
@@ -195,10 +169,7 @@ fn capacity_status(
     // The margin covers the round trip and the time to apply a batch.
     let is_recent = history.poll.is_some_and(|poll| age <= poll.scaled(1.25));
     let in_flight: u32 = partitions.iter().map(|partition| partition.in_flight).sum();
-    let redelivered: u32 = partitions
-        .iter()
-        .map(|partition| partition.redelivered)
-        .sum();
+    let redelivered: u32 = partitions.iter().map(|partition| partition.redelivered).sum();
     let is_behind = backlog(worst_partition) >= SIGNIFICANT_LAG;
     let is_idle = history.assignment == Assignment::Group && in_flight == 0;
     if lag > 0 && (is_recent || is_idle) {
@@ -221,15 +192,9 @@ fn capacity_status(
     let idle_count = history.processes.len().saturating_sub(partitions.len());
     let state = if is_hot(worst_partition, partitions) {
         let percent = 100.0 * worst_partition.produce_rate / total_produce_rate;
-        format!(
-            "hot partition P{} gets {percent:.0} % of events and lags",
-            worst_partition.number
-        )
+        format!("hot partition P{} gets {percent:.0} % of events and lags", worst_partition.number)
     } else if history.assignment == Assignment::Group && idle_count > 0 {
-        format!(
-            "{name} lags with {}",
-            counted(idle_count, "unassigned consumer")
-        )
+        format!("{name} lags with {}", counted(idle_count, "unassigned consumer"))
     } else if total_consume_rate >= total_produce_rate || has_just_recovered(moment) {
         return LagStatus::new(Tone::Busy, &format!("{name} has a backlog"), None);
     } else {
@@ -293,19 +258,12 @@ pub(super) fn consumer_states(
             Some(failure) if count == total => (failure.word().to_owned(), Tone::Bad),
             Some(failure) => (format!("{count} of {total} {}", failure.word()), Tone::Busy),
         };
-        return vec![consumer(
-            &history.subscriber,
-            state,
-            total_lag_and_rates(partitions).2,
-        )];
+        return vec![consumer(&history.subscriber, state, total_lag_and_rates(partitions).2)];
     }
     // A member without a partition has no rate.
     let mut rates = vec![None; health.len()];
     for partition in partitions {
-        if let Some(rate) = partition
-            .owner
-            .and_then(|owner| rates.get_mut(owner as usize))
-        {
+        if let Some(rate) = partition.owner.and_then(|owner| rates.get_mut(owner as usize)) {
             *rate.get_or_insert(0.0) += partition.consume_rate;
         }
     }

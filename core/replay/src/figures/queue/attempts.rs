@@ -128,9 +128,7 @@ impl Attempts {
         let mut attempts = reader.attempts;
         for index in 0..attempts.all.len() {
             // A parent that answered in time does not wait for this attempt: the call was asynchronous.
-            let parent = attempts.all[index]
-                .parent
-                .map(|parent| &attempts.all[parent]);
+            let parent = attempts.all[index].parent.map(|parent| &attempts.all[parent]);
             if let Some(parent) = parent.filter(|parent| parent.left >= parent.expires) {
                 attempts.all[index].expires = attempts.all[index].expires.min(parent.expires);
             }
@@ -186,28 +184,16 @@ fn is_request(kind: MessageKind) -> bool {
 impl TraceReader<'_> {
     fn apply(&mut self, now: Instant, what: What) {
         match what {
-            What::Sent {
-                link,
-                request,
-                kind,
-                attempt,
-                ..
-            } => self.record_send(now, (link, request, attempt), kind),
-            What::Received {
-                link,
-                request,
-                kind,
-                attempt,
-            } => self.record_receive(now, (link, request, attempt), kind),
-            What::Lost {
-                link,
-                request,
-                kind,
-                attempt,
-            } => self.mark_lost(now, (link, request, attempt), kind),
-            What::Load {
-                process, queued, ..
-            } => self.dequeue(now, process, queued),
+            What::Sent { link, request, kind, attempt, .. } => {
+                self.record_send(now, (link, request, attempt), kind)
+            }
+            What::Received { link, request, kind, attempt } => {
+                self.record_receive(now, (link, request, attempt), kind)
+            }
+            What::Lost { link, request, kind, attempt } => {
+                self.mark_lost(now, (link, request, attempt), kind)
+            }
+            What::Load { process, queued, .. } => self.dequeue(now, process, queued),
             What::Status {
                 process,
                 status: Status::Crashed | Status::HostDown | Status::Absent,
@@ -255,10 +241,8 @@ impl TraceReader<'_> {
             let is_at_callee =
                 |attempt: &Attempt| attempt.arrived != NEVER && attempt.left == NEVER;
             let is_rejected = |attempt: &Attempt| attempt.arrived == now && is_at_callee(attempt);
-            let rejected_attempt = kind
-                .is_bad()
-                .then(|| self.find_attempt(key, is_rejected))
-                .flatten();
+            let rejected_attempt =
+                kind.is_bad().then(|| self.find_attempt(key, is_rejected)).flatten();
             if let Some(index) = rejected_attempt.or_else(|| self.find_attempt(key, is_at_callee)) {
                 self.record_departure(now, link.from, index);
                 self.attempts.all[index].succeeded = Some(!kind.is_bad());
@@ -324,9 +308,7 @@ impl TraceReader<'_> {
             };
             let queue = &mut self.queues[process as usize];
             if queue.by_priority.len() <= priority_class {
-                queue
-                    .by_priority
-                    .resize(priority_class + 1, VecDeque::new());
+                queue.by_priority.resize(priority_class + 1, VecDeque::new());
             }
             queue.by_priority[priority_class].push_back(index);
             if queue.length == 0 {
@@ -364,13 +346,11 @@ impl TraceReader<'_> {
         let has_standing_queue = now - queue.non_empty_since >= STANDING;
         let is_lifo = order == Order::Lifo || order == Order::Adaptive && has_standing_queue;
         while queue.length > length {
-            let next = queue.by_priority.iter_mut().rev().find_map(|class| {
-                if is_lifo {
-                    class.pop_back()
-                } else {
-                    class.pop_front()
-                }
-            });
+            let next = queue
+                .by_priority
+                .iter_mut()
+                .rev()
+                .find_map(|class| if is_lifo { class.pop_back() } else { class.pop_front() });
             let Some(attempt) = next.map(|index| &mut self.attempts.all[index]) else {
                 return;
             };
@@ -388,12 +368,7 @@ impl TraceReader<'_> {
 
     /// Drops the requests and outbound calls of a crashed process.
     fn record_crash(&mut self, now: Instant, process: u32) {
-        let Attempts {
-            all,
-            sent,
-            received,
-            ..
-        } = &mut self.attempts;
+        let Attempts { all, sent, received, .. } = &mut self.attempts;
         let (sent, received) = (&sent[process as usize], &received[process as usize]);
         let queue = &mut self.queues[process as usize];
         for index in &sent[queue.crashed_after.0..] {
@@ -402,9 +377,7 @@ impl TraceReader<'_> {
         for index in &received[queue.crashed_after.1..] {
             all[*index].left = all[*index].left.min(now);
         }
-        *queue = ProcessQueue {
-            crashed_after: (sent.len(), received.len()),
-            ..ProcessQueue::default()
-        };
+        *queue =
+            ProcessQueue { crashed_after: (sent.len(), received.len()), ..ProcessQueue::default() };
     }
 }

@@ -61,29 +61,18 @@ impl GateHistory {
             .rev()
             .filter(|&&(_, caller, call, _)| (caller, call) == (process, route));
         let [last_change, previous_change] = [0, 1].map(|steps_back| {
-            transitions
-                .clone()
-                .nth(steps_back)
-                .map_or(Instant::ZERO, |change| change.0)
+            transitions.clone().nth(steps_back).map_or(Instant::ZERO, |change| change.0)
         });
         let outage = transitions.take_while(|change| change.3 != BreakerState::Closed);
-        let probe_rounds = outage
-            .filter(|change| change.3 == BreakerState::HalfOpen)
-            .count();
-        let (state, period) = (
-            moment.breaker(process, route),
-            settings.open_after(probe_rounds as u32),
-        );
+        let probe_rounds = outage.filter(|change| change.3 == BreakerState::HalfOpen).count();
+        let (state, period) =
+            (moment.breaker(process, route), settings.open_after(probe_rounds as u32));
         let is_open = state == BreakerState::Open;
         let results = call_results(
             moment,
             settings,
             (process, route),
-            if is_open {
-                (previous_change, last_change)
-            } else {
-                (last_change, at)
-            },
+            if is_open { (previous_change, last_change) } else { (last_change, at) },
         );
         let counted_results = &results[..if probe_rounds > 0 {
             results.len()
@@ -93,17 +82,10 @@ impl GateHistory {
         BreakerSnapshot {
             state,
             calls: counted_results.len() as u32,
-            failed: counted_results
-                .iter()
-                .filter(|result| result.has_failed)
-                .count() as u32,
+            failed: counted_results.iter().filter(|result| result.has_failed).count() as u32,
             has_failed_probe: probe_rounds > 0,
             period: period.as_secs(),
-            left: if is_open {
-                (period - (at - last_change)).as_secs()
-            } else {
-                0.0
-            },
+            left: if is_open { (period - (at - last_change)).as_secs() } else { 0.0 },
         }
     }
 }
@@ -125,15 +107,9 @@ fn call_results(
     let guarded_calls = &moment.recording.guarded;
     let started_calls = &guarded_calls[..guarded_calls.partition_point(|call| call.asked.at <= to)];
     let mut results = Vec::new();
-    for call in started_calls
-        .iter()
-        .rev()
-        .take(MAX_CALLS)
-        .take_while(|call| call.asked.at >= from)
+    for call in started_calls.iter().rev().take(MAX_CALLS).take_while(|call| call.asked.at >= from)
     {
-        if let Some(end) = call
-            .told
-            .filter(|end| end.at <= to && end.shows != Feedback::Nothing)
+        if let Some(end) = call.told.filter(|end| end.at <= to && end.shows != Feedback::Nothing)
             && (call.asked.process, call.asked.route) == breaker
         {
             let is_slow = settings
@@ -170,20 +146,18 @@ impl BreakerSnapshot {
     pub(super) fn describe(&self, settings: &BreakerSettings) -> (GateState, String) {
         let Self { failed, left, .. } = *self;
         let (progress, status) = match (self.state, settings.trip) {
-            (BreakerState::Open, _) if left > 0.0 => (
-                left / self.period,
-                format!("open, next probe in {}", Unit::Seconds.print(left)),
-            ),
+            (BreakerState::Open, _) if left > 0.0 => {
+                (left / self.period, format!("open, next probe in {}", Unit::Seconds.print(left)))
+            }
             (BreakerState::Open, _) => (0.0, "open, the next call is a probe".to_owned()),
             (BreakerState::HalfOpen, _) => (0.0, "half-open, probing".to_owned()),
             (BreakerState::Closed, Trip::Failures { count, .. }) => (
                 f64::from(failed) / f64::from(count),
                 format!("closed, {failed} of {count} failures in a row"),
             ),
-            (BreakerState::Closed, Trip::Rate { failures, .. }) => (
-                0.0,
-                format!("closed, opens at {} % failures", f64::from(failures) / 10.0),
-            ),
+            (BreakerState::Closed, Trip::Rate { failures, .. }) => {
+                (0.0, format!("closed, opens at {} % failures", f64::from(failures) / 10.0))
+            }
         };
         (GateState::Breaker(self.state as u8, progress), status)
     }

@@ -45,22 +45,17 @@ fn operations(
     node: usize,
 ) -> Vec<(Instant, u32, Change)> {
     let process = plan.shape.topology.nodes[node].first;
-    let mut ops = plan.settings[0].nodes[node]
-        .handlers
-        .all()
-        .flat_map(Program::ops);
+    let mut ops = plan.settings[0].nodes[node].handlers.all().flat_map(Program::ops);
     let writes_around = ops.any(|op| matches!(op, Op::Consult(Deed::Drop)));
-    let served_accesses = attempts
-        .received_by(process, Instant::NEVER)
-        .map(|(_, attempt)| {
-            let change = match attempt.kind {
-                MessageKind::Read => return (attempt, attempt.arrived, Change::Read),
-                MessageKind::Drop => Change::Invalidated,
-                _ if writes_around => Change::Invalidated,
-                _ => Change::Filled,
-            };
-            (attempt, attempt.left, change)
-        });
+    let served_accesses = attempts.received_by(process, Instant::NEVER).map(|(_, attempt)| {
+        let change = match attempt.kind {
+            MessageKind::Read => return (attempt, attempt.arrived, Change::Read),
+            MessageKind::Drop => Change::Invalidated,
+            _ if writes_around => Change::Invalidated,
+            _ => Change::Filled,
+        };
+        (attempt, attempt.left, change)
+    });
     let outbound_attempts = attempts.sent_by(process, Instant::NEVER);
     let origin_reads = outbound_attempts
         .filter(|attempt| attempt.kind == MessageKind::Read && attempt.left <= attempt.ended);
@@ -74,15 +69,8 @@ fn operations(
             accesses.push((at, request.key, change));
         }
     }
-    let empty_report = What::Report {
-        process,
-        name: ReportName::Keys,
-        value: 0,
-    };
-    let clear_entries = recording
-        .entries
-        .iter()
-        .filter(|entry| entry.what == empty_report);
+    let empty_report = What::Report { process, name: ReportName::Keys, value: 0 };
+    let clear_entries = recording.entries.iter().filter(|entry| entry.what == empty_report);
     accesses.extend(clear_entries.map(|entry| (entry.at, 0, Change::Cleared)));
     // The reads are most of the list and already in reverse order, so the sort only has to merge them in.
     let (mut order, non_reads): (Vec<_>, Vec<_>) =
@@ -119,28 +107,18 @@ fn key_histories(
             _ => None,
         };
         size += u32::from(last_use[key_slot].is_some());
-        let max_size = if change == Change::Cleared {
-            0
-        } else {
-            capacity
-        };
+        let max_size = if change == Change::Cleared { 0 } else { capacity };
         while size > max_size {
             let victim = slots[oldest];
             if last_use[victim].take_if(|last| *last == oldest).is_some() {
                 size -= 1;
-                let removal = if max_size == 0 {
-                    change
-                } else {
-                    Change::Evicted
-                };
+                let removal = if max_size == 0 { change } else { Change::Evicted };
                 histories[victim].1.push((at, removal));
             }
             oldest += 1;
         }
     }
-    sort::by_key(&mut histories, |(key, changes)| {
-        (u32::MAX - changes.len() as u32, *key)
-    });
+    sort::by_key(&mut histories, |(key, changes)| (u32::MAX - changes.len() as u32, *key));
     histories.truncate(MAX_SHOWN_KEYS);
     for (_, changes) in &mut histories {
         changes.retain(|&(_, change)| change != Change::Read);
@@ -159,10 +137,8 @@ impl CacheIndex {
         let settings = cache_of(&plan.settings[0].nodes[node])?;
         let process = plan.shape.topology.nodes[node].first;
         let (mut lookups, mut hits) = (Vec::new(), 0);
-        for observation in recording
-            .observations
-            .iter()
-            .filter(|observation| observation.process == process)
+        for observation in
+            recording.observations.iter().filter(|observation| observation.process == process)
         {
             if let Observed::Lookup { hit } = observation.what {
                 hits += u32::from(hit);
@@ -172,31 +148,17 @@ impl CacheIndex {
         let keys = if plan.tracing.share < 1.0 {
             Vec::new()
         } else {
-            key_histories(
-                &operations(plan, recording, attempts, node),
-                settings.capacity,
-            )
+            key_histories(&operations(plan, recording, attempts, node), settings.capacity)
         };
-        Some(Self {
-            node,
-            hot_key_histories: keys,
-            cumulative_hits: lookups,
-        })
+        Some(Self { node, hot_key_histories: keys, cumulative_hits: lookups })
     }
 
     /// The hit ratio in a time range that ends at an instant.
     fn hit_ratio(&self, at: Instant, range: Span) -> Option<f64> {
-        let start = self
-            .cumulative_hits
-            .partition_point(|&(time, _)| time + range <= at);
-        let end = self
-            .cumulative_hits
-            .partition_point(|&(time, _)| time <= at);
-        let hits_before = |count: usize| {
-            count
-                .checked_sub(1)
-                .map_or(0, |last| self.cumulative_hits[last].1)
-        };
+        let start = self.cumulative_hits.partition_point(|&(time, _)| time + range <= at);
+        let end = self.cumulative_hits.partition_point(|&(time, _)| time <= at);
+        let hits_before =
+            |count: usize| count.checked_sub(1).map_or(0, |last| self.cumulative_hits[last].1);
         (end > start)
             .then(|| f64::from(hits_before(end) - hits_before(start)) / (end - start) as f64)
     }
@@ -253,10 +215,7 @@ impl CacheIndex {
     /// The hit ratio of recent lookups; `None` if the cache is down or has served none.
     pub(in crate::figures) fn recent_hit_ratio(&self, moment: &Moment<'_>) -> Option<f64> {
         let process = moment.plan.shape.topology.nodes[self.node].first;
-        self.hit_ratio(
-            moment.at,
-            Course::of(moment.recording).window().scaled(0.25),
-        )
-        .filter(|_| moment.condition(process).is_running())
+        self.hit_ratio(moment.at, Course::of(moment.recording).window().scaled(0.25))
+            .filter(|_| moment.condition(process).is_running())
     }
 }

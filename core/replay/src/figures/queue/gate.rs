@@ -44,9 +44,7 @@ impl AdmissionPolicy {
     /// The policy's display name, if the route uses the policy.
     pub(in crate::figures) fn name(self, route: &RouteSettings) -> Option<&'static str> {
         match self {
-            Self::Breaker => route
-                .gate_as::<BreakerSettings>()
-                .map(|_| "Circuit breaker"),
+            Self::Breaker => route.gate_as::<BreakerSettings>().map(|_| "Circuit breaker"),
             Self::Pool => route.has_pool.then_some("Connection pool"),
             Self::Bulkhead => route.gate_as::<ResolvedBulkhead>().map(|_| "Bulkhead"),
             Self::Limit => Some(match route.gate_as()? {
@@ -65,12 +63,8 @@ impl AdmissionPolicy {
         route: u16,
     ) -> Option<(Self, f64)> {
         let recording = moment.recording;
-        let since = Instant(
-            moment
-                .at
-                .0
-                .saturating_sub((Course::of(recording).window() + recording.bin).0),
-        );
+        let since =
+            Instant(moment.at.0.saturating_sub((Course::of(recording).window() + recording.bin).0));
         let recent_rejections = traced_failures(recording, since, moment.at)
             .iter()
             .filter(|failure| failure.source == FailureSource::Policy(route));
@@ -80,25 +74,17 @@ impl AdmissionPolicy {
                 .filter(|failure| failure.outcome == policy.rejection())
                 .count()
         };
-        let configured_policies = Self::ALL
-            .into_iter()
-            .filter(|policy| policy.name(settings).is_some());
-        let policy = configured_policies
-            .rev()
-            .max_by_key(|policy| rejection_count(*policy))?;
+        let configured_policies =
+            Self::ALL.into_iter().filter(|policy| policy.name(settings).is_some());
+        let policy = configured_policies.rev().max_by_key(|policy| rejection_count(*policy))?;
         let ratio = rejection_count(policy) as f64 / recent_rejections.count().max(1) as f64;
-        Some((
-            policy,
-            ratio * recent_rate(moment, &recording.routes[usize::from(route)].refused),
-        ))
+        Some((policy, ratio * recent_rate(moment, &recording.routes[usize::from(route)].refused)))
     }
 }
 
 /// The display name of a route's first admission policy.
 pub(in crate::figures) fn first_policy_name(route: &RouteSettings) -> Option<&'static str> {
-    AdmissionPolicy::ALL
-        .iter()
-        .find_map(|policy| policy.name(route))
+    AdmissionPolicy::ALL.iter().find_map(|policy| policy.name(route))
 }
 
 fn limit_name(limit: &RateSettings) -> &'static str {
@@ -114,23 +100,11 @@ fn limit_name(limit: &RateSettings) -> &'static str {
 
 fn gate(title: String, (state, status): (GateState, String), rejection_rate: f64) -> Gate {
     let (tone, effect) = if rejection_rate > 0.0 {
-        (
-            Tone::Bad,
-            format!(
-                "rejecting {}",
-                text::format_rate(rejection_rate, "attempts")
-            ),
-        )
+        (Tone::Bad, format!("rejecting {}", text::format_rate(rejection_rate, "attempts")))
     } else {
         (Tone::Plain, String::new())
     };
-    Gate {
-        title,
-        status,
-        effect,
-        tone,
-        state,
-    }
+    Gate { title, status, effect, tone, state }
 }
 
 fn unknown_level() -> (GateState, String) {
@@ -180,11 +154,8 @@ impl GateHistory {
             let used = caller.processes().map(in_flight);
             let used = used.map(|attempts| attempts.div_ceil(pool.streams)).sum();
             let (first, end) = shape.routes[index].endpoints;
-            let pools_per_caller = if pool.per_instance {
-                end - first + u32::from(pool.follows_dns)
-            } else {
-                1
-            };
+            let pools_per_caller =
+                if pool.per_instance { end - first + u32::from(pool.follows_dns) } else { 1 };
             let exists = |process: &u32| moment.status(*process) != Status::Absent;
             let callers = caller.processes().filter(exists).count().max(1) as u32;
             let size = pool.pool.size.saturating_mul(pools_per_caller * callers);
@@ -196,15 +167,10 @@ impl GateHistory {
             let status = format!("{used} of {permits} permits in use");
             (GateState::Permits(used, 0, permits), status)
         } else if let Some(ResolvedLimit::Rate(limit)) = policies.gate_as() {
-            let admitted = attempts
-                .sent_by(process, at)
-                .filter(|attempt| attempt.route == route);
+            let admitted = attempts.sent_by(process, at).filter(|attempt| attempt.route == route);
             remaining_capacity(limit, at, &mut admitted.map(|attempt| attempt.sent))
         } else {
-            (
-                GateState::Unknown,
-                format!("{} in flight", in_flight(process)),
-            )
+            (GateState::Unknown, format!("{} in flight", in_flight(process)))
         };
         if caller.replicas > 1 {
             title = format!("{title} of {}", moment.name(process));
@@ -231,11 +197,8 @@ fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, 
     let state = GateState::Permits(used, open_count - used, capacity);
     let status = format!("{open_count} of {capacity} open, {used} in use");
     let rejection_rate = recent_rate(moment, &moment.recording.routes[route].refused);
-    let mut gate = gate(
-        format!("Connections to {}", callee.label),
-        (state, status),
-        rejection_rate,
-    );
+    let mut gate =
+        gate(format!("Connections to {}", callee.label), (state, status), rejection_rate);
     if limit == Some(open_count) {
         gate.tone = Tone::Bad;
         "new connections are refused".clone_into(&mut gate.effect);
@@ -254,11 +217,7 @@ pub(in crate::figures) fn limiter_gate(
     let (at, shape) = (moment.at, &moment.plan.shape);
     let process = shape.topology.nodes[node].first;
     let key = |request: u32| {
-        moment
-            .recording
-            .operations
-            .get(request as usize)
-            .map(|operation| operation.key)
+        moment.recording.operations.get(request as usize).map(|operation| operation.key)
     };
     let admitted_attempts = attempts.received_by(process, at).filter(|(_, attempt)| {
         attempt.succeeded == Some(true) && (!per_key || key(attempt.request) == Some(0))
@@ -268,11 +227,7 @@ pub(in crate::figures) fn limiter_gate(
     } else if moment.plan.tracing.share < 1.0 {
         unknown_level()
     } else {
-        remaining_capacity(
-            &limit,
-            at,
-            &mut admitted_attempts.map(|(_, attempt)| attempt.arrived),
-        )
+        remaining_capacity(&limit, at, &mut admitted_attempts.map(|(_, attempt)| attempt.arrived))
     };
     let routes = shape.routes.iter().zip(&moment.recording.routes);
     let inbound_routes = routes.filter(|(route, _)| usize::from(route.to) == node);
@@ -311,21 +266,11 @@ pub(in crate::figures) fn remaining_capacity(
                 }
                 _ => 0.0,
             };
-            let used: f64 = admission_times
-                .map(weight)
-                .take_while(|weight| *weight > 0.0)
-                .sum();
+            let used: f64 = admission_times.map(weight).take_while(|weight| *weight > 0.0).sum();
             (used as u32, settings.limit, "requests")
         }
     };
     let remaining = capacity.saturating_sub(used);
-    let unit = if capacity == 1 {
-        unit.trim_end_matches('s')
-    } else {
-        unit
-    };
-    (
-        GateState::Tokens(remaining, capacity),
-        format!("{remaining} of {capacity} {unit} left"),
-    )
+    let unit = if capacity == 1 { unit.trim_end_matches('s') } else { unit };
+    (GateState::Tokens(remaining, capacity), format!("{remaining} of {capacity} {unit} left"))
 }

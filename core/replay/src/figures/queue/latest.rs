@@ -21,10 +21,7 @@ pub struct Latest(Vec<Slot>);
 impl Latest {
     /// Creates a table that holds at most `keys` keys.
     pub fn with_capacity(keys: usize) -> Self {
-        let vacant = Slot {
-            key: (0, 0, 0),
-            index: VACANT,
-        };
+        let vacant = Slot { key: (0, 0, 0), index: VACANT };
         Self(vec![vacant; (keys + keys / 2 + 1).next_power_of_two()])
     }
 

@@ -74,9 +74,7 @@ fn protected_route(plan: &Plan, node: usize, incoming: Option<u16>) -> Option<u1
     let mut programs = plan.settings[0].nodes[usize::from(caller)].handlers.all();
     programs.find_map(|program| {
         let routes = program.ops().iter().flat_map(Op::routes).copied();
-        routes
-            .skip_while(|route| *route != incoming)
-            .find(|route| *route != incoming)
+        routes.skip_while(|route| *route != incoming).find(|route| *route != incoming)
     })
 }
 
@@ -96,11 +94,8 @@ impl QueueSource {
         let is_node = shape.node(&subject.name).is_some();
         let kind = is_node.then(|| shape.topology.nodes[index].kind.as_str());
         let cache_or_limiter = matches!(kind, Some("cache" | "limiter")).then_some(index);
-        let mut route = if is_node {
-            busiest_route(plan, recording, index)
-        } else {
-            Some(index as u16)
-        };
+        let mut route =
+            if is_node { busiest_route(plan, recording, index) } else { Some(index as u16) };
         if cache_or_limiter.is_some() {
             route = protected_route(plan, index, route).or(route);
         }
@@ -125,9 +120,7 @@ impl QueueSource {
             node,
             inbound_route: route,
             outbound_routes: calls.take(DEPENDENCIES).collect(),
-            client_path: std::iter::successors(route, upstream_route)
-                .take(16)
-                .collect(),
+            client_path: std::iter::successors(route, upstream_route).take(16).collect(),
             cache_or_limiter,
         }
     }
@@ -189,20 +182,12 @@ impl QueueSource {
         let sample = sample.filter(|(position, _)| position % stride == 0);
         let visible = sample.filter_map(|(_, attempt)| {
             if attempt.arrived > at {
-                let kind = if attempt.number > 1 {
-                    Message::Retry
-                } else {
-                    Message::Request
-                };
+                let kind = if attempt.number > 1 { Message::Retry } else { Message::Request };
                 return Some((kind, 1.0 - transit_progress(attempt.arrived - at)));
             }
             let is_timely_success =
                 attempt.succeeded.unwrap_or(false) && attempt.left <= attempt.ended;
-            let kind = if is_timely_success {
-                Message::Success
-            } else {
-                Message::Failure
-            };
+            let kind = if is_timely_success { Message::Success } else { Message::Failure };
             (attempt.left <= at && at - attempt.left < transit_time)
                 .then(|| (kind, transit_progress(at - attempt.left)))
         });
@@ -225,10 +210,7 @@ pub(in crate::figures) fn fill_replica_requests(
         return Default::default();
     }
     let blocking_calls = attempts.in_flight(process, at).filter_map(|outbound| {
-        Some((
-            outbound.request,
-            calls.iter().position(|call| *call == outbound.route)?,
-        ))
+        Some((outbound.request, calls.iter().position(|call| *call == outbound.route)?))
     });
     let mut blocking_calls: Vec<_> = blocking_calls.collect();
     sort::by_key(&mut blocking_calls, |(request, _)| *request);
@@ -253,9 +235,8 @@ pub(in crate::figures) fn fill_replica_requests(
     }
     if ages.len() == replica.queued as usize {
         let (total, sample_size) = (ages.len(), ages.len().min(MAX_SAMPLES));
-        replica.ages = (0..sample_size)
-            .map(|n| ages[total - 1 - n * total / sample_size])
-            .collect();
+        replica.ages =
+            (0..sample_size).map(|n| ages[total - 1 - n * total / sample_size]).collect();
     }
     (busy, queued)
 }
@@ -280,10 +261,9 @@ pub(in crate::figures) fn replica_state(moment: &Moment<'_>, process: u32) -> Re
         {
             (Tone::Bad, "partitioned".to_owned())
         }
-        Status::Up if condition.errors > 0.0 => (
-            Tone::Busy,
-            format!("{} errors", Unit::Share.print(condition.errors)),
-        ),
+        Status::Up if condition.errors > 0.0 => {
+            (Tone::Busy, format!("{} errors", Unit::Share.print(condition.errors)))
+        }
         Status::Up => (Tone::Plain, String::new()),
     };
     Replica {
@@ -305,34 +285,23 @@ impl Source for QueueSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let settings = settings_at(moment.plan, moment.at);
         let route_shape = |route: u16| moment.plan.shape.routes[usize::from(route)];
-        let gate_of = |route| {
-            self.system
-                .gates
-                .gate_at(moment, settings, &self.system.attempts, route)
-        };
+        let gate_of =
+            |route| self.system.gates.gate_at(moment, settings, &self.system.attempts, route);
         let dependency = |route: &u16| Stage {
             note: gate_of(*route).map_or(String::new(), |gate| text::describe_gate(&gate)),
             ..self.node_stage(moment, settings, usize::from(route_shape(*route).to), &[])
         };
         let caller =
             |route| self.node_stage(moment, settings, usize::from(route_shape(route).from), &[]);
-        let cache = self
-            .system
-            .caches
-            .iter()
-            .find(|cache| Some(cache.node) == self.cache_or_limiter);
+        let cache =
+            self.system.caches.iter().find(|cache| Some(cache.node) == self.cache_or_limiter);
         let gate = match (cache, self.cache_or_limiter) {
             (Some(cache), _) => cache.gate_at(moment, settings),
             (None, Some(node)) => gate::limiter_gate(moment, settings, &self.system.attempts, node),
             (None, None) => self.inbound_route.and_then(gate_of),
         };
         let timeout_of = |route: u16| settings.routes[usize::from(route)].timeout;
-        let timeout = self
-            .client_path
-            .iter()
-            .copied()
-            .filter_map(timeout_of)
-            .min();
+        let timeout = self.client_path.iter().copied().filter_map(timeout_of).min();
         let mut queue = Queue {
             node: self.node_stage(moment, settings, self.node, &self.outbound_routes),
             caller: self.inbound_route.map(caller),

@@ -39,17 +39,13 @@ impl RouteTraffic {
             indexed.filter(|(_, attempt)| attempt.route == route && !attempt.is_handshake());
         let mut latest = Latest::with_capacity(route_attempts.clone().count());
         for (index, attempt) in route_attempts {
-            let previous_attempt = latest.insert(
-                (attempt.parent.unwrap_or(0) as u32, attempt.request, 0),
-                index,
-            );
+            let previous_attempt =
+                latest.insert((attempt.parent.unwrap_or(0) as u32, attempt.request, 0), index);
             if attempt.number > 1 {
                 traffic.repeats_per_bin[course.bin_of(attempt.sent)] += 1;
                 let previous_end = previous_attempt.map(|previous| attempts.all[previous].ended);
                 if let Some(failed_at) = previous_end.filter(|ended| *ended <= attempt.sent) {
-                    traffic
-                        .retried_failures
-                        .push((course.bin_of(failed_at), attempt.sent));
+                    traffic.retried_failures.push((course.bin_of(failed_at), attempt.sent));
                 }
             }
         }
@@ -61,23 +57,17 @@ impl RouteTraffic {
         let series = &moment.recording.routes[self.route];
         let bins = (moment.at.0 / moment.recording.bin.0.max(1)) as usize;
         let counts = series.ended.iter().zip(&series.failures).take(bins);
-        queue.history = counts
-            .map(|(ended, failed)| (ended.saturating_sub(*failed), *failed))
-            .collect();
+        queue.history =
+            counts.map(|(ended, failed)| (ended.saturating_sub(*failed), *failed)).collect();
         queue.retried = vec![0; queue.history.len()];
-        for (bin, _) in self
-            .retried_failures
-            .iter()
-            .take_while(|&&(_, retried_at)| retried_at <= moment.at)
+        for (bin, _) in
+            self.retried_failures.iter().take_while(|&&(_, retried_at)| retried_at <= moment.at)
         {
             if let Some(count) = queue.retried.get_mut(*bin) {
                 *count = (*count + 1).min(series.failures[*bin]);
             }
         }
-        queue.retry_label = self
-            .repeat_kind
-            .map_or("", |repeat| repeat.nouns().0)
-            .into();
+        queue.retry_label = self.repeat_kind.map_or("", |repeat| repeat.nouns().0).into();
         self.add_traffic_labels(moment, queue);
     }
 
@@ -91,10 +81,9 @@ impl RouteTraffic {
         let rate = |counts: &[u32]| source::recent_rate(moment, counts);
         let (repeat_rate, failure_rate) = (rate(&self.repeats_per_bin), rate(&series.failures));
         let repeat_clause = match self.repeat_kind.filter(|_| repeat_rate > 0.0) {
-            Some(repeat) => format!(
-                ", including {}",
-                text::format_rate(repeat_rate, repeat.nouns().1)
-            ),
+            Some(repeat) => {
+                format!(", including {}", text::format_rate(repeat_rate, repeat.nouns().1))
+            }
             None => String::new(),
         };
         let attempt_rate = text::format_rate(rate(&series.attempts), "attempts");

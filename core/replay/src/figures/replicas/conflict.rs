@@ -28,22 +28,15 @@ impl MultiLeaderSource {
         let histories = &self.keys[self.keys.partition_point(|&(key, _)| key < writes[0].key)].1;
         writes.map(|write| {
             let history = &histories[write.replica as usize];
-            let from = history
-                .partition_point(|state| state.at < write.at)
-                .saturating_sub(1);
+            let from = history.partition_point(|state| state.at < write.at).saturating_sub(1);
             let has_both =
                 |state: &KeyState| writes.iter().all(|write| state.clock.covers(write.dot()));
             let merged_offset = history[from..].iter().take(64).position(has_both);
-            let last = &history[merged_offset
-                .map_or(from + 1, |both| from + both)
-                .min(history.len() - 1)];
+            let last =
+                &history[merged_offset.map_or(from + 1, |both| from + both).min(history.len() - 1)];
             // One merge changes the state several times.
             let to = history.partition_point(|state| state.at <= last.at);
-            ConflictSide {
-                write,
-                states: &history[from..to],
-                has_both: merged_offset.is_some(),
-            }
+            ConflictSide { write, states: &history[from..to], has_both: merged_offset.is_some() }
         })
     }
 
@@ -56,17 +49,11 @@ impl MultiLeaderSource {
         }
         let has_element = |element: u8| last.content >> element & 1 == 1;
         let holds = |state: &KeyState, write: &Write| {
-            state
-                .siblings
-                .iter()
-                .any(|sibling| self.writes[*sibling as usize].value == write.value)
+            state.siblings.iter().any(|sibling| self.writes[*sibling as usize].value == write.value)
         };
         match side.write.update {
             Some(Update::Remove(removed)) if other.update != Some(Update::Add(removed)) => {
-                let was_gone = side
-                    .states
-                    .iter()
-                    .any(|state| state.content >> removed & 1 == 0);
+                let was_gone = side.states.iter().any(|state| state.content >> removed & 1 == 0);
                 (has_element(removed) && was_gone && side.states[0].content >> removed & 1 == 1)
                     .then(|| format!("{} is back", item_name(removed.into())))
             }
@@ -108,20 +95,15 @@ impl MultiLeaderSource {
             && left.has_both
             && right.has_both;
         let states = left.states.iter().chain(right.states);
-        let changes: u64 = states
-            .map(|state| 3 + u64::from(state.content.count_ones()))
-            .sum();
+        let changes: u64 = states.map(|state| 3 + u64::from(state.content.count_ones())).sum();
         changes.min(100) + 200 * u64::from(!is_clear) + 400 * u64::from(is_harmless)
     }
 
     /// A penalty for a conflict outside any partition, and for one that the later write wins, as it should.
     pub(super) fn irrelevance_penalty(&self, plan: &Plan, pair: [u32; 2]) -> u64 {
         let [left, right] = self.conflict_sides(pair);
-        let (earlier, later) = if left.write.at < right.write.at {
-            (left, right)
-        } else {
-            (right, left)
-        };
+        let (earlier, later) =
+            if left.write.at < right.write.at { (left, right) } else { (right, left) };
         let is_inverted =
             later.write.update.is_none() && self.describe_harm(&later, earlier.write).is_some();
         let is_connected = self.partition_bands(plan, pair).is_empty();
@@ -132,12 +114,7 @@ impl MultiLeaderSource {
     fn partition_bands(&self, plan: &Plan, pair: [u32; 2]) -> Vec<Bar> {
         let replicas = pair.map(|write| self.writes[write as usize].replica);
         let is_drawn = |replica: u32| replicas.contains(&replica);
-        self.store.partition_bands(
-            plan,
-            &is_drawn,
-            &self.axis(plan, pair),
-            self.time_range(pair),
-        )
+        self.store.partition_bands(plan, &is_drawn, &self.axis(plan, pair), self.time_range(pair))
     }
 
     /// The result of a conflict that has harmed neither write at its own replica.
@@ -185,44 +162,27 @@ impl MultiLeaderSource {
         let Some(request) = focus.request else {
             return self.conflict_at(focus.at);
         };
-        let pairs = self
-            .conflicts
-            .iter()
-            .map(|&(_, first, second)| [first, second]);
+        let pairs = self.conflicts.iter().map(|&(_, first, second)| [first, second]);
         let pairs = pairs.filter(|pair| {
-            pair.iter()
-                .any(|write| writer_of(self.writes[*write as usize].value) == Some(request))
+            pair.iter().any(|write| writer_of(self.writes[*write as usize].value) == Some(request))
         });
-        pairs
-            .take(MAX_EXAMINED)
-            .min_by_key(|pair| self.clutter_penalty(*pair))
+        pairs.take(MAX_EXAMINED).min_by_key(|pair| self.clutter_penalty(*pair))
     }
 
     /// The clearest conflict that is unresolved at an instant, or else the last one.
     pub(super) fn conflict_at(&self, at: Instant) -> Option<[u32; 2]> {
         let past = &self.conflicts[..self.conflicts.partition_point(|conflict| conflict.0 <= at)];
-        let mut pairs = past
-            .iter()
-            .rev()
-            .take(MAX_EXAMINED)
-            .map(|&(_, first, second)| [first, second]);
+        let mut pairs =
+            past.iter().rev().take(MAX_EXAMINED).map(|&(_, first, second)| [first, second]);
         let unresolved = pairs.clone().filter(|pair| at <= self.time_range(*pair).1);
-        unresolved
-            .min_by_key(|pair| self.clutter_penalty(*pair))
-            .or(pairs.next())
+        unresolved.min_by_key(|pair| self.clutter_penalty(*pair)).or(pairs.next())
     }
 
     pub(super) fn axis(&self, plan: &Plan, pair: [u32; 2]) -> Axis {
         let (sides, (start, end)) = (self.conflict_sides(pair), self.time_range(pair));
-        let changes = sides
-            .iter()
-            .flat_map(|side| &side.states[1..])
-            .map(|state| state.at);
-        let fault_ends = plan
-            .faults
-            .iter()
-            .map(|fault| fault.to)
-            .filter(|at| (start..end).contains(at));
+        let changes = sides.iter().flat_map(|side| &side.states[1..]).map(|state| state.at);
+        let fault_ends =
+            plan.faults.iter().map(|fault| fault.to).filter(|at| (start..end).contains(at));
         Axis::new(changes.chain(fault_ends).collect(), (0.17, 0.24))
     }
 
@@ -255,12 +215,8 @@ impl MultiLeaderSource {
             sides.reverse();
         }
         let (axis, (_, end)) = (self.axis(plan, pair), self.time_range(pair));
-        let requests = sides
-            .each_ref()
-            .map(|side| writer_of(side.write.value).unwrap_or(u32::MAX));
-        let request = cursor
-            .focused_request()
-            .filter(|request| requests.contains(request));
+        let requests = sides.each_ref().map(|side| writer_of(side.write.value).unwrap_or(u32::MAX));
+        let request = cursor.focused_request().filter(|request| requests.contains(request));
         let mut drawing = Drawing {
             callout: self.resolution_label(),
             bands: self.partition_bands(plan, pair),
@@ -273,15 +229,10 @@ impl MultiLeaderSource {
             let harm = self.describe_harm(side, sides[1 - position as usize].write);
             lane.bars = self.state_bars(side, &axis, harm.is_some());
             let write_x = axis.x_at(side.states.get(1).map_or(side.write.at, |state| state.at));
-            lane.bars.push(
-                self.write_label(plan, recording, side.write)
-                    .marker_at(write_x),
-            );
+            lane.bars.push(self.write_label(plan, recording, side.write).marker_at(write_x));
             let other = &sides[1 - position as usize];
             if other.has_both {
-                drawing
-                    .arrows
-                    .extend(self.replication_arrow(plan, &axis, &sides, position));
+                drawing.arrows.extend(self.replication_arrow(plan, &axis, &sides, position));
             } else {
                 drawing.callout = Style::Waiting.label("The replicas have diverged");
             }
@@ -305,10 +256,7 @@ impl MultiLeaderSource {
     /// A bar for each state of a replica. With `is_harmed`, the last one is wrong.
     fn state_bars(&self, side: &ConflictSide<'_>, axis: &Axis, is_harmed: bool) -> Vec<Bar> {
         let mut bars = Vec::new();
-        let ends = side.states[1..]
-            .iter()
-            .map(|state| axis.x_at(state.at))
-            .chain([1.0]);
+        let ends = side.states[1..].iter().map(|state| axis.x_at(state.at)).chain([1.0]);
         for (index, (state, to)) in side.states.iter().zip(ends).enumerate() {
             let from = if index == 0 { 0.0 } else { axis.x_at(state.at) };
             let style = match index {
@@ -325,9 +273,8 @@ impl MultiLeaderSource {
 
     fn write_label(&self, plan: &Plan, recording: &Recording, write: &Write) -> Label {
         let request = writer_of(write.value).and_then(|id| recording.operations.get(id as usize));
-        let client = request.map_or("", |request| {
-            &plan.shape.topology.nodes[usize::from(request.client)].label
-        });
+        let client = request
+            .map_or("", |request| &plan.shape.topology.nodes[usize::from(request.client)].label);
         let verb = if write.update.is_some() { "" } else { "write " };
         Style::Active.label(format!("{client}: {verb}{}", self.value_label(write)))
     }

@@ -108,11 +108,7 @@ impl LeaderFollowerSource {
                 if state.segment == 0 || self.segments[state.segment].term != term {
                     let (after, previous) = (state.log_length, state.segment);
                     state.segment = self.segments.len();
-                    self.segments.push(Segment {
-                        term,
-                        preceding_index: after,
-                        previous,
-                    });
+                    self.segments.push(Segment { term, preceding_index: after, previous });
                 }
                 state.log_length = index;
             }
@@ -130,10 +126,7 @@ impl LeaderFollowerSource {
     }
 
     fn state_at(&self, replica: u32, at: Instant) -> ReplicaState {
-        self.history_until(replica, at)
-            .last()
-            .copied()
-            .unwrap_or_default()
+        self.history_until(replica, at).last().copied().unwrap_or_default()
     }
 
     /// The segment of a log that holds this index.
@@ -177,14 +170,7 @@ impl LeaderFollowerSource {
             ..Replica::default()
         };
         let missing = leader_state.log_length - matched;
-        (
-            replica,
-            Log {
-                length: follower.log_length,
-                matched,
-                missing,
-            },
-        )
+        (replica, Log { length: follower.log_length, matched, missing })
     }
 
     /// The cause, if an entry holds an acknowledged write that the run loses.
@@ -217,25 +203,16 @@ impl LeaderFollowerSource {
         let lost = format!("{} lost", counted(losses.len() as u32, "write", "writes"));
         (
             Style::Bad.label(&lost),
-            Style::Bad.label(effect_with_cause(
-                moment.plan,
-                &lost,
-                losses.first().copied(),
-            )),
+            Style::Bad.label(effect_with_cause(moment.plan, &lost, losses.first().copied())),
         )
     }
 
     /// The entries of a process up to index `end`. Each shows the request that wrote it.
     fn log_row(&self, cursor: &Cursor<'_>, process: u32, log: &Log, end: u32, at: Instant) -> Row {
-        let mut row = Row {
-            content: Content::Log,
-            ..Row::default()
-        };
+        let mut row = Row { content: Content::Log, ..Row::default() };
         for index in (end.saturating_sub(VISIBLE_ENTRIES) + 1..).take(VISIBLE_ENTRIES as usize) {
-            let entry = self
-                .appends
-                .latest_append(process, index, at)
-                .filter(|_| index <= log.length);
+            let entry =
+                self.appends.latest_append(process, index, at).filter(|_| index <= log.length);
             let style = match self.lost_write_cause(cursor, process, index, at) {
                 _ if index <= log.matched => Style::Good,
                 Some(_) => Style::Bad,
@@ -266,14 +243,9 @@ impl LeaderFollowerSource {
             let text = "The leader is down: writes fail until the leader recovers or a follower is promoted.";
             return (text.to_owned(), Tone::Bad);
         }
-        let shown = self
-            .stale_reads
-            .partition_point(|read| read.attempt.replied <= moment.at);
-        if let Some(Read {
-            attempt,
-            preceding_write: Some(write),
-            ..
-        }) = self.stale_reads[..shown].last()
+        let shown = self.stale_reads.partition_point(|read| read.attempt.replied <= moment.at);
+        if let Some(Read { attempt, preceding_write: Some(write), .. }) =
+            self.stale_reads[..shown].last()
             && moment.at - attempt.replied <= self.store.example_duration * 2
             && logs.iter().all(|log| log.length == log.matched)
         {
@@ -329,10 +301,7 @@ impl LeaderFollowerSource {
             self.store.first_process..self.store.first_process + self.store.replica_count;
         for transit in &path.transits {
             let [from, to] = transit.ends.map(|process| {
-                self.system
-                    .graph
-                    .vertex_of(process)
-                    .filter(|_| replicas.contains(&process))
+                self.system.graph.vertex_of(process).filter(|_| replicas.contains(&process))
             });
             let wire = drawing.wires.iter().position(|wire| {
                 let ends = [wire.path.first().copied(), wire.path.last().copied()];
@@ -341,10 +310,8 @@ impl LeaderFollowerSource {
             if let Some(wire) =
                 wire.filter(|_| (transit.sent..transit.arrives).contains(&cursor.at))
             {
-                let (name, is_forward) = (
-                    transit.kind.word(),
-                    drawing.wires[wire].path.first().copied() == from,
-                );
+                let (name, is_forward) =
+                    (transit.kind.word(), drawing.wires[wire].path.first().copied() == from);
                 drawing.tokens.push(Token {
                     serial: u32::MAX - wire as u32,
                     is_on_wire: true,
@@ -373,14 +340,10 @@ impl Source for LeaderFollowerSource {
             Some(Acknowledge::SemiSync) => "Semi-synchronous: writes wait for one follower",
             _ => "Asynchronous: writes wait for no follower",
         };
-        let leaders = &self.leaders[..self
-            .leaders
-            .partition_point(|&(elected, _)| elected <= moment.at)];
+        let leaders =
+            &self.leaders[..self.leaders.partition_point(|&(elected, _)| elected <= moment.at)];
         let leader = leaders.last().map_or(0, |last| last.1);
-        let mut figure = Replicas {
-            heading: heading.to_owned(),
-            ..Replicas::default()
-        };
+        let mut figure = Replicas { heading: heading.to_owned(), ..Replicas::default() };
         for replica in 0..self.store.replica_count {
             let (replica, log) = self.replica_and_log(replica, leader, moment.at);
             figure.replicas.push(replica);
@@ -396,22 +359,15 @@ impl Source for LeaderFollowerSource {
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let (mut drawing, at) = (self.system.drawing(moment), moment.sampled_moment().at);
-        let leader = self
-            .leaders
-            .iter()
-            .rfind(|&&(elected, _)| elected <= at)
-            .map_or(0, |last| last.1);
+        let leader =
+            self.leaders.iter().rfind(|&&(elected, _)| elected <= at).map_or(0, |last| last.1);
         let replicas: Vec<_> = (0..self.store.replica_count)
             .map(|replica| self.replica_and_log(replica, leader, at))
             .collect();
-        let diverged = replicas
-            .iter()
-            .map(|(_, log)| log)
-            .find(|log| log.length > log.matched);
+        let diverged = replicas.iter().map(|(_, log)| log).find(|log| log.length > log.matched);
         let is_leader_up = moment.status(self.store.first_process + leader) == Status::Up;
-        let end = diverged.map_or(replicas[leader as usize].1.length, |log| {
-            log.matched + MAX_DROPPED_SHOWN
-        });
+        let end = diverged
+            .map_or(replicas[leader as usize].1.length, |log| log.matched + MAX_DROPPED_SHOWN);
         for ((replica, log), process) in replicas.iter().zip(self.store.first_process..) {
             let vertex = self.system.graph.vertex_of(process);
             let Some(card) = self
@@ -422,8 +378,7 @@ impl Source for LeaderFollowerSource {
                 continue;
             };
             card.rows.retain(|row| row.queue_scale > 0);
-            card.rows
-                .insert(0, self.log_row(moment, process, log, end, at));
+            card.rows.insert(0, self.log_row(moment, process, log, end, at));
             let number = process - self.store.first_process;
             card.tag = match (number == leader, self.state_at(number, at).is_leader) {
                 (_, true) if card.is_down => Style::Plain.label("was leader"),
@@ -437,10 +392,10 @@ impl Source for LeaderFollowerSource {
                 card.notes = vec![note];
                 (drawing.callout, drawing.subject) = (callout, vertex);
             } else if log.missing > 0 && !is_leader_up {
-                card.notes.push(Style::Waiting.label(format!(
-                    "lacks {}",
-                    counted(log.missing, "entry", "entries")
-                )));
+                card.notes.push(
+                    Style::Waiting
+                        .label(format!("lacks {}", counted(log.missing, "entry", "entries"))),
+                );
             } else if replica.tone == Tone::Busy {
                 card.notes.push(Style::Waiting.label(&replica.state));
             }

@@ -31,11 +31,8 @@ const MAX_MESSAGES: usize = 40;
 /// A network partition of at most this length stands for the loss of one message.
 const MAX_MESSAGE_LOSS_SPAN: Span = Span(2000);
 
-pub(super) const FAMILY: FigureFamily = FigureFamily {
-    id_prefix: "replicas",
-    subjects,
-    build_source,
-};
+pub(super) const FAMILY: FigureFamily =
+    FigureFamily { id_prefix: "replicas", subjects, build_source };
 
 /// The data of the replication figure: the versions, quorums and lag of a store's replicas at one instant.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -120,9 +117,7 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
         let node_settings = &plan.settings[0].nodes[index as usize];
         let is_replicated = node_settings.machine_as::<QuorumSettings>().is_some()
             || node_settings.machine_as::<MultiLeaderSettings>().is_some()
-            || node_settings
-                .machine_as::<LeaderFollowerSettings>()
-                .is_some();
+            || node_settings.machine_as::<LeaderFollowerSettings>().is_some();
         is_replicated.then(|| Subject {
             name: node.name.clone(),
             title: format!("Replication: {}", node.label),
@@ -145,13 +140,9 @@ fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dy
     if quorums.is_some() {
         Box::new(quorum::QuorumSource::new(plan, recording, store))
     } else if let Some(settings) = node_settings.machine_as() {
-        Box::new(multi_leader::MultiLeaderSource::new(
-            plan, recording, store, *settings,
-        ))
+        Box::new(multi_leader::MultiLeaderSource::new(plan, recording, store, *settings))
     } else {
-        Box::new(leader_follower::LeaderFollowerSource::new(
-            plan, recording, store,
-        ))
+        Box::new(leader_follower::LeaderFollowerSource::new(plan, recording, store))
     }
 }
 
@@ -264,9 +255,7 @@ impl StoreReplicas {
     /// The observations of the replicas, in order.
     fn observations(self, recording: &Recording) -> Vec<&Observation> {
         let observations = recording.observations.iter();
-        observations
-            .filter(|seen| self.replica_index(seen.process).is_some())
-            .collect()
+        observations.filter(|seen| self.replica_index(seen.process).is_some()).collect()
     }
 
     /// Adds the parts that all modes share: names, failures, partitions and messages.
@@ -274,13 +263,10 @@ impl StoreReplicas {
         let topology = &moment.plan.shape.topology;
         let processes =
             &topology.processes[self.first_process as usize..][..self.replica_count as usize];
-        let spans_zones = processes
-            .iter()
-            .any(|process| process.zone != processes[0].zone);
+        let spans_zones = processes.iter().any(|process| process.zone != processes[0].zone);
         let mut text = format!("{}. {}", figure.heading, figure.caption);
-        for ((process, shape), replica) in (self.first_process..)
-            .zip(processes)
-            .zip(&mut figure.replicas)
+        for ((process, shape), replica) in
+            (self.first_process..).zip(processes).zip(&mut figure.replicas)
         {
             let status = moment.status(process);
             replica.id.clone_from(&shape.name);
@@ -296,8 +282,7 @@ impl StoreReplicas {
         }
         let ends = |link: usize| {
             let link = &topology.links[link];
-            self.replica_index(link.from)
-                .zip(self.replica_index(link.to))
+            self.replica_index(link.from).zip(self.replica_index(link.to))
         };
         for (link, condition) in moment.conditions.links.iter().enumerate() {
             if let Some((from, to)) = ends(link).filter(|(from, to)| condition.cut && from != to)

@@ -125,9 +125,7 @@ impl MultiLeaderSource {
         }
         sort::ascending(&mut index.conflicts);
         index.sampled_conflicts.clone_from(&index.conflicts);
-        index
-            .sampled_conflicts
-            .dedup_by(|next, last| next.0 - last.0 < store.example_duration);
+        index.sampled_conflicts.dedup_by(|next, last| next.0 - last.0 < store.example_duration);
         index
     }
 
@@ -154,23 +152,11 @@ impl MultiLeaderSource {
                     accepted.push((number, write));
                     let (mut clock, number) = (state.clock, accepted.len() as u32);
                     clock.add(Dot { replica, number });
-                    self.writes.push(Write {
-                        at,
-                        key,
-                        value,
-                        replica,
-                        clock,
-                        update: None,
-                    });
+                    self.writes.push(Write { at, key, value, replica, clock, update: None });
                     self.compare_with_latest(at, &local_writes, write);
                     continue;
                 }
-                Observed::Merged {
-                    number,
-                    replica,
-                    counts,
-                    ..
-                } => {
+                Observed::Merged { number, replica, counts, .. } => {
                     let Some(write) = find(replica, number) else {
                         continue;
                     };
@@ -181,15 +167,11 @@ impl MultiLeaderSource {
                         self.detect_conflict(at, latest, write);
                     }
                 }
-                Observed::Replaced {
-                    number, replica, ..
-                } => {
+                Observed::Replaced { number, replica, .. } => {
                     let replaced = find(replica, number);
                     siblings[replica_index].retain(|write| Some(*write) != replaced);
                 }
-                Observed::Updated {
-                    update, content, ..
-                } => {
+                Observed::Updated { update, content, .. } => {
                     state.content = content;
                     if let Some(write) = self.writes.get_mut(last_merged) {
                         write.update = Some(update);
@@ -219,20 +201,14 @@ impl MultiLeaderSource {
 
     /// The state of a key at every replica.
     fn key_states(&self, key: u32, at: Instant) -> Vec<KeyState> {
-        let histories = self.keys.get(
-            self.keys
-                .partition_point(|&(stored_key, _)| stored_key < key),
-        );
+        let histories =
+            self.keys.get(self.keys.partition_point(|&(stored_key, _)| stored_key < key));
         let state = |replica| {
             let history: &Vec<KeyState> = histories?.1.get(replica)?;
-            history[..history.partition_point(|state| state.at <= at)]
-                .last()
-                .cloned()
+            history[..history.partition_point(|state| state.at <= at)].last().cloned()
         };
         let replicas = 0..self.store.replica_count as usize;
-        replicas
-            .map(|replica| state(replica).unwrap_or_default())
-            .collect()
+        replicas.map(|replica| state(replica).unwrap_or_default()).collect()
     }
 
     pub(super) fn format_vector_clock(&self, clock: &Vector) -> String {
@@ -255,31 +231,17 @@ impl MultiLeaderSource {
             Data::Set => {
                 let items = (0..ITEMS).filter(|item| state.content & 1 << item != 0);
                 let items: Vec<_> = items.map(|element| item_name(element.into())).collect();
-                if items.is_empty() {
-                    "empty".to_owned()
-                } else {
-                    items.join(", ")
-                }
+                if items.is_empty() { "empty".to_owned() } else { items.join(", ") }
             }
             Data::Register if state.count == 0 => "no value".to_owned(),
             Data::Register => {
-                let writes = state
-                    .siblings
-                    .iter()
-                    .map(|write| &self.writes[*write as usize]);
+                let writes = state.siblings.iter().map(|write| &self.writes[*write as usize]);
                 let mut values: Vec<_> = writes
-                    .map(|write| {
-                        (
-                            self.write_name(write),
-                            self.format_vector_clock(&write.clock),
-                        )
-                    })
+                    .map(|write| (self.write_name(write), self.format_vector_clock(&write.clock)))
                     .collect();
                 if state.count > MAX_SIBLINGS {
-                    values[0] = (
-                        format!("+{} more", state.count - MAX_SIBLINGS + 1),
-                        String::new(),
-                    );
+                    values[0] =
+                        (format!("+{} more", state.count - MAX_SIBLINGS + 1), String::new());
                 }
                 return values;
             }
@@ -289,28 +251,19 @@ impl MultiLeaderSource {
 
     fn key_lane(&self, key: u32, at: Instant) -> Lane {
         let text = |state| {
-            let names: Vec<_> = self
-                .value_and_clock_labels(state)
-                .into_iter()
-                .map(|(name, _)| name)
-                .collect();
+            let names: Vec<_> =
+                self.value_and_clock_labels(state).into_iter().map(|(name, _)| name).collect();
             names.join(" | ")
         };
         let states = self.key_states(key, at);
         let texts: Vec<_> = states.iter().map(text).collect();
         let differs = texts.iter().any(|text| *text != texts[0]);
-        let (detail, tone) = if differs {
-            ("diverged", Tone::Busy)
-        } else {
-            ("converged", Tone::Good)
-        };
+        let (detail, tone) =
+            if differs { ("diverged", Tone::Busy) } else { ("converged", Tone::Good) };
         Lane {
             label: format!("Key {key}"),
             detail: detail.to_owned(),
-            cells: (0..)
-                .zip(texts)
-                .map(|(replica, text)| (replica, text, tone))
-                .collect(),
+            cells: (0..).zip(texts).map(|(replica, text)| (replica, text, tone)).collect(),
         }
     }
 
@@ -323,18 +276,16 @@ impl MultiLeaderSource {
             (Conflicts::LastWriteWins, _) => {
                 ("Last write wins silently discards one write", Tone::Bad)
             }
-            (Conflicts::Siblings, Data::Register) => (
-                "Both values are kept as siblings until the next write",
-                Tone::Good,
-            ),
+            (Conflicts::Siblings, Data::Register) => {
+                ("Both values are kept as siblings until the next write", Tone::Good)
+            }
             (Conflicts::Siblings, Data::Counter) => (
                 "Resolving the conflict by keeping the larger counter value loses increments",
                 Tone::Bad,
             ),
-            (Conflicts::Siblings, Data::Set) => (
-                "Merging the sets by union can resurrect a deleted item",
-                Tone::Bad,
-            ),
+            (Conflicts::Siblings, Data::Set) => {
+                ("Merging the sets by union can resurrect a deleted item", Tone::Bad)
+            }
             (Conflicts::Union, _) => ("The union keeps both values", Tone::Good),
             (Conflicts::Crdt, _) => ("The CRDT applies both updates", Tone::Good),
         };
@@ -355,15 +306,11 @@ pub(super) fn item_name(number: u32) -> &'static str {
 impl Source for MultiLeaderSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let at = moment.at;
-        let conflict = self.sampled_conflicts[..self
-            .sampled_conflicts
-            .partition_point(|&(time, _, _)| time <= at)]
+        let conflict = self.sampled_conflicts
+            [..self.sampled_conflicts.partition_point(|&(time, _, _)| time <= at)]
             .last();
         let conflict = conflict.map(|&(time, first, second)| {
-            (
-                time,
-                [first, second].map(|write| &self.writes[write as usize]),
-            )
+            (time, [first, second].map(|write| &self.writes[write as usize]))
         });
         let first_key = self.keys.first().map_or(0, |&(key, _)| key);
         let key = conflict.map_or(first_key, |(_, pair)| pair[0].key);
@@ -382,22 +329,13 @@ impl Source for MultiLeaderSource {
             ..Replicas::default()
         };
         let count_so_far = |times: &Vec<Instant>| times.partition_point(|time| *time <= at) as u32;
-        let total: u32 = self
-            .applied
-            .iter()
-            .map(|[local, _]| count_so_far(local))
-            .sum();
+        let total: u32 = self.applied.iter().map(|[local, _]| count_so_far(local)).sum();
         for (state, [_, applied]) in states.iter().zip(&self.applied) {
             let missing = total.saturating_sub(count_so_far(applied));
             let values = self.value_and_clock_labels(state);
             let (state, tone) =
                 lag_state((missing > 0).then(|| counted(missing, "write", "writes")));
-            figure.replicas.push(Replica {
-                values,
-                state,
-                tone,
-                ..Replica::default()
-            });
+            figure.replicas.push(Replica { values, state, tone, ..Replica::default() });
         }
         if let Some((since, pair)) = conflict {
             (figure.caption, figure.tone) = self.describe_outcome(pair, &states);
@@ -416,19 +354,14 @@ impl Source for MultiLeaderSource {
             });
         }
         let others = self.keys.iter().take(MAX_KEYS);
-        figure
-            .lanes
-            .extend(others.map(|&(key, _)| self.key_lane(key, at)));
+        figure.lanes.extend(others.map(|&(key, _)| self.key_lane(key, at)));
         self.store.finish_figure(moment, figure)
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
         let focused = moment.focus.and_then(|focus| self.conflict_of(focus));
         // The example time lags the cursor, but must not hide the first conflict.
-        let first = self
-            .conflicts
-            .first()
-            .map_or(moment.at, |conflict| conflict.0);
+        let first = self.conflicts.first().map_or(moment.at, |conflict| conflict.0);
         let at = moment.example_time().max(first).min(moment.at);
         let example = focused.or_else(|| self.conflict_at(at));
         example.map_or_else(

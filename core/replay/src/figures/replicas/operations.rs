@@ -76,9 +76,7 @@ pub(super) fn replied_attempts(
     let topology = &plan.shape.topology;
     let is_store_process = |process: u32| topology.processes[process as usize].node == store.node;
     let store_calls = recording.store_calls.iter();
-    let mut calls = store_calls
-        .filter(|call| u32::from(call.store) == store.node)
-        .peekable();
+    let mut calls = store_calls.filter(|call| u32::from(call.store) == store.node).peekable();
     let mut in_flight: Vec<Option<Attempt>> = vec![None; recording.operations.len()];
     let mut answered = Vec::new();
     for entry in &recording.entries {
@@ -93,18 +91,8 @@ pub(super) fn replied_attempts(
                 });
             }
         }
-        let (What::Received {
-            link,
-            request,
-            kind,
-            ..
-        }
-        | What::Sent {
-            link,
-            request,
-            kind,
-            ..
-        }) = entry.what
+        let (What::Received { link, request, kind, .. } | What::Sent { link, request, kind, .. }) =
+            entry.what
         else {
             continue;
         };
@@ -148,9 +136,7 @@ pub(super) fn traced_reads(
             writes[next].2 = writes[next - 1].2;
         }
     }
-    let reads = attempts
-        .iter()
-        .filter(|attempt| attempt.call.kind == Verb::Read);
+    let reads = attempts.iter().filter(|attempt| attempt.call.kind == Verb::Read);
     let reads = reads.map(|attempt| {
         let call = &attempt.call;
         let end = writes.partition_point(|&(key, acknowledged, _)| {
@@ -159,11 +145,7 @@ pub(super) fn traced_reads(
         let write = writes[..end].last().filter(|&&(key, _, _)| key == call.key);
         let write = write.map(|&(_, _, index)| attempts[index as usize]);
         let is_older = stale.binary_search(&(call.request, call.completed)).is_ok();
-        Read {
-            attempt: *attempt,
-            preceding_write: write,
-            is_stale: attempt.succeeded && is_older,
-        }
+        Read { attempt: *attempt, preceding_write: write, is_stale: attempt.succeeded && is_older }
     });
     reads.collect()
 }

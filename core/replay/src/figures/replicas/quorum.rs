@@ -64,18 +64,14 @@ pub(super) fn quorum_exchanges(exchanges: &[Exchange]) -> &[Exchange] {
 
 /// Sorts exchanges by response time. Only the first `size` responses that arrive by `deadline` count towards the quorum.
 fn close_quorum(exchanges: &mut [Exchange], size: u32, deadline: Instant) {
-    sort::by_key(exchanges, |exchange| {
-        exchange.counted.unwrap_or(Instant::NEVER)
-    });
+    sort::by_key(exchanges, |exchange| exchange.counted.unwrap_or(Instant::NEVER));
     for (exchange, rank) in exchanges.iter_mut().zip(0..) {
         exchange.counted = exchange.counted.filter(|at| rank < size && *at <= deadline);
     }
 }
 
 fn delivery_time(transit: Option<Transit>) -> Option<Instant> {
-    transit
-        .filter(|transit| transit.is_delivered)
-        .map(|transit| transit.arrives)
+    transit.filter(|transit| transit.is_delivered).map(|transit| transit.arrives)
 }
 
 #[derive(Debug)]
@@ -192,13 +188,7 @@ impl QuorumSource {
 
     pub(super) fn example(&self, plan: &Plan, read: Read) -> Option<ReadExample> {
         let traffic = &self.traffic;
-        let Attempt {
-            call,
-            process,
-            received,
-            replied,
-            succeeded,
-        } = read.attempt;
+        let Attempt { call, process, received, replied, succeeded } = read.attempt;
         let settings: &QuorumSettings = settings_at(plan, self.store.node, received)?;
         let contacted = self.contacted_replicas(&read.attempt);
         if contacted.len() < settings.read as usize {
@@ -207,11 +197,7 @@ impl QuorumSource {
         let mut readers = Vec::new();
         for (replica, requested_at) in contacted {
             let peer = self.store.first_process + replica;
-            let mut exchange = Exchange {
-                replica,
-                counted: Some(received),
-                ..Exchange::default()
-            };
+            let mut exchange = Exchange { replica, counted: Some(received), ..Exchange::default() };
             if peer != process {
                 exchange.request = traffic.first_sent(
                     [process, peer],
@@ -228,16 +214,11 @@ impl QuorumSource {
                 replica,
                 exchange.response.map_or(received, |response| response.sent),
             );
-            readers.push(Exchange {
-                value: held.map_or(0, |held| held.value),
-                ..exchange
-            });
+            readers.push(Exchange { value: held.map_or(0, |held| held.value), ..exchange });
         }
         close_quorum(&mut readers, settings.read, replied);
         let is_complete = quorum_exchanges(&readers).len() == settings.read as usize;
-        let has_result = quorum_exchanges(&readers)
-            .iter()
-            .any(|reader| reader.value == call.value);
+        let has_result = quorum_exchanges(&readers).iter().any(|reader| reader.value == call.value);
         if is_complete != succeeded || succeeded && !has_result {
             return None;
         }
@@ -251,13 +232,7 @@ impl QuorumSource {
     /// The exchanges of a write; `None` if they do not explain its outcome.
     pub(super) fn write_exchanges(&self, plan: &Plan, write: &Attempt) -> Option<Vec<Exchange>> {
         const WRITES: [MessageKind; 2] = [MessageKind::Write, MessageKind::Hint];
-        let Attempt {
-            call,
-            process,
-            received,
-            replied,
-            succeeded,
-        } = *write;
+        let Attempt { call, process, received, replied, succeeded } = *write;
         let write_quorum = settings_at::<QuorumSettings>(plan, self.store.node, received)?.write;
         let stored_version = |replica| {
             let history = self.history(call.key, replica);
@@ -266,9 +241,8 @@ impl QuorumSource {
                 .take_while(|version| version.at <= replied)
                 .find(|version| version.value == call.value)
         };
-        let timestamp = (0..self.store.replica_count)
-            .find_map(stored_version)
-            .map(|version| version.timestamp);
+        let timestamp =
+            (0..self.store.replica_count).find_map(stored_version).map(|version| version.timestamp);
         // A coordinator may read before it writes, so the write starts when the first message that delivered the value was sent.
         let departure = |replica| {
             let ends = [process, self.store.first_process + replica];
@@ -278,16 +252,11 @@ impl QuorumSource {
                     .sent,
             )
         };
-        let start = (0..self.store.replica_count)
-            .filter_map(departure)
-            .min()
-            .unwrap_or(received);
+        let start = (0..self.store.replica_count).filter_map(departure).min().unwrap_or(received);
         let mut writers = Vec::new();
         for replica in 0..self.store.replica_count {
-            let (history, peer) = (
-                self.history(call.key, replica),
-                self.store.first_process + replica,
-            );
+            let (history, peer) =
+                (self.history(call.key, replica), self.store.first_process + replica);
             let stored =
                 history.get(history.partition_point(|version| Some(version.timestamp) < timestamp));
             if stored.is_none() && self.is_non_replica(replica, call.key) {
@@ -300,17 +269,16 @@ impl QuorumSource {
             };
             if peer != process {
                 exchange.request =
-                    self.traffic
-                        .first_sent([process, peer], &WRITES, (start, replied));
-                exchange.response = delivery_time(exchange.request)
-                    .zip(exchange.counted)
-                    .and_then(|(arrived, stored)| {
+                    self.traffic.first_sent([process, peer], &WRITES, (start, replied));
+                exchange.response = delivery_time(exchange.request).zip(exchange.counted).and_then(
+                    |(arrived, stored)| {
                         self.traffic.first_sent(
                             [peer, process],
                             &[MessageKind::Acknowledge],
                             (arrived.max(stored), replied),
                         )
-                    });
+                    },
+                );
                 exchange.counted = delivery_time(exchange.response);
             }
             writers.push(exchange);
@@ -324,10 +292,7 @@ impl QuorumSource {
         let at = moment.at;
         let replica = |replica| {
             if self.is_non_replica(replica, key) {
-                return Replica {
-                    state: "other keys".to_owned(),
-                    ..Replica::default()
-                };
+                return Replica { state: "other keys".to_owned(), ..Replica::default() };
             }
             if replica >= members {
                 let hints = moment.report(self.store.first_process + replica, ReportName::Hints);
@@ -350,9 +315,7 @@ impl QuorumSource {
             let since = newer.min().filter(|since| *since <= at);
             let lag = since.map(|since| Unit::Seconds.print((at - since).as_secs()));
             let (state, tone) = lag_state(lag);
-            let name = self
-                .versions
-                .version_label(key, held.map_or(0, |held| held.value));
+            let name = self.versions.version_label(key, held.map_or(0, |held| held.value));
             let value = held.map(|held| format!("= {}", held.value));
             Replica {
                 values: vec![(name, value.unwrap_or_default())],
@@ -365,27 +328,15 @@ impl QuorumSource {
     }
 
     fn add_explanation(&self, example: &ReadExample, size: u32, figure: &mut Replicas) {
-        let (read, readers, writers) = (
-            &example.read,
-            quorum_exchanges(&example.readers),
-            quorum_exchanges(&example.writers),
-        );
-        let Attempt {
-            call,
-            replied,
-            succeeded,
-            ..
-        } = read.attempt;
+        let (read, readers, writers) =
+            (&example.read, quorum_exchanges(&example.readers), quorum_exchanges(&example.writers));
+        let Attempt { call, replied, succeeded, .. } = read.attempt;
         let write = read.preceding_write.unwrap_or(read.attempt);
         let name = |value| self.versions.version_label(call.key, value);
         let (written, returned) = (name(write.call.value), name(call.value));
         let is_reader =
             |replica: &u32| succeeded && readers.iter().any(|reader| reader.replica == *replica);
-        figure.overlap = writers
-            .iter()
-            .map(|writer| writer.replica)
-            .filter(is_reader)
-            .collect();
+        figure.overlap = writers.iter().map(|writer| writer.replica).filter(is_reader).collect();
         let overlaps = !figure.overlap.is_empty();
         (figure.caption, figure.tone) = if succeeded {
             describe_read_outcome(read.is_stale, overlaps, &written, &returned)
@@ -398,11 +349,7 @@ impl QuorumSource {
                 Tone::Bad,
             )
         };
-        let tone = if figure.tone == Tone::Bad {
-            Tone::Bad
-        } else {
-            Tone::Plain
-        };
+        let tone = if figure.tone == Tone::Bad { Tone::Bad } else { Tone::Plain };
         figure.lanes = vec![
             Lane {
                 label: "Write quorum".to_owned(),
@@ -463,12 +410,7 @@ impl Source for QuorumSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let settings = settings_at::<QuorumSettings>(moment.plan, self.store.node, moment.at);
         let settings = settings.copied().unwrap_or_default();
-        let QuorumSettings {
-            replicas,
-            write,
-            read,
-            ..
-        } = settings;
+        let QuorumSettings { replicas, write, read, .. } = settings;
         let rule = if read + write <= replicas {
             "R + W ≤ N: read and write quorums are not guaranteed to overlap"
         } else if settings.spares > 0 {
@@ -476,14 +418,10 @@ impl Source for QuorumSource {
         } else {
             "R + W > N, quorums always overlap"
         };
-        let shown = self
-            .examples
-            .partition_point(|example| example.read.attempt.replied <= moment.at);
+        let shown =
+            self.examples.partition_point(|example| example.read.attempt.replied <= moment.at);
         let example = self.examples[..shown].last();
-        let first_key = self
-            .stored_versions
-            .first()
-            .map_or(0, |version| version.key);
+        let first_key = self.stored_versions.first().map_or(0, |version| version.key);
         let key = example.map_or(first_key, |example| example.read.attempt.call.key);
         let mut figure = Replicas {
             heading: format!("N={replicas} W={write} R={read}: {rule}"),
@@ -500,10 +438,7 @@ impl Source for QuorumSource {
 
     fn episode(&self, (plan, _): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let sequence = QuorumDiagram::for_focus(self, plan, focus)?;
-        Some(Episode {
-            clutter: sequence.is_overtaken().into(),
-            ..sequence.axis().episode(focus)?
-        })
+        Some(Episode { clutter: sequence.is_overtaken().into(), ..sequence.axis().episode(focus)? })
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
@@ -516,9 +451,8 @@ impl Source for QuorumSource {
             (0..self.store.replica_count).map(|replica| self.store.lane(moment.plan, replica)),
         );
         drawing.lanes.push(drawing::Lane::new("", "Read"));
-        let focused = moment
-            .focus
-            .and_then(|focus| QuorumDiagram::for_focus(self, moment.plan, focus));
+        let focused =
+            moment.focus.and_then(|focus| QuorumDiagram::for_focus(self, moment.plan, focus));
         if let Some(sequence) =
             focused.or_else(|| QuorumDiagram::at(self, moment.plan, moment.example_time()))
         {

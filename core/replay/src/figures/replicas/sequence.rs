@@ -53,54 +53,32 @@ impl<'a> QuorumDiagram<'a> {
         let Some(request) = focus.request else {
             return Self::at(index, plan, focus.at);
         };
-        let reads = index
-            .reads
-            .iter()
-            .filter(|read| read.attempt.call.request == request);
+        let reads = index.reads.iter().filter(|read| read.attempt.call.request == request);
         let read = reads.max_by_key(|read| read.is_stale);
-        let write = index
-            .writes
-            .iter()
-            .rfind(|write| write.call.request == request);
+        let write = index.writes.iter().rfind(|write| write.call.request == request);
         let read = read.filter(|read| read.is_stale || write.is_none_or(|write| write.succeeded));
         let read = read.and_then(|read| Self::of_read(index, index.example(plan, *read)));
         read.or_else(|| Self::of_write(index, plan, *write?))
     }
 
     pub(super) fn at(index: &'a QuorumSource, plan: &Plan, at: Instant) -> Option<Self> {
-        let (past, later) = index.reads.split_at(
-            index
-                .reads
-                .partition_point(|read| read.attempt.replied < at),
-        );
-        let reads = later.iter().take(MAX_EXAMINED).filter(|read| {
-            read.preceding_write
-                .is_some_and(|write| write.received <= at)
-        });
-        let (written, later) = index
-            .writes
-            .split_at(index.writes.partition_point(|write| write.replied < at));
-        let mut writes = later
+        let (past, later) =
+            index.reads.split_at(index.reads.partition_point(|read| read.attempt.replied < at));
+        let reads = later
             .iter()
             .take(MAX_EXAMINED)
-            .filter(|write| write.received <= at);
+            .filter(|read| read.preceding_write.is_some_and(|write| write.received <= at));
+        let (written, later) =
+            index.writes.split_at(index.writes.partition_point(|write| write.replied < at));
+        let mut writes = later.iter().take(MAX_EXAMINED).filter(|write| write.received <= at);
         let of_read = |read: &_| Self::of_read(index, index.example(plan, *read));
         let of_write = |write: &_| Self::of_write(index, plan, *write);
         let is_recent = |write: Attempt| at.since(write.received) < index.store.example_duration;
-        let mut recent = reads
-            .clone()
-            .filter(|read| read.preceding_write.is_some_and(is_recent));
-        let mut harmed = reads
-            .clone()
-            .filter(|read| read.is_stale || !read.attempt.succeeded);
+        let mut recent = reads.clone().filter(|read| read.preceding_write.is_some_and(is_recent));
+        let mut harmed = reads.clone().filter(|read| read.is_stale || !read.attempt.succeeded);
         harmed
             .find_map(of_read)
-            .or_else(|| {
-                writes
-                    .clone()
-                    .filter(|write| !write.succeeded)
-                    .find_map(of_write)
-            })
+            .or_else(|| writes.clone().filter(|write| !write.succeeded).find_map(of_write))
             .or_else(|| recent.find_map(of_read))
             .or_else(|| writes.find_map(of_write))
             .or_else(|| reads.clone().find_map(of_read))
@@ -110,9 +88,7 @@ impl<'a> QuorumDiagram<'a> {
 
     /// The main operation: the read if there is one, or else the write.
     pub(super) fn main_operation(&self) -> &Attempt {
-        self.read
-            .as_ref()
-            .map_or(&self.write, |example| &example.read.attempt)
+        self.read.as_ref().map_or(&self.write, |example| &example.read.attempt)
     }
 
     /// The versions that a replica stores during the sequence.
@@ -128,9 +104,7 @@ impl<'a> QuorumDiagram<'a> {
     pub(super) fn is_overtaken(&self) -> bool {
         let lacks_write = |changes: &[StoredVersion]| {
             !changes.is_empty()
-                && changes
-                    .iter()
-                    .all(|stored| stored.value != self.write.call.value)
+                && changes.iter().all(|stored| stored.value != self.write.call.value)
         };
         self.read.is_none()
             && (0..self.index.store.replica_count)
@@ -164,9 +138,7 @@ impl<'a> QuorumDiagram<'a> {
     }
 
     fn version_label(&self, value: u32) -> String {
-        self.index
-            .versions
-            .version_label(self.write.call.key, value)
+        self.index.versions.version_label(self.write.call.key, value)
     }
 
     /// Fills the lanes: the write, each replica and the read.
@@ -183,10 +155,7 @@ impl<'a> QuorumDiagram<'a> {
         self.add_quorum(cursor, &axis, None, drawing);
         let settings = settings_at::<QuorumSettings>(cursor.plan, store.node, write.received);
         let needed = counted(settings.map_or(0, |settings| settings.write), "replica");
-        let (name, replied) = (
-            self.version_label(write.call.value),
-            axis.x_at(write.replied),
-        );
+        let (name, replied) = (self.version_label(write.call.value), axis.x_at(write.replied));
         let (mark, result) = if write.succeeded {
             (
                 Style::Good.label("acknowledged"),
@@ -210,20 +179,16 @@ impl<'a> QuorumDiagram<'a> {
             )
         };
         let bar = Style::Active.label(format!("write {name}"));
-        drawing.lanes[0].bars = vec![
-            bar.bar_over(axis.x_at(write.received), replied),
-            mark.marker_at(replied),
-        ];
+        drawing.lanes[0].bars =
+            vec![bar.bar_over(axis.x_at(write.received), replied), mark.marker_at(replied)];
         drawing.callout = if cursor.at < write.replied {
             Style::Active.label(format!("Write {name} waits for {needed}"))
         } else {
             result
         };
         if let Some(example) = &self.read {
-            let (read, result) = (
-                &example.read.attempt,
-                self.add_read(cursor, example, &axis, drawing),
-            );
+            let (read, result) =
+                (&example.read.attempt, self.add_read(cursor, example, &axis, drawing));
             if read.replied <= cursor.at {
                 drawing.callout = result;
             } else if read.received <= cursor.at {
@@ -244,34 +209,20 @@ impl<'a> QuorumDiagram<'a> {
     fn add_versions(&self, replica: u32, axis: &Axis, drawing: &mut Drawing) {
         let (index, write) = (self.index, &self.write);
         let number = |value| index.versions.version_number(write.call.key, value);
-        let before = index.version_at(
-            write.call.key,
-            replica,
-            Instant(write.received.0.saturating_sub(1)),
-        );
-        let versions: Vec<_> = before
-            .into_iter()
-            .chain(self.stored_versions(replica))
-            .collect();
+        let before =
+            index.version_at(write.call.key, replica, Instant(write.received.0.saturating_sub(1)));
+        let versions: Vec<_> = before.into_iter().chain(self.stored_versions(replica)).collect();
         let lane = &mut drawing.lanes[replica as usize + 1];
         if versions.is_empty() && index.is_non_replica(replica, write.call.key) {
-            (lane.rank, lane.strands) = (
-                1,
-                vec![vec![Style::Plain.label("other keys").bar_over(0.0, 1.0)]],
-            );
+            (lane.rank, lane.strands) =
+                (1, vec![vec![Style::Plain.label("other keys").bar_over(0.0, 1.0)]]);
         } else if before.is_none() {
             let until = versions.first().map_or(1.0, |first| axis.x_at(first.at));
-            lane.bars.push(
-                Style::Idle
-                    .label(self.version_label(0))
-                    .bar_over(0.0, until),
-            );
+            lane.bars.push(Style::Idle.label(self.version_label(0)).bar_over(0.0, until));
         }
         for (position, stored) in versions.iter().enumerate() {
-            let (from, order) = (
-                axis.x_at(stored.at),
-                number(stored.value).cmp(&number(write.call.value)),
-            );
+            let (from, order) =
+                (axis.x_at(stored.at), number(stored.value).cmp(&number(write.call.value)));
             // Beside a lone write, all later versions share a bar.
             let merges_later =
                 order.is_gt() && self.read.is_none() && position + 1 < versions.len();
@@ -281,8 +232,7 @@ impl<'a> QuorumDiagram<'a> {
                 std::cmp::Ordering::Less => Style::Idle.label(self.version_label(stored.value)),
                 _ => Style::Good.label(self.version_label(stored.value)),
             };
-            lane.bars
-                .push(label.bar_over(from, next.map_or(1.0, |next| axis.x_at(next.at))));
+            lane.bars.push(label.bar_over(from, next.map_or(1.0, |next| axis.x_at(next.at))));
             if merges_later {
                 break;
             }
@@ -304,21 +254,15 @@ impl<'a> QuorumDiagram<'a> {
                 self.index.store.replica_count + 1,
                 Style::Active.label("read set"),
             ),
-            None => (
-                &self.write,
-                &self.write_exchanges,
-                0,
-                Style::Good.label("write set"),
-            ),
+            None => (&self.write, &self.write_exchanges, 0, Style::Good.label("write set")),
         };
         for (exchange, rank) in exchanges.iter().zip(1_u32..) {
             let (replica, plan) = (exchange.replica + 1, cursor.plan);
             let (request, response) = match read {
                 Some(_) => ("read".to_owned(), self.version_label(exchange.value)),
-                None => (
-                    format!("write {}", self.version_label(attempt.call.value)),
-                    "ack".to_owned(),
-                ),
+                None => {
+                    (format!("write {}", self.version_label(attempt.call.value)), "ack".to_owned())
+                }
             };
             let style = exchange.counted.map_or(Style::Idle, |_| Style::Network);
             if let Some(transit) = exchange
@@ -328,35 +272,23 @@ impl<'a> QuorumDiagram<'a> {
                 let is_late = !transit.is_lost && self.main_operation().replied < transit.arrives;
                 let label = style.label(if is_late { "in flight" } else { "" });
                 let arrow = transit.arrow(axis, label, [lane, replica]);
-                drawing
-                    .arrows
-                    .push(arrow.carrying(transit.message(plan, &request)));
+                drawing.arrows.push(arrow.carrying(transit.message(plan, &request)));
             }
-            if let Some(transit) = exchange
-                .response
-                .filter(|transit| affects_quorum(exchange, transit))
+            if let Some(transit) =
+                exchange.response.filter(|transit| affects_quorum(exchange, transit))
             {
                 let meaning = exchange.counted.map(|_| quorum_progress(&name.text, rank));
-                let message = transit
-                    .message(plan, &response)
-                    .meaning(meaning.unwrap_or_default());
+                let message = transit.message(plan, &response).meaning(meaning.unwrap_or_default());
                 drawing.arrows.push(
-                    transit
-                        .arrow(axis, name.style.label(""), [replica, lane])
-                        .carrying(message),
+                    transit.arrow(axis, name.style.label(""), [replica, lane]).carrying(message),
                 );
             } else if let Some(at) = exchange.counted {
                 drawing.arrows.push(
-                    name.style
-                        .label("local")
-                        .marker_at(axis.x_at(at))
-                        .arrow_between(replica, lane),
+                    name.style.label("local").marker_at(axis.x_at(at)).arrow_between(replica, lane),
                 );
             }
         }
-        drawing
-            .quorums
-            .push(lane_set(name, attempt, exchanges, cursor.at));
+        drawing.quorums.push(lane_set(name, attempt, exchanges, cursor.at));
     }
 
     /// Fills the last lane with the read, and says whether it has seen the write.
@@ -372,16 +304,11 @@ impl<'a> QuorumDiagram<'a> {
         let (returned, replied) = (self.version_label(read.call.value), axis.x_at(read.replied));
         let overlaps = quorum_exchanges(&self.write_exchanges)
             .iter()
-            .any(|writer| {
-                readers
-                    .iter()
-                    .any(|reader| reader.replica == writer.replica)
-            });
+            .any(|writer| readers.iter().any(|reader| reader.replica == writer.replica));
         let (mark, callout) = match (read.succeeded, example.read.is_stale) {
-            (false, _) => (
-                Style::Bad.label("no quorum"),
-                "The read reaches too few replicas".to_owned(),
-            ),
+            (false, _) => {
+                (Style::Bad.label("no quorum"), "The read reaches too few replicas".to_owned())
+            }
             (true, true) => (
                 Style::Bad.label(format!("stale {returned}")),
                 effect_with_cause(
@@ -404,10 +331,8 @@ impl<'a> QuorumDiagram<'a> {
             ),
         };
         let (callout, bar) = (mark.style.label(callout), Style::Active.label("read"));
-        drawing.lanes[self.index.store.replica_count as usize + 1].bars = vec![
-            bar.bar_over(axis.x_at(read.received), replied),
-            mark.marker_at(replied),
-        ];
+        drawing.lanes[self.index.store.replica_count as usize + 1].bars =
+            vec![bar.bar_over(axis.x_at(read.received), replied), mark.marker_at(replied)];
         callout
     }
 }
@@ -419,9 +344,7 @@ fn affects_quorum(exchange: &Exchange, transit: &Transit) -> bool {
 
 /// The lanes of the replicas that have joined the quorum of an operation by an instant.
 fn lane_set(name: Label, attempt: &Attempt, exchanges: &[Exchange], at: Instant) -> LaneSet {
-    let joined = quorum_exchanges(exchanges)
-        .iter()
-        .filter(|exchange| exchange.counted <= Some(at));
+    let joined = quorum_exchanges(exchanges).iter().filter(|exchange| exchange.counted <= Some(at));
     LaneSet {
         name,
         lanes: joined.map(|exchange| exchange.replica + 1).collect(),
@@ -431,8 +354,5 @@ fn lane_set(name: Label, attempt: &Attempt, exchanges: &[Exchange], at: Instant)
 
 /// Explains a response that counts towards the read set or write set.
 fn quorum_progress(set_name: &str, replicas: u32) -> String {
-    format!(
-        "With it, the {set_name} has {}.",
-        counted(replicas, "replica")
-    )
+    format!("With it, the {set_name} has {}.", counted(replicas, "replica"))
 }

@@ -38,11 +38,7 @@ pub(super) enum CaptionTopic {
 }
 
 fn caption(headline: &str, reason: String, tone: Tone) -> Caption {
-    Caption {
-        headline: headline.to_owned(),
-        reason,
-        tone,
-    }
+    Caption { headline: headline.to_owned(), reason, tone }
 }
 
 /// The figure and text alternative for a run that has no request to show.
@@ -53,24 +49,13 @@ pub(super) fn empty_figure(recording: &Recording, selection: Selection) -> (Requ
         _ => "No client sent a request in this run.",
     };
     let caption = caption("No request to show", reason.to_owned(), Tone::Plain);
-    (
-        RequestTrace {
-            caption,
-            ..RequestTrace::default()
-        },
-        "The waterfall is empty.".to_owned(),
-    )
+    (RequestTrace { caption, ..RequestTrace::default() }, "The waterfall is empty.".to_owned())
 }
 
 /// The text alternative: the most important rows, from the top.
 pub(super) fn description(figure: &RequestTrace) -> String {
-    let lanes = figure
-        .lanes
-        .iter()
-        .filter(|lane| lane.rank < MAX_DESCRIBED_ROWS);
-    let rows: Vec<_> = lanes
-        .map(|lane| join_non_empty(&lane.label, ", ", &lane.text))
-        .collect();
+    let lanes = figure.lanes.iter().filter(|lane| lane.rank < MAX_DESCRIBED_ROWS);
+    let rows: Vec<_> = lanes.map(|lane| join_non_empty(&lane.label, ", ", &lane.text)).collect();
     let start = figure.lanes.first().map_or(0.0, |lane| lane.from);
     format!("From {start:.3} s: {}.", rows.join(" \u{2192} "))
 }
@@ -84,10 +69,7 @@ pub(super) fn caption_and_topic(
         std::mem::swap(&mut subject, &mut rival);
     }
     if let Some((reason, tone)) = describe_finding(subject, rival, &example.finding) {
-        return (
-            caption(example.finding.name(), reason, tone),
-            CaptionTopic::Other,
-        );
+        return (caption(example.finding.name(), reason, tone), CaptionTopic::Other);
     }
     let request = OrdinaryRequest {
         traced: subject,
@@ -117,10 +99,8 @@ fn describe_finding(
         format!("#{rival_number}")
     };
     let stale_write_reason = |process: u32, verb: &str| {
-        let (old, new) = (
-            fencing_tokens(request).min().unwrap_or(0),
-            fencing_tokens(rival).max().unwrap_or(0),
-        );
+        let (old, new) =
+            (fencing_tokens(request).min().unwrap_or(0), fencing_tokens(rival).max().unwrap_or(0));
         let store = request.plan.process_label(process);
         format!(
             "#{number} lost its lock to {holder} (token {new}). It then wrote with its old token {old}, and {store} {verb} the write."
@@ -170,28 +150,15 @@ fn describe_finding(
 }
 
 fn fencing_tokens(request: &TracedRequest<'_>) -> impl Iterator<Item = u32> {
-    request
-        .call_tree
-        .tasks
-        .iter()
-        .map(Task::fencing_token)
-        .filter(|token| *token > 0)
+    request.call_tree.tasks.iter().map(Task::fencing_token).filter(|token| *token > 0)
 }
 
 fn duplicate_reason(request: &TracedRequest<'_>, node: usize) -> String {
-    let notes = request
-        .notes
-        .iter()
-        .filter(|note| request.node_of(note.process) == node);
+    let notes = request.notes.iter().filter(|note| request.node_of(note.process) == node);
     let times = format_occurrences(
-        1 + notes
-            .filter(|note| matches!(note.kind, NoteKind::Duplicate))
-            .count(),
+        1 + notes.filter(|note| matches!(note.kind, NoteKind::Duplicate)).count(),
     );
-    let (store, number) = (
-        &request.plan.shape.topology.nodes[node].label,
-        request.request_id,
-    );
+    let (store, number) = (&request.plan.shape.topology.nodes[node].label, request.request_id);
     format!("{store} executed the write of request #{number} {times}.")
 }
 
@@ -205,11 +172,7 @@ struct OrdinaryRequest<'a> {
 
 impl OrdinaryRequest<'_> {
     fn latency_caption(&self, prefix: &str, reason: String, tone: Tone) -> Caption {
-        caption(
-            &format!("{prefix} {}", format_duration(self.latency)),
-            reason,
-            tone,
-        )
+        caption(&format!("{prefix} {}", format_duration(self.latency)), reason, tone)
     }
 
     fn mechanism_caption(&self, mechanism: Mechanism, reason: String, tone: Tone) -> Caption {
@@ -241,9 +204,8 @@ impl OrdinaryRequest<'_> {
                 "The call from {route} failed ({}).",
                 decisive_attempt.outcome.unwrap_or(outcome).word()
             );
-            let task = traced
-                .task(decisive_attempt)
-                .filter(|task| task.left <= decisive_attempt.over);
+            let task =
+                traced.task(decisive_attempt).filter(|task| task.left <= decisive_attempt.over);
             call = task.and_then(|task| task.failed_call(&traced.call_tree));
         }
         Some(self.latency_caption(
@@ -254,47 +216,31 @@ impl OrdinaryRequest<'_> {
     }
 
     fn deduplication_caption(&self) -> Option<Caption> {
-        let task = self
-            .traced
-            .call_tree
-            .tasks
-            .iter()
-            .find(|task| task.is_deduplicated)?;
+        let task = self.traced.call_tree.tasks.iter().find(|task| task.is_deduplicated)?;
         let (store, number) = (self.process_label(task.process), self.traced.request_id);
         let reason = format!(
             "{store} received the write of request #{number} again, recognised its idempotency key and did not execute the duplicate."
         );
-        let has_duplicate = self
-            .traced
-            .notes
-            .iter()
-            .any(|note| matches!(note.kind, NoteKind::Duplicate));
+        let has_duplicate =
+            self.traced.notes.iter().any(|note| matches!(note.kind, NoteKind::Duplicate));
         (!has_duplicate).then(|| caption("Retry deduplicated", reason, Tone::Good))
     }
 
     fn outbox_caption(&self) -> Option<(Caption, CaptionTopic)> {
         let (committed, published) = self.traced.outbox_notes()?;
-        let (store, delay) = (
-            self.process_label(committed.process),
-            format_duration(published.at - committed.at),
-        );
+        let (store, delay) =
+            (self.process_label(committed.process), format_duration(published.at - committed.at));
         let reason = format!(
             "{store} committed the row and its event together, and kept the event until its relay could publish it, {delay} later."
         );
-        Some((
-            caption("Event relayed", reason, Tone::Good),
-            CaptionTopic::Relay(published.at),
-        ))
+        Some((caption("Event relayed", reason, Tone::Good), CaptionTopic::Relay(published.at)))
     }
 
     /// The CPU quota of a process when the request arrived, in words.
     fn describe_cpu_quota(&self, process: u32) -> Option<String> {
         let settings = settings_at(self.traced.plan, self.traced.operation.arrived);
         let cpu = settings.nodes[self.traced.node_of(process)].cpu?;
-        Some(format!(
-            "its CPU quota of {} per {} period",
-            cpu.quota?, cpu.period
-        ))
+        Some(format!("its CPU quota of {} per {} period", cpu.quota?, cpu.period))
     }
 
     fn throttling_caption(&self) -> Option<Caption> {
@@ -328,27 +274,20 @@ impl OrdinaryRequest<'_> {
         });
         let (call, hedge) = hedges.max_by_key(|(call, _)| call.to - call.from)?;
         let first_attempt = call.attempts.first()?;
-        let (slow_replica, hedge_replica) = (
-            self.process_label(first_attempt.to?),
-            self.process_label(hedge.to?),
-        );
+        let (slow_replica, hedge_replica) =
+            (self.process_label(first_attempt.to?), self.process_label(hedge.to?));
         let slower_siblings = self.attempts.iter().filter(|(sibling, _)| {
             sibling.route == call.route && sibling.from == call.from && sibling.to > call.to
         });
-        let result =
-            if let Some((_, slowest)) = slower_siblings.max_by_key(|(sibling, _)| sibling.to) {
-                format!(
-                    "The slowest call, to {}, was not hedged.",
-                    self.process_label(slowest.to?)
-                )
-            } else if hedge.outcome.is_some_and(Outcome::is_success) {
-                format!(
-                    "The hedge responded first, in {}.",
-                    format_duration(hedge.over - hedge.sent)
-                )
-            } else {
-                "The hedge did not win.".to_owned()
-            };
+        let result = if let Some((_, slowest)) =
+            slower_siblings.max_by_key(|(sibling, _)| sibling.to)
+        {
+            format!("The slowest call, to {}, was not hedged.", self.process_label(slowest.to?))
+        } else if hedge.outcome.is_some_and(Outcome::is_success) {
+            format!("The hedge responded first, in {}.", format_duration(hedge.over - hedge.sent))
+        } else {
+            "The hedge did not win.".to_owned()
+        };
         let delay = format_duration(hedge.sent - first_attempt.sent);
         let reason = format!(
             "{slow_replica} had not responded after {delay}, so the same call also went to {hedge_replica}. {result}"
@@ -357,19 +296,12 @@ impl OrdinaryRequest<'_> {
     }
 
     fn many_calls_caption(&self) -> Option<Caption> {
-        let tasks = self
-            .attempts
-            .iter()
-            .filter_map(|(_, attempt)| self.traced.task(attempt));
+        let tasks = self.attempts.iter().filter_map(|(_, attempt)| self.traced.task(attempt));
         let task = tasks
             .max_by_key(|task| task.calls.len())
             .filter(|task| task.calls.len() >= MIN_HEADLINE_CALLS)?;
         let (mut rounds, mut waiting_nanos, mut end) = (0, 0, Instant::ZERO);
-        for call in task
-            .calls
-            .iter()
-            .map(|call| &self.traced.call_tree.calls[*call])
-        {
+        for call in task.calls.iter().map(|call| &self.traced.call_tree.calls[*call]) {
             let to = call.to.min(task.left).min(self.traced.trace_end);
             rounds += u64::from(call.from >= end);
             waiting_nanos += (to - call.from.max(end)).0;
@@ -432,11 +364,7 @@ impl OrdinaryRequest<'_> {
                 consider(start, end, Spent::InVain, callee);
             }
             for (from, to, spent) in traced.phases(attempt) {
-                let place = if spent == Spent::Travel {
-                    route
-                } else {
-                    callee
-                };
+                let place = if spent == Spent::Travel { route } else { callee };
                 consider(from, to.min(attempt.over), spent, place);
             }
         }
@@ -455,10 +383,7 @@ impl OrdinaryRequest<'_> {
         } else if let (Place::Process(process), Spent::Work) = (place, spent)
             && let Some(quota) = self.describe_cpu_quota(process)
         {
-            reason = format!(
-                "{reason} {} stayed within {quota}.",
-                self.process_label(process)
-            );
+            reason = format!("{reason} {} stayed within {quota}.", self.process_label(process));
         }
         let has_lost_packet = matches!(spent, Spent::Travel | Spent::InVain | Spent::Gate)
             && traced.notes.iter().any(|note| {
@@ -473,9 +398,6 @@ impl OrdinaryRequest<'_> {
         } else {
             CaptionTopic::Other
         };
-        (
-            self.latency_caption("Response after", reason, Tone::Plain),
-            topic,
-        )
+        (self.latency_caption("Response after", reason, Tone::Plain), topic)
     }
 }

@@ -47,24 +47,13 @@ fn axis_extent(trace: &RequestTrace) -> Option<(f64, f64)> {
     let start = trace.lanes.first()?.from;
     let last_row_end = trace.lanes.iter().map(|lane| lane.to).fold(start, f64::max);
     let segments = trace.lanes.iter().flat_map(|lane| &lane.segments);
-    let end = segments
-        .map(|segment| segment.1)
-        .fold(last_row_end, f64::max);
-    Some((
-        start,
-        (end - start)
-            .min((last_row_end - start) * MAX_AXIS_EXTENSION)
-            .max(1e-6)
-            / 0.97,
-    ))
+    let end = segments.map(|segment| segment.1).fold(last_row_end, f64::max);
+    Some((start, (end - start).min((last_row_end - start) * MAX_AXIS_EXTENSION).max(1e-6) / 0.97))
 }
 
 pub(super) fn axis(trace: &RequestTrace) -> Option<Axis> {
     let (start, length) = axis_extent(trace)?;
-    Some(Axis::new(
-        [start, start + length].map(Instant::from_secs).to_vec(),
-        (0.0, 0.0),
-    ))
+    Some(Axis::new([start, start + length].map(Instant::from_secs).to_vec(), (0.0, 0.0)))
 }
 
 pub(super) fn of(
@@ -82,16 +71,11 @@ pub(super) fn of(
         topic,
         finding,
         axis_extent: (start, length),
-        has_duplicate: rows.iter().any(|row| {
-            matches!(
-                row.ending,
-                RowEnding::DuplicateWrite | RowEnding::DuplicateEvent
-            )
-        }),
+        has_duplicate: rows
+            .iter()
+            .any(|row| matches!(row.ending, RowEnding::DuplicateWrite | RowEnding::DuplicateEvent)),
         has_timed_out: trace.requests.len() == 1
-            && rows
-                .first()
-                .is_some_and(|row| row.ending == RowEnding::Outcome(Outcome::Timeout)),
+            && rows.first().is_some_and(|row| row.ending == RowEnding::Outcome(Outcome::Timeout)),
         interrupted_lanes: Vec::new(),
         handled_event_lanes: Vec::new(),
     };
@@ -100,17 +84,15 @@ pub(super) fn of(
     }
     painter.draw_rows(rows);
     let mut drawing = painter.drawing;
-    drawing
-        .lanes
-        .retain(|lane| lane.bars.len() + lane.strands.len() > 0);
+    drawing.lanes.retain(|lane| lane.bars.len() + lane.strands.len() > 0);
     if let (Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew), [_, _, _, _]) =
         (finding, &drawing.lanes[..])
     {
         // The requests only wait for their transactions, so each pair of lanes is merged under the request's name.
-        let merged = drawing.lanes.chunks(2).map(|pair| Lane {
-            name: pair[0].name.clone(),
-            ..pair[1].clone()
-        });
+        let merged = drawing
+            .lanes
+            .chunks(2)
+            .map(|pair| Lane { name: pair[0].name.clone(), ..pair[1].clone() });
         drawing.lanes = merged.collect();
     }
     drawing.ticks = linear_ticks(start, length, true);
@@ -119,11 +101,7 @@ pub(super) fn of(
 
 /// Marks the response to a single request as stale, which its successful outcome does not show.
 pub(super) fn mark_stale_response(drawing: &mut Drawing) {
-    let bars = drawing
-        .lanes
-        .iter_mut()
-        .take(1)
-        .flat_map(|lane| &mut lane.bars);
+    let bars = drawing.lanes.iter_mut().take(1).flat_map(|lane| &mut lane.bars);
     for mark in bars.filter(|bar| bar.from >= bar.to && bar.label.style == Style::Good) {
         mark.label = Style::Bad.label("stale");
     }
@@ -140,11 +118,8 @@ impl Painter<'_> {
         for row @ Row { lane, .. } in rows {
             path.truncate(lane.depth as usize);
             let (from, to) = (self.x_at(lane.from), self.x_at(lane.to));
-            let right_edge = lane
-                .segments
-                .iter()
-                .map(|segment| self.x_at(segment.1))
-                .fold(to, f64::max);
+            let right_edge =
+                lane.segments.iter().map(|segment| self.x_at(segment.1)).fold(to, f64::max);
             let mut index = path.last().copied().unwrap_or(0);
             if row.kind == RowKind::Backoff {
                 wait = Some(Style::Repeat.label("backoff").bar_over(from, to));
@@ -156,10 +131,7 @@ impl Painter<'_> {
                 });
                 let throttle_bars: Vec<_> = throttle_bars.collect();
                 let bars = &mut self.drawing.lanes[index].bars;
-                for idle_bar in bars
-                    .iter_mut()
-                    .filter(|bar| bar.label.style == Style::Plain)
-                {
+                for idle_bar in bars.iter_mut().filter(|bar| bar.label.style == Style::Plain) {
                     idle_bar.label.text.clear();
                 }
                 bars.extend(throttle_bars);
@@ -183,16 +155,10 @@ impl Painter<'_> {
     /// Returns the lane index for a row. Reuses the lane of the row's process if it is free from `start` on, and otherwise adds a lane.
     fn lane_for(&mut self, row: &Row, start: f64) -> usize {
         let (id, lanes) = (
-            row.lane
-                .target
-                .as_ref()
-                .map_or(&row.process_name, |target| &target.0),
+            row.lane.target.as_ref().map_or(&row.process_name, |target| &target.0),
             &mut self.drawing.lanes,
         );
-        let new_lane = Lane {
-            rank: row.lane.rank,
-            ..Lane::new(id, &row.name)
-        };
+        let new_lane = Lane { rank: row.lane.rank, ..Lane::new(id, &row.name) };
         let is_free = |other: &Lane| {
             (&other.id, &other.name) == (&new_lane.id, &new_lane.name)
                 && other.strands.is_empty()
@@ -226,31 +192,19 @@ impl Painter<'_> {
                     .bar_over(self.x_at(lane.from), end),
             );
         }
-        bars.extend(
-            lane.segments
-                .iter()
-                .filter(|segment| width(segment) > 0.002)
-                .map(bar),
-        );
+        bars.extend(lane.segments.iter().filter(|segment| width(segment) > 0.002).map(bar));
         if lane.depth == 0 && is_single_request && outcome_label(row).is_none() {
             bars.push(Style::Good.label(&row.short_text).marker_at(end));
         }
-        self.drawing.lanes[index].strands = lane
-            .calls
-            .iter()
-            .map(|call| call.iter().map(bar).collect())
-            .collect();
+        self.drawing.lanes[index].strands =
+            lane.calls.iter().map(|call| call.iter().map(bar).collect()).collect();
         self.drawing.lanes[index].bars.append(&mut bars);
         // A transaction reads when it starts, so the read is marked at the start of the work.
         let read_segment = lane
             .segments
             .iter()
             .find(|segment| segment.2 == Spent::Work && row.ending == RowEnding::Read);
-        self.mark_row_end(
-            index,
-            row,
-            read_segment.map_or(end, |work| self.x_at(work.0)),
-        );
+        self.mark_row_end(index, row, read_segment.map_or(end, |work| self.x_at(work.0)));
     }
 
     /// Marks the end of a row, and makes the callout more specific if that end is the waterfall's main event.
@@ -298,21 +252,14 @@ fn needs_lane(row: &Row) -> bool {
     row.lane.target.is_some()
         && (matches!(row.kind, RowKind::Retry | RowKind::Hedge)
             || row.is_down
-            || matches!(
-                row.ending,
-                RowEnding::EventHandled | RowEnding::DuplicateEvent
-            ))
+            || matches!(row.ending, RowEnding::EventHandled | RowEnding::DuplicateEvent))
 }
 
 /// True if a crash ended an attempt whose work had begun.
 fn is_interrupted(row: &Row) -> bool {
     row.ending == RowEnding::Outcome(Outcome::Refused)
         && row.is_down
-        && row
-            .lane
-            .segments
-            .iter()
-            .any(|segment| segment.2 == Spent::Work)
+        && row.lane.segments.iter().any(|segment| segment.2 == Spent::Work)
 }
 
 fn activity_label(row: &Row, spent: Spent, is_redelivery: bool) -> Label {

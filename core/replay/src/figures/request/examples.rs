@@ -160,10 +160,8 @@ impl Candidates {
     /// A request as an example of only its latency or failure. Returns `None` if the selection excludes it, or if the run is sampled, because sampling
     /// discards request numbers.
     fn ordinary_example(&self, recording: &Recording, request: u32) -> Option<Example> {
-        let operation = recording
-            .operations
-            .get(request as usize)
-            .filter(|_| recording.sampled == 0)?;
+        let operation =
+            recording.operations.get(request as usize).filter(|_| recording.sampled == 0)?;
         let has_failed = operation.outcome.is_some() && !operation.is_success();
         let finding = match self.selection {
             Selection::Notable | Selection::Failed if has_failed => Finding::Failure,
@@ -198,13 +196,9 @@ impl Candidates {
             netsplit_base::sort::by_key(&mut sample, |example| example.score);
             return sample.get(sample.len() / 2).cloned();
         }
-        let notable = self
-            .notable
-            .iter()
-            .filter(|example| time_filter(example.from, example.until));
-        ordinary_examples
-            .chain(notable.cloned())
-            .max_by_key(Example::rank)
+        let notable =
+            self.notable.iter().filter(|example| time_filter(example.from, example.until));
+        ordinary_examples.chain(notable.cloned()).max_by_key(Example::rank)
     }
 
     /// The example for the focused request. If the focus names no request, returns the listed example with the highest priority; ties go to the
@@ -212,29 +206,20 @@ impl Candidates {
     pub(super) fn focused_example(&self, recording: &Recording, focus: Focus) -> Option<Example> {
         let Some(request) = focus.request else {
             let preference = |example: &&Example| {
-                (
-                    example.finding.priority(),
-                    !example.from.0.abs_diff(focus.at.0),
-                )
+                (example.finding.priority(), !example.from.0.abs_diff(focus.at.0))
             };
             return self.best_per_range.iter().max_by_key(preference).cloned();
         };
         let fallback = self.ordinary_example(recording, request)?;
         if self.selection == Selection::Typical
-            && self
-                .best_per_range
-                .iter()
-                .all(|median| median.score * 2 < fallback.score)
+            && self.best_per_range.iter().all(|median| median.score * 2 < fallback.score)
         {
             return None;
         }
         let notable = self.notable.iter().filter(|example| {
             example.request == request || example.racing_request == Some(request)
         });
-        notable
-            .chain([&fallback])
-            .max_by_key(|example| example.rank())
-            .cloned()
+        notable.chain([&fallback]).max_by_key(|example| example.rank()).cloned()
     }
 
     /// The index of the listed example whose time range contains `at`. Falls back to the latest earlier example, or to index 0.
@@ -251,9 +236,8 @@ impl Candidates {
             .best_per_range
             .iter()
             .find(|example| example.until.0.abs_diff(at.0) <= LINK_PRECISION && !cursor.is_playing);
-        let chosen = step_target
-            .cloned()
-            .or_else(|| self.focused_example(recording, cursor.focus?));
+        let chosen =
+            step_target.cloned().or_else(|| self.focused_example(recording, cursor.focus?));
         let latest_listed = self
             .best_per_range
             .iter()
@@ -265,9 +249,8 @@ impl Candidates {
         {
             return chosen.or(latest_listed.cloned());
         }
-        let arrival_count = recording
-            .operations
-            .partition_point(|request| request.arrived <= at) as u32;
+        let arrival_count =
+            recording.operations.partition_point(|request| request.arrived <= at) as u32;
         self.best_example(recording, &|from, until| (from..=until).contains(&at))
             .or_else(|| {
                 (0..arrival_count).rev().find_map(|request| {
@@ -308,9 +291,7 @@ impl ExampleCollector<'_> {
 
     fn latency(&self, request: u32) -> u64 {
         let operation = self.operations.get(request as usize);
-        operation
-            .and_then(ClientRequest::latency)
-            .map_or(0, |span| span.0)
+        operation.and_then(ClientRequest::latency).map_or(0, |span| span.0)
     }
 
     /// Collects retried writes, stale lock holders and late events.
@@ -347,11 +328,7 @@ impl ExampleCollector<'_> {
                         score,
                     );
                 }
-                Observed::Outdated {
-                    request,
-                    newer,
-                    refused,
-                } => {
+                Observed::Outdated { request, newer, refused } => {
                     let node = shape.processes[observation.process as usize].node;
                     let finding = if refused {
                         Finding::Fenced(observation.process)
@@ -367,10 +344,7 @@ impl ExampleCollector<'_> {
                         clarity.get(request as usize).unwrap_or(&0) + u64::from(u32::MAX - newer),
                     );
                 }
-                Observed::Event {
-                    change: EventChange::Published { request },
-                    ..
-                } => {
+                Observed::Event { change: EventChange::Published { request }, .. } => {
                     let operation = self.operations.get(request as usize);
                     let delay =
                         operation.map_or(0, |operation| (observation.at - operation.arrived).0);
@@ -403,17 +377,8 @@ impl ExampleCollector<'_> {
             );
         }
         for (request, has_row) in torn_writes(facts) {
-            let finding = if has_row {
-                Finding::MissingEvent
-            } else {
-                Finding::PhantomEvent
-            };
-            self.add_candidate(
-                &finding,
-                (request, None),
-                Instant::ZERO,
-                self.latency(request),
-            );
+            let finding = if has_row { Finding::MissingEvent } else { Finding::PhantomEvent };
+            self.add_candidate(&finding, (request, None), Instant::ZERO, self.latency(request));
         }
         for verdict in evaluation::check(facts) {
             let Some(evidence) = verdict.evidence else {

@@ -96,10 +96,7 @@ pub fn journeys(shape: &Shape, steps: &[Step], end: Instant) -> BTreeMap<u32, Jo
     for step in steps {
         journeys
             .entry(step.request)
-            .or_insert_with(|| Journey {
-                request: step.request,
-                ..Journey::default()
-            })
+            .or_insert_with(|| Journey { request: step.request, ..Journey::default() })
             .apply_step(shape, step);
     }
     let calls = journeys.values_mut().flat_map(|journey| &mut journey.calls);
@@ -120,11 +117,8 @@ impl Journey {
         let mut phases = vec![(task.entered, covered_until, Spent::Queue)];
         phases.extend(task.works.iter().map(|&(from, to)| (from, to, Spent::Work)));
         let mut busy_ranges = task.works.clone();
-        busy_ranges.extend(
-            task.calls
-                .iter()
-                .map(|call| (self.calls[*call].from, self.calls[*call].to)),
-        );
+        busy_ranges
+            .extend(task.calls.iter().map(|call| (self.calls[*call].from, self.calls[*call].to)));
         netsplit_base::sort::by_key(&mut busy_ranges, |(from, _)| *from);
         busy_ranges.push((task.left, task.left));
         for (from, to) in busy_ranges {
@@ -138,11 +132,7 @@ impl Journey {
 
     /// Cancels the calls whose caller crashed. The recorded steps do not include these cancellations.
     pub(super) fn cancel_orphans(&mut self, shape: &Shape, outages: &[Vec<Outage>]) {
-        for call in self
-            .calls
-            .iter_mut()
-            .filter(|call| call.to == Instant::NEVER)
-        {
+        for call in self.calls.iter_mut().filter(|call| call.to == Instant::NEVER) {
             let sender =
                 &shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].from)];
             let caller_outages = call
@@ -159,11 +149,7 @@ impl Journey {
             for wait in &mut call.waits {
                 wait.to = wait.to.min(crash.from);
             }
-            for attempt in call
-                .attempts
-                .iter_mut()
-                .filter(|attempt| attempt.outcome.is_none())
-            {
+            for attempt in call.attempts.iter_mut().filter(|attempt| attempt.outcome.is_none()) {
                 (attempt.over, attempt.outcome) = (crash.from, Some(Outcome::Cancelled));
             }
         }
@@ -199,11 +185,7 @@ impl Journey {
                     call.switch_wait(at, Some(Spent::Gate));
                 }
             }
-            Stepped::Sent {
-                call,
-                attempt,
-                callee,
-            } => {
+            Stepped::Sent { call, attempt, callee } => {
                 if let Some(call) = self.call_mut(call) {
                     let node = shape.routes[call.route as usize].to;
                     let to = shape.topology.nodes[node as usize].first + callee;
@@ -211,11 +193,7 @@ impl Journey {
                     call.attempts.push(Attempt::new(attempt, Some(to), at));
                 }
             }
-            Stepped::Over {
-                call,
-                attempt,
-                outcome,
-            } => {
+            Stepped::Over { call, attempt, outcome } => {
                 if let Some(call) = self.call_mut(call) {
                     call.end_attempt(at, attempt, outcome);
                 }
@@ -226,11 +204,9 @@ impl Journey {
                     call.to = at;
                 }
             }
-            Stepped::Entered {
-                task,
-                call,
-                attempt,
-            } => self.record_arrival(at, task, call, attempt),
+            Stepped::Entered { task, call, attempt } => {
+                self.record_arrival(at, task, call, attempt)
+            }
             Stepped::Begun { task } => {
                 if let Some(task) = self.task_mut(task) {
                     task.begun = at;
@@ -244,8 +220,7 @@ impl Journey {
             // A subtask's work and calls are attributed to its parent task.
             Stepped::Forked { task, parent } => {
                 let parent_index = self.tasks_at.get(&parent).copied();
-                self.tasks_at
-                    .extend(parent_index.map(|index| (task, index)));
+                self.tasks_at.extend(parent_index.map(|index| (task, index)));
             }
             Stepped::Left { task } => {
                 if let Some(task) = self.task_mut(task) {
@@ -256,9 +231,7 @@ impl Journey {
     }
 
     fn call_mut(&mut self, call: CallId) -> Option<&mut Call> {
-        self.call_indices
-            .get(&call)
-            .map(|index| &mut self.calls[*index])
+        self.call_indices.get(&call).map(|index| &mut self.calls[*index])
     }
 
     fn task_mut(&mut self, task: TaskId) -> Option<&mut Task> {
@@ -317,9 +290,7 @@ impl Journey {
 impl Call {
     /// True if an earlier attempt was still in flight when this one was sent.
     pub(super) fn is_hedge(&self, attempt: &Attempt) -> bool {
-        self.attempts
-            .iter()
-            .any(|other| other.number < attempt.number && attempt.sent < other.over)
+        self.attempts.iter().any(|other| other.number < attempt.number && attempt.sent < other.over)
     }
 
     /// The attempt that decided the call's outcome: the last to end, or one that is still in flight.
@@ -351,16 +322,9 @@ impl Call {
         if !is_known {
             self.attempts.push(Attempt::new(number, None, at));
         }
-        let matching_attempts = self
-            .attempts
-            .iter_mut()
-            .filter(|attempt| attempt.number == number);
+        let matching_attempts = self.attempts.iter_mut().filter(|attempt| attempt.number == number);
         matching_attempts.for_each(|attempt| (attempt.over, attempt.outcome) = (at, Some(outcome)));
-        if self
-            .attempts
-            .iter()
-            .all(|attempt| attempt.over != Instant::NEVER)
-        {
+        if self.attempts.iter().all(|attempt| attempt.over != Instant::NEVER) {
             self.switch_wait(at, Some(Spent::Backoff));
         }
     }
@@ -392,14 +356,7 @@ impl Call {
 
 impl Attempt {
     fn new(number: u16, to: Option<u32>, sent: Instant) -> Self {
-        Self {
-            number,
-            to,
-            sent,
-            over: Instant::NEVER,
-            outcome: None,
-            task: None,
-        }
+        Self { number, to, sent, over: Instant::NEVER, outcome: None, task: None }
     }
 }
 

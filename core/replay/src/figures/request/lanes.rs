@@ -30,9 +30,7 @@ pub(super) fn build_rows(
     example: &Example,
     last_event: Instant,
 ) -> (Vec<Row>, u32) {
-    let axis_seconds = (last_event - traced[0].operation.arrived)
-        .as_secs()
-        .max(1e-9);
+    let axis_seconds = (last_event - traced[0].operation.arrived).as_secs().max(1e-9);
     let mut rows = Vec::new();
     for request in traced {
         let finding = if request.request_id == example.request {
@@ -92,18 +90,9 @@ impl<'a> RowBuilder<'a> {
         verb: &str,
     ) {
         let text = format!("{verb} {}", format_duration(to - from));
-        let tone = if spent == Spent::Backoff {
-            Tone::Plain
-        } else {
-            Tone::Busy
-        };
+        let tone = if spent == Spent::Backoff { Tone::Plain } else { Tone::Busy };
         let index = self.rows.len();
-        let lane = self.push_row(
-            depth,
-            label,
-            (from, to),
-            RowEnding::Other.remark(&text, tone),
-        );
+        let lane = self.push_row(depth, label, (from, to), RowEnding::Other.remark(&text, tone));
         lane.segments.push((lane.from, lane.to, spent));
         if spent == Spent::Backoff {
             self.rows[index].kind = RowKind::Backoff;
@@ -111,9 +100,7 @@ impl<'a> RowBuilder<'a> {
     }
 
     fn take_notes(&mut self, predicate: &dyn Fn(&Note) -> bool) -> Vec<&'a Note> {
-        self.unplaced_notes
-            .extract_if(.., |note| predicate(note))
-            .collect()
+        self.unplaced_notes.extract_if(.., |note| predicate(note)).collect()
     }
 
     fn outcome_remark(&self, outcome: Option<Outcome>, (from, to): (Instant, Instant)) -> Remark {
@@ -127,11 +114,7 @@ impl<'a> RowBuilder<'a> {
                 RowEnding::Outcome(Outcome::Success).remark(&time, Tone::Plain)
             }
             Some(other) => {
-                let tone = if other.is_failure() {
-                    Tone::Bad
-                } else {
-                    Tone::Plain
-                };
+                let tone = if other.is_failure() { Tone::Bad } else { Tone::Plain };
                 let time = if from == to { "" } else { &time };
                 Remark {
                     text: join_non_empty(other.word(), " after ", time),
@@ -160,21 +143,14 @@ impl<'a> RowBuilder<'a> {
         if let Some(call) = root {
             self.add_call(call, u32::from(!is_direct));
         }
-        let Row {
-            lane: head, name, ..
-        } = &mut self.rows[first_row];
+        let Row { lane: head, name, .. } = &mut self.rows[first_row];
         if is_race && !traced.type_name.is_empty() {
             traced.type_name.clone_into(name);
         }
         head.label = format!("#{} {}", traced.request_id, head.label);
         head.text = join_non_empty(traced.type_name, ": ", &head.text);
         if let Some((committed, published)) = traced.outbox_notes() {
-            self.add_wait(
-                1,
-                "outbox",
-                (committed.at, published.at, Spent::Queue),
-                "event waits",
-            );
+            self.add_wait(1, "outbox", (committed.at, published.at, Spent::Queue), "event waits");
             if let Some(outage) =
                 traced.first_outage(published.process, (committed.at, published.at))
             {
@@ -182,12 +158,7 @@ impl<'a> RowBuilder<'a> {
                     traced.plan.process_label(published.process),
                     format!("{} for", outage.status.word()),
                 );
-                self.add_wait(
-                    2,
-                    broker,
-                    (outage.from, outage.to, Spent::Standstill),
-                    &text,
-                );
+                self.add_wait(2, broker, (outage.from, outage.to, Spent::Standstill), &text);
                 self.assign_process(published.process).is_down = outage.status != Status::Paused;
             }
         }
@@ -228,12 +199,7 @@ impl<'a> RowBuilder<'a> {
             _ => return,
         };
         let end = traced.operation.completed.min(traced.trace_end);
-        self.push_row(
-            1,
-            "result",
-            (end, end),
-            RowEnding::Other.remark(inconsistency, Tone::Bad),
-        );
+        self.push_row(1, "result", (end, end), RowEnding::Other.remark(inconsistency, Tone::Bad));
     }
 
     /// Adds rows for calls in the order in which they started. Fan-outs and long series of calls to one node are grouped.
@@ -241,13 +207,7 @@ impl<'a> RowBuilder<'a> {
         for series in calls.chunk_by(|call, next| call.route == next.route) {
             let rounds = || series.chunk_by(|call, next| call.from == next.from);
             let (total, round_count) = (series.len(), rounds().count());
-            if round_count
-                > if series[0].is_awaited {
-                    MAX_ROUNDS
-                } else {
-                    MAX_PARALLEL
-                }
-            {
+            if round_count > if series[0].is_awaited { MAX_ROUNDS } else { MAX_PARALLEL } {
                 let text = if round_count == total {
                     format!("{total} calls in turn")
                 } else {
@@ -265,11 +225,8 @@ impl<'a> RowBuilder<'a> {
                 } else if round_count == 1 {
                     self.add_group(round, depth, &format!("{total} calls in parallel"), true);
                 } else {
-                    let text = format!(
-                        "calls {}\u{2013}{}",
-                        calls_added + 1,
-                        calls_added + round.len()
-                    );
+                    let text =
+                        format!("calls {}\u{2013}{}", calls_added + 1, calls_added + round.len());
                     self.add_group(round, depth, &text, false);
                 }
                 calls_added += round.len();
@@ -299,9 +256,8 @@ impl<'a> RowBuilder<'a> {
         lane.target = Some((node.name.clone(), node.label.clone()));
         let sample = calls.iter().step_by(calls.len().div_ceil(MAX_GROUP_CALLS));
         lane.calls = sample.map(|call| call_segments(traced, call)).collect();
-        let unusual_calls = calls
-            .iter()
-            .filter(|call| call.attempts.len() > 1 || call.has_failed());
+        let unusual_calls =
+            calls.iter().filter(|call| call.attempts.len() > 1 || call.has_failed());
         let slowest_unusual = unusual_calls.max_by_key(|call| call.to - call.from);
         if let Some(call) = slowest_unusual {
             self.add_call(call, depth + 1);
@@ -317,11 +273,7 @@ impl<'a> RowBuilder<'a> {
             while let Some(wait) =
                 waits.next_if(|wait| attempt.is_none_or(|next| wait.from < next.sent))
             {
-                let label = if wait.spent == Spent::Backoff {
-                    "backoff"
-                } else {
-                    "pool or limit"
-                };
+                let label = if wait.spent == Spent::Backoff { "backoff" } else { "pool or limit" };
                 self.add_wait(depth, label, (wait.from, wait.to, wait.spent), "waits");
             }
             if let Some(attempt) = attempt {
@@ -340,28 +292,17 @@ impl<'a> RowBuilder<'a> {
         }
         let shape = &traced.plan.shape;
         let node = &shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)];
-        let process = attempt
-            .to
-            .map(|process| &shape.topology.processes[process as usize]);
-        let (name, label) = process.map_or((&node.name, &node.label), |process| {
-            (&process.name, &process.label)
-        });
-        let lane = self.push_row(
-            depth,
-            label,
-            span,
-            self.outcome_remark(attempt.outcome, span),
-        );
+        let process = attempt.to.map(|process| &shape.topology.processes[process as usize]);
+        let (name, label) =
+            process.map_or((&node.name, &node.label), |process| (&process.name, &process.label));
+        let lane = self.push_row(depth, label, span, self.outcome_remark(attempt.outcome, span));
         lane.target = Some((name.clone(), label.clone()));
         if let Some(process) = attempt.to {
             self.add_time_breakdown(index, attempt, process);
         }
         if let Some(task) = task {
-            let calls: Vec<_> = task
-                .calls
-                .iter()
-                .map(|call| &traced.call_tree.calls[*call])
-                .collect();
+            let calls: Vec<_> =
+                task.calls.iter().map(|call| &traced.call_tree.calls[*call]).collect();
             self.add_calls(&calls, depth + 1);
             self.add_effects(index, task);
             self.extend_to_lease_end(index, task);
@@ -385,18 +326,12 @@ impl<'a> RowBuilder<'a> {
         let traced = self.traced;
         let to_seconds =
             |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
-        let Row {
-            lane,
-            is_down,
-            short_text: brief,
-            ..
-        } = &mut self.rows[index];
+        let Row { lane, is_down, short_text: brief, .. } = &mut self.rows[index];
         lane.segments = traced.phases(attempt).into_iter().map(to_seconds).collect();
         if let Some(Outage { from, to, status }) =
             traced.first_outage(process, traced.service_range(attempt))
         {
-            lane.segments
-                .push(to_seconds((from, to, Spent::Standstill)));
+            lane.segments.push(to_seconds((from, to, Spent::Standstill)));
             *is_down = status != Status::Paused;
             if matches!(status, Status::Starting | Status::Absent) {
                 status.word().clone_into(brief);
@@ -428,9 +363,7 @@ impl<'a> RowBuilder<'a> {
                 RowEnding::Other.remark(&text, Tone::Busy),
             );
             lane.segments.extend(
-                throttled
-                    .iter()
-                    .map(|&(from, to)| to_seconds((from, to, Spent::Standstill))),
+                throttled.iter().map(|&(from, to)| to_seconds((from, to, Spent::Standstill))),
             );
             self.rows[row].kind = RowKind::Throttling;
         }
@@ -457,19 +390,15 @@ impl<'a> RowBuilder<'a> {
         };
         let row = &mut self.rows[index];
         if matches!(task.payload, Some(Payload::Event(_)))
-            && notes
-                .iter()
-                .any(|note| matches!(note.kind, NoteKind::Duplicate))
+            && notes.iter().any(|note| matches!(note.kind, NoteKind::Duplicate))
         {
             remark = RowEnding::DuplicateEvent.remark("same event again", remark.tone);
         }
         if task.fencing_token() > 0 {
             remark = remark.with_heading(&format!("token {}", task.fencing_token()));
         }
-        let is_race = matches!(
-            self.finding,
-            Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew)
-        );
+        let is_race =
+            matches!(self.finding, Finding::Race(RaceKind::LostUpdate(_) | RaceKind::WriteSkew));
         let is_brief = (row.lane.to - row.lane.from) / self.axis_seconds < MIN_BAR_FRACTION;
         let got_response = task.response.is_some() && task.left.as_secs() <= row.lane.to;
         for note in notes {
@@ -499,9 +428,7 @@ impl<'a> RowBuilder<'a> {
         let (outcome, value) = task.response?;
         if task.is_deduplicated {
             return Some(
-                RowEnding::Other
-                    .remark("not executed again", Tone::Good)
-                    .with_heading("key known"),
+                RowEnding::Other.remark("not executed again", Tone::Good).with_heading("key known"),
             );
         }
         let shape = &self.traced.plan.shape;
@@ -517,10 +444,12 @@ impl<'a> RowBuilder<'a> {
             (true, _) => Some(NoteKind::Stored.describe()),
             _ if !matches!(self.finding, Finding::Evidence(..)) => None,
             (false, 0) => Some(RowEnding::Read.remark("read no value", Tone::Busy)),
-            (false, _) => Some(RowEnding::Read.remark(
-                &format!("read {value}, written by #{}", writer_of(value)?),
-                Tone::Busy,
-            )),
+            (false, _) => {
+                Some(RowEnding::Read.remark(
+                    &format!("read {value}, written by #{}", writer_of(value)?),
+                    Tone::Busy,
+                ))
+            }
         }
     }
 
@@ -544,8 +473,7 @@ impl<'a> RowBuilder<'a> {
         lane.tone = Tone::Busy;
         if let Some(end) = end {
             lane.to = end.at.as_secs();
-            lane.segments
-                .push((task.left.as_secs(), lane.to, Spent::Rest));
+            lane.segments.push((task.left.as_secs(), lane.to, Spent::Rest));
         }
     }
 }
@@ -563,10 +491,6 @@ fn call_segments(traced: &TracedRequest<'_>, call: &Call) -> Vec<(f64, f64, Spen
 
 /// Joins two texts, either of which may be empty.
 pub(super) fn join_non_empty(first: &str, separator: &str, second: &str) -> String {
-    let separator = if first.is_empty() || second.is_empty() {
-        ""
-    } else {
-        separator
-    };
+    let separator = if first.is_empty() || second.is_empty() { "" } else { separator };
     [first, separator, second].concat()
 }

@@ -93,10 +93,7 @@ pub struct Lane {
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let selections = SELECTIONS
-        .iter()
-        .zip(0..)
-        .filter(|_| super::has_clients(plan));
+    let selections = SELECTIONS.iter().zip(0..).filter(|_| super::has_clients(plan));
     selections
         .map(|(&(_, name, title), index)| Subject {
             name: name.to_owned(),

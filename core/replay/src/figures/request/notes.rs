@@ -94,11 +94,7 @@ pub(super) fn for_request(facts: &Facts<'_>, request: u32, finding: &Finding) ->
     };
     let mut notes = Vec::new();
     let mut add_note = |at, process, fact| {
-        notes.push(Note {
-            at,
-            process,
-            kind: fact,
-        });
+        notes.push(Note { at, process, kind: fact });
     };
     for access in accesses(facts, request, contended_item) {
         add_note(access.at, access.process, NoteKind::Transaction(access));
@@ -129,21 +125,20 @@ fn add_observation_notes(
                 }
             }
             Observed::Lost { value, .. } if writer_of(value) == Some(traced_request) => LOST_WRITE,
-            Observed::Transaction {
-                request,
-                change: TransactionChange::Lost { .. },
-            } if request == traced_request => LOST_WRITE,
+            Observed::Transaction { request, change: TransactionChange::Lost { .. } }
+                if request == traced_request =>
+            {
+                LOST_WRITE
+            }
             Observed::Repeated { request }
                 if request == traced_request
                     && !is_transactional_consumer(facts.plan, observation.process) =>
             {
                 NoteKind::Duplicate
             }
-            Observed::Outdated {
-                request,
-                refused: false,
-                ..
-            } if request == traced_request && !shape.traits[usize::from(node)].takes_events => {
+            Observed::Outdated { request, refused: false, .. }
+                if request == traced_request && !shape.traits[usize::from(node)].takes_events =>
+            {
                 NoteKind::StaleWrite
             }
             Observed::Lease { request, change } if request == traced_request => match change {

@@ -22,31 +22,17 @@ pub(super) fn add_packet_notes(
     let entries = &facts.recording.entries;
     let entries = &entries[entries.partition_point(|entry| entry.at < operation.arrived)..];
     let mut lost_packets = Vec::new();
-    for entry in entries
-        .iter()
-        .take_while(|entry| entry.at <= operation.completed)
-    {
+    for entry in entries.iter().take_while(|entry| entry.at <= operation.completed) {
         let packet @ (link, kind, attempt) = match entry.what {
-            What::Lost {
-                link,
-                request,
-                kind,
-                attempt,
+            What::Lost { link, request, kind, attempt }
+            | What::Received { link, request, kind, attempt }
+                if request == traced_request =>
+            {
+                (link, kind, attempt)
             }
-            | What::Received {
-                link,
-                request,
-                kind,
-                attempt,
-            } if request == traced_request => (link, kind, attempt),
-            What::Sent {
-                link,
-                request,
-                kind,
-                attempt,
-                arrives,
-            } if request == traced_request
-                && is_retransmitted(facts.plan, facts.recording, link, entry.at, arrives) =>
+            What::Sent { link, request, kind, attempt, arrives }
+                if request == traced_request
+                    && is_retransmitted(facts.plan, facts.recording, link, entry.at, arrives) =>
             {
                 (link, kind, attempt)
             }
@@ -60,11 +46,7 @@ pub(super) fn add_packet_notes(
         };
         if !matches!(entry.what, What::Received { .. }) {
             lost_packets.push(packet);
-            add_note(
-                entry.at,
-                callee,
-                NoteKind::Packet(attempt, RowEnding::PacketLost, loss_text),
-            );
+            add_note(entry.at, callee, NoteKind::Packet(attempt, RowEnding::PacketLost, loss_text));
         } else if lost_packets.contains(&packet) {
             lost_packets.retain(|other| *other != packet);
             add_note(
@@ -90,9 +72,7 @@ pub(in crate::figures) fn is_retransmitted(
         return false;
     }
     let is_active = |fault: usize| (plan.faults[fault].from..plan.faults[fault].to).contains(&sent);
-    let condition = plan
-        .conditions(is_active, &recording.resolved_targets)
-        .links[link as usize];
+    let condition = plan.conditions(is_active, &recording.resolved_targets).links[link as usize];
     let random_draw = |index| {
         Luck::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))
     };

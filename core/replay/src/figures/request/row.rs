@@ -43,22 +43,14 @@ pub(super) struct Remark {
 
 impl RowEnding {
     pub(super) fn remark(self, text: &str, tone: Tone) -> Remark {
-        Remark {
-            ending: self,
-            text: text.to_owned(),
-            short_text: text.to_owned(),
-            tone,
-        }
+        Remark { ending: self, text: text.to_owned(), short_text: text.to_owned(), tone }
     }
 }
 
 impl Remark {
     /// Prefixes the full text.
     pub(super) fn with_heading(self, heading: &str) -> Self {
-        Self {
-            text: format!("{heading}: {}", self.text),
-            ..self
-        }
+        Self { text: format!("{heading}: {}", self.text), ..self }
     }
 }
 
@@ -81,11 +73,7 @@ impl Row {
     pub(super) fn new(lane: Lane, remark: Remark) -> Self {
         Self {
             name: lane.label.clone(),
-            lane: Lane {
-                text: remark.text,
-                tone: remark.tone,
-                ..lane
-            },
+            lane: Lane { text: remark.text, tone: remark.tone, ..lane },
             kind: RowKind::Other,
             is_down: false,
             process_name: String::new(),
@@ -122,9 +110,7 @@ pub(super) fn rank_rows(rows: &mut [Row], scale: f64) {
         }
     }
     let mut order: Vec<_> = (0..rows.len()).collect();
-    sort::by(&mut order, |left, right| {
-        weights[*right].total_cmp(&weights[*left])
-    });
+    sort::by(&mut order, |left, right| weights[*right].total_cmp(&weights[*left]));
     for (index, rank) in order.into_iter().zip(0..) {
         rows[index].lane.rank = rank;
     }

@@ -54,10 +54,7 @@ impl Waterfall {
             Finding::Latency => &[Harm::LostEvents, Harm::StaleReads, Harm::StaleResponses],
             _ => &[Harm::LostEvents],
         };
-        cursor
-            .causes_of(self.example.request)
-            .iter()
-            .find(|known| harms.contains(&known.harm))
+        cursor.causes_of(self.example.request).iter().find(|known| harms.contains(&known.harm))
     }
 
     fn explained_trace(&self, cursor: &Cursor<'_>) -> RequestTrace {
@@ -79,10 +76,9 @@ struct Rerun {
 impl Source for WaterfallSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
         let (trace, description) = match self.at_cursor(moment) {
-            Some(waterfall) => (
-                waterfall.explained_trace(moment),
-                caption::description(&waterfall.trace),
-            ),
+            Some(waterfall) => {
+                (waterfall.explained_trace(moment), caption::description(&waterfall.trace))
+            }
             None => caption::empty_figure(moment.recording, self.candidates.selection),
         };
         (Body::Request(trace), description)
@@ -96,14 +92,11 @@ impl Source for WaterfallSource {
         else {
             return super::drawing::empty(trace);
         };
-        let focused_request = moment
-            .focused_request()
-            .filter(|request| trace.requests.contains(request));
+        let focused_request =
+            moment.focused_request().filter(|request| trace.requests.contains(request));
         let mut drawing = waterfall.drawing.clone();
-        drawing.focus = Focus::request(
-            moment.recording,
-            focused_request.unwrap_or(waterfall.example.request),
-        );
+        drawing.focus =
+            Focus::request(moment.recording, focused_request.unwrap_or(waterfall.example.request));
         let cause = waterfall.cause(moment);
         let explained = |cause| effect_with_cause(moment.plan, &trace.caption.headline, cause);
         match waterfall.topic {
@@ -138,10 +131,7 @@ impl Source for WaterfallSource {
         let example = self.candidates.focused_example(recording, focus)?;
         let axis =
             super::drawing::axis(&self.waterfall(&Facts::new(plan, recording), &example).trace)?;
-        Some(Episode {
-            clutter: example.is_repeated_often().into(),
-            ..axis.episode(focus)?
-        })
+        Some(Episode { clutter: example.is_repeated_often().into(), ..axis.episode(focus)? })
     }
 }
 
@@ -183,22 +173,16 @@ impl WaterfallSource {
 
     fn build_waterfall(&self, facts: &Facts<'_>, example: &Example) -> Waterfall {
         let (plan, recording) = (facts.plan, facts.recording);
-        let mut requests: Vec<_> = example
-            .racing_request
-            .into_iter()
-            .chain([example.request])
-            .collect();
+        let mut requests: Vec<_> =
+            example.racing_request.into_iter().chain([example.request]).collect();
         netsplit_base::sort::ascending(&mut requests);
         let notes: Vec<_> = requests
             .iter()
             .map(|request| notes::for_request(facts, *request, &example.finding))
             .collect();
-        let completion_times = requests
-            .iter()
-            .map(|request| recording.operations[*request as usize].completed);
-        let last_event = completion_times
-            .chain(notes.iter().flatten().map(|note| note.at))
-            .max();
+        let completion_times =
+            requests.iter().map(|request| recording.operations[*request as usize].completed);
+        let last_event = completion_times.chain(notes.iter().flatten().map(|note| note.at)).max();
         let last_event = last_event.unwrap_or_default().min(recording.end);
         // Abandoned attempts and asynchronous calls outlast the request.
         let horizon = (last_event + playback_second(plan) * 2).min(recording.end);
@@ -235,12 +219,7 @@ impl WaterfallSource {
             position,
         };
         let drawing = super::drawing::of(&figure, &rows, topic, &example.finding);
-        Waterfall {
-            example: example.clone(),
-            trace: figure,
-            topic,
-            drawing,
-        }
+        Waterfall { example: example.clone(), trace: figure, topic, drawing }
     }
 }
 
@@ -264,10 +243,7 @@ impl Rerun {
             && simulation.progress() <= target_progress
         {}
         let recording = simulation.finish();
-        Self {
-            annotations: recording.annotations().to_vec(),
-            steps: recording.steps,
-        }
+        Self { annotations: recording.annotations().to_vec(), steps: recording.steps }
     }
 
     fn annotations(&self, horizon: Instant) -> &[(Instant, Annotation)] {

@@ -54,10 +54,7 @@ impl TracedRequest<'_> {
     pub(super) fn service_range(&self, attempt: &Attempt) -> (Instant, Instant) {
         let responded_at = self.task(attempt).map(|task| task.left);
         let responded_at = responded_at.filter(|left| *left != Instant::NEVER);
-        (
-            attempt.sent,
-            responded_at.unwrap_or(attempt.over).min(self.trace_end),
-        )
+        (attempt.sent, responded_at.unwrap_or(attempt.over).min(self.trace_end))
     }
 
     /// The intervals that an attempt spent in the network and in its callee, excluding nested calls, outages and throttling.
@@ -72,19 +69,11 @@ impl TracedRequest<'_> {
             phase.1 = phase.1.min(self.service_range(attempt).1);
         }
         phases.push((attempt.sent, task.entered, Spent::Travel));
-        if task
-            .response
-            .is_some_and(|(outcome, _)| Some(outcome) == attempt.outcome)
-        {
+        if task.response.is_some_and(|(outcome, _)| Some(outcome) == attempt.outcome) {
             // A paused caller receives the response late. That delay does not count as network time.
-            let caller_stalled_at = task
-                .caller
-                .and_then(|caller| self.stall_start(caller, attempt.over));
-            phases.push((
-                task.left,
-                caller_stalled_at.unwrap_or(attempt.over),
-                Spent::Travel,
-            ));
+            let caller_stalled_at =
+                task.caller.and_then(|caller| self.stall_start(caller, attempt.over));
+            phases.push((task.left, caller_stalled_at.unwrap_or(attempt.over), Spent::Travel));
         }
         let mut stalls = self.throttled_during(attempt);
         stalls.extend(
@@ -111,34 +100,24 @@ impl TracedRequest<'_> {
     ) -> Option<Outage> {
         let mut outages = self.outages[process as usize].iter();
         let outage = outages.find(|outage| outage.from < to && from < outage.to)?;
-        Some(Outage {
-            from: outage.from.max(from),
-            to: outage.to.min(to),
-            ..*outage
-        })
+        Some(Outage { from: outage.from.max(from), to: outage.to.min(to), ..*outage })
     }
 
     /// If a pause or throttling period of `process` ends at `until`, returns when it began.
     fn stall_start(&self, process: u32, until: Instant) -> Option<Instant> {
-        let outage = self.outages[process as usize]
-            .iter()
-            .find(|outage| outage.to == until);
+        let outage = self.outages[process as usize].iter().find(|outage| outage.to == until);
         let throttle = self
             .throttled_ranges
             .iter()
             .find(|&&(throttled, _, end)| (throttled, end) == (process, until));
-        outage
-            .map(|outage| outage.from)
-            .or(throttle.map(|&(_, start, _)| start))
+        outage.map(|outage| outage.from).or(throttle.map(|&(_, start, _)| start))
     }
 
     /// The time ranges in which the callee of an attempt was throttled.
     pub(super) fn throttled_during(&self, attempt: &Attempt) -> Vec<(Instant, Instant)> {
         let (from, to) = self.service_range(attempt);
-        let throttles = self
-            .throttled_ranges
-            .iter()
-            .filter(|&&(process, _, _)| Some(process) == attempt.to);
+        let throttles =
+            self.throttled_ranges.iter().filter(|&&(process, _, _)| Some(process) == attempt.to);
         throttles
             .map(|&(_, start, end)| (start.max(from), end.min(to)))
             .filter(|(from, to)| from < to)
@@ -150,9 +129,7 @@ impl TracedRequest<'_> {
         let Some((Outcome::Success, token @ 1..)) = task.response else {
             return None;
         };
-        self.plan.shape.traits[self.node_of(task.process)]
-            .grants_locks
-            .then_some(token)
+        self.plan.shape.traits[self.node_of(task.process)].grants_locks.then_some(token)
     }
 
     /// True if `task` caused the effect in `note`. An effect is attributed to the task in the same process that responds next.
@@ -170,10 +147,7 @@ impl TracedRequest<'_> {
 
     /// The notes of an outbox write: the commit, and the event that the database later published for it.
     pub(super) fn outbox_notes(&self) -> Option<(&Note, &Note)> {
-        let published = self
-            .notes
-            .iter()
-            .find(|note| matches!(note.kind, NoteKind::Published))?;
+        let published = self.notes.iter().find(|note| matches!(note.kind, NoteKind::Published))?;
         let is_relayed_commit = |note: &&Note| {
             let endpoints = (self.node_of(note.process), self.node_of(published.process));
             let mut routes = self

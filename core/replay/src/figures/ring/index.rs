@@ -56,10 +56,8 @@ type Move = (Instant, u32, u16, u16);
 /// Each placement of a router with its start, its key counts and its migrations.
 fn placements(recording: &Recording, process: u32) -> Vec<(Instant, Vec<u32>, Vec<Move>)> {
     let mut placements: Vec<(Instant, Vec<u32>, Vec<Move>)> = Vec::new();
-    for observation in recording
-        .observations
-        .iter()
-        .filter(|observation| observation.process == process)
+    for observation in
+        recording.observations.iter().filter(|observation| observation.process == process)
     {
         if let Observed::Placed { shard: 0, .. } = observation.what {
             placements.push((observation.at, Vec::new(), Vec::new()));
@@ -105,10 +103,8 @@ impl RingSource {
             }
             is_same
         });
-        let mut keys_per_shard = placements
-            .first()
-            .map(|(_, counts, _)| counts.clone())
-            .unwrap_or_default();
+        let mut keys_per_shard =
+            placements.first().map(|(_, counts, _)| counts.clone()).unwrap_or_default();
         for (start, target_counts, moves) in &placements {
             let shards = (0..).zip(keys_per_shard.iter().zip(target_counts));
             let shards = shards.map(|(shard_index, (before, after))| Shard {
@@ -138,10 +134,7 @@ impl RingSource {
     }
 
     fn add_load(&self, moment: &Moment<'_>, shard_index: usize, shard: &mut Shard) {
-        let (course, route) = (
-            Course::of(moment.recording),
-            self.routes[shard_index] as usize,
-        );
+        let (course, route) = (Course::of(moment.recording), self.routes[shard_index] as usize);
         let (bin, shape) = (course.before(moment.at), &moment.plan.shape);
         let attempts = &moment.recording.routes[route].attempts;
         let calls = course.sum(bin, |bin| u64::from(attempts[bin]));
@@ -162,9 +155,7 @@ impl RingSource {
 
 /// Whether a node is a router when the run starts.
 pub(super) fn is_router(plan: &Plan, node: u32) -> bool {
-    plan.settings[0].nodes[node as usize]
-        .machine_as::<RouterSettings>()
-        .is_some()
+    plan.settings[0].nodes[node as usize].machine_as::<RouterSettings>().is_some()
 }
 
 /// The initial shard of each key. It is computed directly if the placement has no random salt; otherwise it is the first shard that served the key.
@@ -221,11 +212,7 @@ impl Epoch {
     fn new(settings: &RouterSettings, shards: Vec<Shard>, owners: &[u16], moves: &[Move]) -> Self {
         let mut epoch = Self::default();
         let layout = layout(settings);
-        let mut targets = if layout == Layout::Ring {
-            owners.to_vec()
-        } else {
-            settings.places(0)
-        };
+        let mut targets = if layout == Layout::Ring { owners.to_vec() } else { settings.places(0) };
         let mut moved_at = vec![Instant::NEVER; owners.len()];
         epoch.move_times = vec![Default::default(); shards.len()];
         for (at, key, from, to) in moves {
@@ -238,11 +225,7 @@ impl Epoch {
         for (key, (from, to)) in (0..).zip(owners.iter().zip(&targets)) {
             if *from != UNKNOWN_SHARD {
                 flow_matrix[*from as usize * shards.len() + *to as usize] += u32::from(from != to);
-                let position = if layout == Layout::Ring {
-                    ring_position(key)
-                } else {
-                    key
-                };
+                let position = if layout == Layout::Ring { ring_position(key) } else { key };
                 sample.push((position, key, moved_at[key as usize]));
             }
         }
@@ -252,19 +235,13 @@ impl Epoch {
         }
         epoch.add_keys(layout, &sample, owners, &targets);
         let figure = &mut epoch.figure;
-        for (cell, keys) in flow_matrix
-            .into_iter()
-            .enumerate()
-            .filter(|(_, keys)| *keys > 0)
-        {
+        for (cell, keys) in flow_matrix.into_iter().enumerate().filter(|(_, keys)| *keys > 0) {
             let (from, to) = ((cell / shards.len()) as u16, (cell % shards.len()) as u16);
             figure.flows.push(Flow { from, to, keys });
             figure.moving += keys;
         }
         // The run may end before the last key of a ring has moved.
-        let key_gains = shards
-            .iter()
-            .map(|shard| shard.after.saturating_sub(shard.before));
+        let key_gains = shards.iter().map(|shard| shard.after.saturating_sub(shard.before));
         figure.moving = figure.moving.max(key_gains.sum());
         (figure.layout, figure.shards) = (layout, shards);
         (figure.heading, figure.caption) = heading_and_caption(settings, figure);
@@ -283,22 +260,9 @@ impl Epoch {
         for chunk in sample.chunks(sample.len().div_ceil(MAX_KEYS).max(1)) {
             let (position, key, at) = chunk[chunk.len() - 1];
             let end = (f64::from(position) + 1.0)
-                / if layout == Layout::Ring {
-                    4_294_967_296.0
-                } else {
-                    1.0
-                };
+                / if layout == Layout::Ring { 4_294_967_296.0 } else { 1.0 };
             let (from, to) = (owners[key as usize], targets[key as usize]);
-            self.keys.push((
-                KeyRange {
-                    start,
-                    end,
-                    from,
-                    to,
-                    has_moved: false,
-                },
-                at,
-            ));
+            self.keys.push((KeyRange { start, end, from, to, has_moved: false }, at));
             start = end;
         }
         if let (Layout::Ring, Some((first_range, _))) = (layout, self.keys.first_mut()) {
@@ -324,10 +288,9 @@ fn heading_and_caption(settings: &RouterSettings, figure: &Ring) -> (String, Str
             format!("Modulo hashing: shard = (key mod {shard_count}) + 1"),
             "With modulo hashing, consecutive keys go to the shards in turn.",
         ),
-        Layout::Ranges => (
-            "Range partitioning".to_owned(),
-            "Each shard owns one contiguous range of keys.",
-        ),
+        Layout::Ranges => {
+            ("Range partitioning".to_owned(), "Each shard owns one contiguous range of keys.")
+        }
         Layout::Ring => (
             format!(
                 "Consistent hashing: {} per shard",
@@ -348,36 +311,22 @@ fn heading_and_caption(settings: &RouterSettings, figure: &Ring) -> (String, Str
         Layout::Ring
             if to.before == 0 && figure.flows.iter().all(|flow| flow.to == first_flow.to) =>
         {
-            format!(
-                "only those on the arcs that the new shard takes over ({})",
-                to.name
-            )
+            format!("only those on the arcs that the new shard takes over ({})", to.name)
         }
         Layout::Ring
             if from.after == 0 && figure.flows.iter().all(|flow| flow.from == first_flow.from) =>
         {
-            format!(
-                "only those on the arcs of the removed shard ({})",
-                from.name
-            )
+            format!("only those on the arcs of the removed shard ({})", from.name)
         }
         Layout::Ring => "those on the arcs that change owner".to_owned(),
     };
     let percent = f64::from(figure.moving) * 100.0 / f64::from(settings.keys);
-    (
-        heading,
-        format!(
-            "{} % of the keys move: {reason}.",
-            Unit::Count.print(percent.round())
-        ),
-    )
+    (heading, format!("{} % of the keys move: {reason}.", Unit::Count.print(percent.round())))
 }
 
 impl Source for RingSource {
     fn at(&self, moment: &Cursor<'_>) -> (Body, String) {
-        let started_epochs = self
-            .epochs
-            .partition_point(|epoch| epoch.start <= moment.at);
+        let started_epochs = self.epochs.partition_point(|epoch| epoch.start <= moment.at);
         let Some(epoch) = self.epochs[..started_epochs].last() else {
             let mut figure = Ring::default();
             figure.caption += "The router has not assigned any keys to shards yet.";
@@ -440,11 +389,7 @@ impl Source for RingSource {
             return drawing;
         };
         let shape = &moment.plan.shape;
-        let vertex = |node: usize| {
-            self.system
-                .graph
-                .vertex_of(shape.topology.nodes[node].first)
-        };
+        let vertex = |node: usize| self.system.graph.vertex_of(shape.topology.nodes[node].first);
         let shard_vertex = |shard: u16| {
             let route = usize::from(self.routes[usize::from(shard)]);
             vertex(shape.routes[route].to.into())
@@ -473,19 +418,13 @@ impl Source for RingSource {
                     label: Style::Network.label("key moves"),
                     ..Token::default()
                 });
-                drawing.wires.push(Wire {
-                    path: vec![from, to],
-                    ..Wire::default()
-                });
+                drawing.wires.push(Wire { path: vec![from, to], ..Wire::default() });
             }
         }
         let keys: u32 = ring.shards.iter().map(|shard| shard.after).sum();
         let moving_percent = (f64::from(ring.moving) * 100.0 / f64::from(keys.max(1))).round();
         if let Some(card) = vertex(self.node).map(|vertex| &mut drawing.cards[vertex as usize]) {
-            card.rows = vec![Row {
-                content: Content::Keys,
-                ..Row::default()
-            }];
+            card.rows = vec![Row { content: Content::Keys, ..Row::default() }];
             card.tag = Style::Plain.label(strategy_name(ring.layout));
             if ring.moving > 0 {
                 card.notes = vec![

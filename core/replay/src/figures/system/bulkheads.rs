@@ -13,12 +13,8 @@ use super::graph::Graph;
 use crate::figures::drawing::{Content, Drawing, Row, Style, Token};
 use crate::figures::queue::attempts::{Attempts, settings_at};
 
-const CALLEE_STYLES: [Style; 4] = [
-    Style::FirstCallee,
-    Style::SecondCallee,
-    Style::ThirdCallee,
-    Style::FourthCallee,
-];
+const CALLEE_STYLES: [Style; 4] =
+    [Style::FirstCallee, Style::SecondCallee, Style::ThirdCallee, Style::FourthCallee];
 
 /// A node with more replicas than this has no room for compartments, so its bulkheads are drawn on the wires.
 const MAX_REPLICAS: usize = 2;
@@ -57,9 +53,8 @@ fn callees(plan: &Plan, graph: &Graph, node: usize) -> Option<Vec<Callee>> {
         let to = usize::from(shape.routes[usize::from(route)].to);
         let (name, cards) = (shape.topology.nodes[to].label.clone(), graph.cards_of(to));
         if to != node && !cards.is_empty() {
-            has_bulkhead |= plan.settings[0].routes[usize::from(route)]
-                .gate_as::<ResolvedBulkhead>()
-                .is_some();
+            has_bulkhead |=
+                plan.settings[0].routes[usize::from(route)].gate_as::<ResolvedBulkhead>().is_some();
             callees.push(Callee { route, name, cards });
         }
     }
@@ -85,12 +80,7 @@ impl Bulkheads {
         let mut calls = Vec::new();
         let mut add = |route, request, sent, ended| {
             let callee = callees.iter().position(|callee| callee.route == route);
-            calls.extend(callee.map(|callee| Call {
-                request,
-                sent,
-                ended,
-                callee,
-            }));
+            calls.extend(callee.map(|callee| Call { request, sent, ended, callee }));
         };
         for attempt in &attempts.all {
             add(attempt.route, attempt.request, attempt.sent, attempt.ended);
@@ -101,18 +91,12 @@ impl Bulkheads {
             }
         }
         sort::by_key(&mut calls, |call| (call.request, call.ended));
-        Some(Self {
-            node,
-            callees,
-            calls,
-        })
+        Some(Self { node, callees, calls })
     }
 
     /// The current or next call of a request.
     fn current_or_next_call(&self, request: u32, at: Instant) -> Option<&Call> {
-        let next = self
-            .calls
-            .partition_point(|call| (call.request, call.ended) < (request, at));
+        let next = self.calls.partition_point(|call| (call.request, call.ended) < (request, at));
         self.calls.get(next).filter(|call| call.request == request)
     }
 
@@ -125,10 +109,7 @@ impl Bulkheads {
         rest: Style,
     ) -> Vec<(u32, Style)> {
         let (mut runs, mut remaining) = (CALLEE_STYLES.map(|style| (0, style)).to_vec(), total);
-        for call in requests
-            .iter()
-            .filter_map(|request| self.current_or_next_call(*request, at))
-        {
+        for call in requests.iter().filter_map(|request| self.current_or_next_call(*request, at)) {
             runs[call.callee].0 += 1;
             remaining = remaining.saturating_sub(1);
         }
@@ -157,24 +138,16 @@ impl Bulkheads {
     pub(super) fn mark_callee(&self, token: &mut Token, card: u32, at: Instant) {
         let index = self.callees.iter().position(|callee| {
             callee.cards.contains(&card)
-                || token
-                    .callee
-                    .is_some_and(|next| callee.cards.contains(&next))
+                || token.callee.is_some_and(|next| callee.cards.contains(&next))
         });
         let index = index.or_else(|| Some(self.current_or_next_call(token.serial, at)?.callee));
         if let Some(index) = index.filter(|_| token.label.style == Style::Active) {
             // Names such as "Service A" and "Service B" differ only after their common start.
             let name = &self.callees[index].name;
             let differs = |&(position, letter): &(usize, char)| {
-                self.callees
-                    .iter()
-                    .any(|other| other.name.chars().nth(position) != Some(letter))
+                self.callees.iter().any(|other| other.name.chars().nth(position) != Some(letter))
             };
-            let initial = name
-                .chars()
-                .enumerate()
-                .find(differs)
-                .map(|(_, letter)| letter);
+            let initial = name.chars().enumerate().find(differs).map(|(_, letter)| letter);
             token.initial.extend(initial.or(name.chars().next()));
             token.label.style = CALLEE_STYLES[index];
         }
@@ -193,10 +166,7 @@ impl CardBuilder<'_> {
         self.row.slots = bulkheads.dot_runs(busy, total(&self.row.slots), at, Style::Active);
         self.row.queue = bulkheads.dot_runs(queued, total(&self.row.queue), at, Style::Waiting);
         let settings = settings_at(self.moment.plan, at);
-        let threads = settings.nodes[bulkheads.node]
-            .pool
-            .slots
-            .unwrap_or(u32::MAX);
+        let threads = settings.nodes[bulkheads.node].pool.slots.unwrap_or(u32::MAX);
         for (index, (callee, style)) in bulkheads.callees.iter().zip(CALLEE_STYLES).enumerate() {
             let bulkhead = settings.routes[usize::from(callee.route)].gate_as::<ResolvedBulkhead>();
             let Some(ResolvedBulkhead(limits)) =
@@ -204,23 +174,15 @@ impl CardBuilder<'_> {
             else {
                 continue;
             };
-            let calls = self
-                .system
-                .attempts
-                .in_flight(self.vertex.processes.start, at);
+            let calls = self.system.attempts.in_flight(self.vertex.processes.start, at);
             let used = (calls.filter(|call| call.route == callee.route).count() as u32)
                 .min(limits.permits);
-            let next = busy
-                .iter()
-                .filter_map(|request| bulkheads.current_or_next_call(*request, at));
+            let next =
+                busy.iter().filter_map(|request| bulkheads.current_or_next_call(*request, at));
             let unsent = next
                 .filter(|call| used == limits.permits && call.callee == index && at < call.sent);
             let waiting = (unsent.count() as u32).min(limits.queue);
-            let queue = if limits.queue > 0 {
-                format!("{waiting} waiting")
-            } else {
-                String::new()
-            };
+            let queue = if limits.queue > 0 { format!("{waiting} waiting") } else { String::new() };
             self.card.rows.push(Row {
                 content: Content::Compartment,
                 captions: [

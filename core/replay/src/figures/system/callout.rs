@@ -73,12 +73,7 @@ impl SystemSource {
             return;
         }
         let (shape, mut tally, mut is_storm) = (&cursor.plan.shape, OutcomeTally::default(), false);
-        for vertex in self
-            .graph
-            .vertices
-            .iter()
-            .filter(|vertex| shape.traits[vertex.node].sends)
-        {
+        for vertex in self.graph.vertices.iter().filter(|vertex| shape.traits[vertex.node].sends) {
             tally.add(&self.recent_tally(cursor, vertex.node));
             is_storm |= retry_percent(cursor, vertex.node) > 50;
         }
@@ -88,10 +83,7 @@ impl SystemSource {
         // Of several outages, requests meet the one nearest to the clients.
         let rank = |&&(symptom, _, card): &&LocatedSymptom| {
             let column = self.graph.vertices[card as usize].column;
-            (
-                symptom,
-                (symptom == Symptom::Down).then_some(Reverse(column)),
-            )
+            (symptom, (symptom == Symptom::Down).then_some(Reverse(column)))
         };
         drawing.callout = if let Some(&(symptom, place, card)) = symptoms.iter().max_by_key(rank) {
             let Label { style, text } = symptom.label();
@@ -134,16 +126,9 @@ impl SystemSource {
         trouble: &DominantHarm,
         is_storm: bool,
     ) {
-        let DominantHarm {
-            harm,
-            percent,
-            label,
-            range,
-        } = trouble;
+        let DominantHarm { harm, percent, label, range } = trouble;
         let Some((cause, text)) = cursor.cause_and_callout(*harm, *range) else {
-            drawing.callout = label
-                .style
-                .label(format!("{percent} % of requests {}", label.text));
+            drawing.callout = label.style.label(format!("{percent} % of requests {}", label.text));
             return;
         };
         drawing.callout = if is_storm && cause.mechanism == Mechanism::TimedOut(Delay::Queue) {

@@ -36,31 +36,17 @@ pub(super) fn build_card(
     index: u32,
     symptoms: &mut Vec<LocatedSymptom>,
 ) -> Card {
-    let (vertex, topology) = (
-        &system.graph.vertices[index as usize],
-        &moment.plan.shape.topology,
-    );
-    let card = Card {
-        column: vertex.column,
-        ..Card::default()
-    };
-    let (node, process) = (
-        &topology.nodes[vertex.node],
-        &topology.processes[vertex.processes.start as usize],
-    );
+    let (vertex, topology) = (&system.graph.vertices[index as usize], &moment.plan.shape.topology);
+    let card = Card { column: vertex.column, ..Card::default() };
+    let (node, process) =
+        (&topology.nodes[vertex.node], &topology.processes[vertex.processes.start as usize]);
     let (id, name) = match vertex.processes.len() {
         0 => return card,
         1 => (&process.name, &process.label),
         _ => (&node.name, &node.label),
     };
-    let mut builder = CardBuilder {
-        system,
-        moment,
-        vertex,
-        card,
-        row: Row::default(),
-        symptoms: Vec::new(),
-    };
+    let mut builder =
+        CardBuilder { system, moment, vertex, card, row: Row::default(), symptoms: Vec::new() };
     (builder.card.id, builder.card.name) = (id.clone(), Style::Plain.label(name));
     builder.card.kind.clone_from(&node.kind);
     if moment.plan.shape.traits[vertex.node].sends {
@@ -84,10 +70,7 @@ pub(super) fn build_card(
 }
 
 pub(in crate::figures) fn is_down(moment: &Moment<'_>, process: u32) -> bool {
-    matches!(
-        shown_status(moment, process),
-        Status::Crashed | Status::HostDown
-    )
+    matches!(shown_status(moment, process), Status::Crashed | Status::HostDown)
 }
 
 /// The fault of a process in a word or two, and as a symptom.
@@ -102,14 +85,12 @@ pub(in crate::figures) fn fault_status(
         Status::Starting => ("starting".to_owned(), Symptom::NotReady),
         Status::Terminating => return (Style::Idle.label("stopping"), None),
         Status::Absent => return (Style::Idle.label(""), None),
-        Status::Up if condition.errors > 0.0 => (
-            format!("{} errors", Unit::Share.print(condition.errors)),
-            Symptom::Errors,
-        ),
-        Status::Up if condition.slowness > 1.0 => (
-            format!("{}\u{d7} slower", condition.slowness),
-            Symptom::Slow,
-        ),
+        Status::Up if condition.errors > 0.0 => {
+            (format!("{} errors", Unit::Share.print(condition.errors)), Symptom::Errors)
+        }
+        Status::Up if condition.slowness > 1.0 => {
+            (format!("{}\u{d7} slower", condition.slowness), Symptom::Slow)
+        }
         Status::Up => return (Label::default(), None),
     };
     (symptom.label().style.label(text), Some(symptom))
@@ -118,8 +99,7 @@ pub(in crate::figures) fn fault_status(
 impl CardBuilder<'_> {
     /// Records a symptom of the card's process.
     pub(super) fn record_symptom(&mut self, symptom: Symptom) {
-        self.symptoms
-            .push((symptom, Place::Process(self.vertex.processes.start)));
+        self.symptoms.push((symptom, Place::Process(self.vertex.processes.start)));
     }
 
     pub(super) fn add_note(&mut self, style: Style, text: String) {
@@ -136,30 +116,22 @@ impl CardBuilder<'_> {
         let calls: u64 = inbound.map(|(_, series)| series.originals).sum();
         let per_request = calls / (recording.operations.len() as u64).max(1);
         if per_request >= 10 && recording.sampled == 0 && self.vertex.processes.len() > 1 {
-            self.add_note(
-                Style::Network,
-                format!("avg {per_request} calls per request"),
-            );
+            self.add_note(Style::Network, format!("avg {per_request} calls per request"));
         }
     }
 
     /// Shows a store replica's reads of the last playback second: stale data, or its version of the first key.
     fn show_reads(&mut self, process: u32) {
         let (reads, (from, at)) = (&self.system.requests.reads, self.moment.recent_time_range());
-        let since = self
-            .moment
-            .recording
-            .operations
-            .partition_point(|request| request.arrived <= at) as u32;
-        let recent = reads[..reads.partition_point(|read| read.request < since)]
-            .iter()
-            .rev()
-            .take(1000);
+        let since =
+            self.moment.recording.operations.partition_point(|request| request.arrived <= at)
+                as u32;
+        let recent =
+            reads[..reads.partition_point(|read| read.request < since)].iter().rev().take(1000);
         let recent = recent.take_while(|read| from <= read.at);
         let mut served = recent.filter(|read| read.process == process && read.at <= at);
-        let (stale, count) = served.clone().fold((0, 0), |sum, read| {
-            (sum.0 + u32::from(read.is_stale), sum.1 + 1)
-        });
+        let (stale, count) =
+            served.clone().fold((0, 0), |sum, read| (sum.0 + u32::from(read.is_stale), sum.1 + 1));
         let is_stale = stale * 10 > count;
         if is_stale {
             self.add_note(Style::Bad, "serves stale data".to_owned());
@@ -169,15 +141,9 @@ impl CardBuilder<'_> {
             .find(|read| read.key == 0)
             .filter(|_| self.row.places + self.row.queue_scale == 0)
         {
-            let style = if is_stale || read.is_stale {
-                Style::Idle
-            } else {
-                Style::Good
-            };
-            (self.row.content, self.row.chips) = (
-                Content::Value,
-                vec![style.label(format!("served v{}", read.version))],
-            );
+            let style = if is_stale || read.is_stale { Style::Idle } else { Style::Good };
+            (self.row.content, self.row.chips) =
+                (Content::Value, vec![style.label(format!("served v{}", read.version))]);
         }
     }
 
@@ -187,10 +153,7 @@ impl CardBuilder<'_> {
         let node = &moment.plan.shape.topology.nodes[self.vertex.node];
         let (mut down, mut unready, mut queued) = (0, 0, 0);
         for (process, number) in node.member_processes().zip(1..) {
-            let (state, load) = (
-                shown_status(moment, process),
-                history.load_at(process, moment),
-            );
+            let (state, load) = (shown_status(moment, process), history.load_at(process, moment));
             let (fault, symptom) = fault_status(moment, process);
             if state == Status::Absent {
                 continue;
@@ -198,21 +161,15 @@ impl CardBuilder<'_> {
             down += u32::from(matches!(state, Status::Crashed | Status::HostDown));
             unready += u32::from(state == Status::Starting);
             queued += load.2;
-            self.symptoms
-                .extend(symptom.zip(Some(Place::Process(process))));
-            let style = if fault.style == Style::Plain {
-                Style::Good
-            } else {
-                fault.style
-            };
+            self.symptoms.extend(symptom.zip(Some(Place::Process(process))));
+            let style = if fault.style == Style::Plain { Style::Good } else { fault.style };
             self.row.chips.push(style.label(number.to_string()));
         }
         self.row.content = Content::Replicas;
         let total = self.row.chips.len();
-        for (count, style, word) in [
-            (down, Style::Bad, "down"),
-            (unready, Style::Waiting, "not ready"),
-        ] {
+        for (count, style, word) in
+            [(down, Style::Bad, "down"), (unready, Style::Waiting, "not ready")]
+        {
             if count > 0 {
                 self.add_note(style, format!("{count} of {total} {word}"));
             }
@@ -226,18 +183,14 @@ impl CardBuilder<'_> {
         let (moment, node) = (self.moment, self.vertex.node);
         let (fault, symptom) = fault_status(moment, process);
         self.card.is_down = is_down(moment, process);
-        self.symptoms
-            .extend(symptom.zip(Some(Place::Process(process))));
+        self.symptoms.extend(symptom.zip(Some(Place::Process(process))));
         self.card.status = fault;
         let state = self.system.history.process_state_at(process, moment.at);
         self.set_tag(process, state);
         let settings = settings_at(moment.plan, moment.at);
         let cache = self.system.caches.iter().find(|cache| cache.node == node);
         let limiter = gate::limiter_gate(moment, settings, &self.system.attempts, node);
-        match cache
-            .and_then(|cache| cache.gate_at(moment, settings))
-            .or(limiter)
-        {
+        match cache.and_then(|cache| cache.gate_at(moment, settings)).or(limiter) {
             Some(gate) => self.show_gate_state(
                 gate.state,
                 &gate.effect,
@@ -253,16 +206,9 @@ impl CardBuilder<'_> {
         if !moment.condition(process).is_running() || state.status == Status::Absent {
             self.card.notes.clear();
             self.symptoms.truncate(usize::from(symptom.is_some()));
-            let outages = self
-                .system
-                .outages
-                .get_or_init(|| outages(moment.plan, moment.recording));
-            if was_killed(
-                moment.recording,
-                &outages[process as usize],
-                process,
-                moment.at,
-            ) {
+            let outages =
+                self.system.outages.get_or_init(|| outages(moment.plan, moment.recording));
+            if was_killed(moment.recording, &outages[process as usize], process, moment.at) {
                 self.add_note(Style::Bad, "killed by liveness probe".to_owned());
                 self.record_symptom(Symptom::Killed);
             }
@@ -291,9 +237,7 @@ impl CardBuilder<'_> {
             .deployments
             .iter()
             .filter(|deployment| usize::from(deployment.node) == self.vertex.node);
-        let releases = deployments
-            .next()
-            .map_or(&[][..], |deployment| &deployment.releases);
+        let releases = deployments.next().map_or(&[][..], |deployment| &deployment.releases);
         if state.leads && self.moment.condition(process).is_running() {
             self.card.tag = Style::Good.label("leader");
         } else if state.version > 1 {
@@ -337,12 +281,7 @@ impl CardBuilder<'_> {
                     }
                 }
                 let chip = |(key, left, _): &(u32, f64, String)| {
-                    if *left > 0.0 {
-                        Style::Good
-                    } else {
-                        Style::Idle
-                    }
-                    .label(format!("k{key}"))
+                    if *left > 0.0 { Style::Good } else { Style::Idle }.label(format!("k{key}"))
                 };
                 self.row.chips = entries.iter().take(4).map(chip).collect();
                 self.row.content = Content::Log;
@@ -360,9 +299,8 @@ impl CardBuilder<'_> {
 
     fn show_connections(&mut self, process: u32) {
         let moment = self.moment;
-        let limit = settings_at(moment.plan, moment.at).nodes[self.vertex.node]
-            .accepts
-            .unwrap_or(0);
+        let limit =
+            settings_at(moment.plan, moment.at).nodes[self.vertex.node].accepts.unwrap_or(0);
         let open = moment.report(process, ReportName::Connections).unwrap_or(0) as u32;
         let busy = self.system.history.load_at(process, moment).1.min(open);
         self.set_slots(
@@ -370,11 +308,7 @@ impl CardBuilder<'_> {
             limit,
             vec![(busy, Style::Active), (open - busy, Style::Idle)],
         );
-        let style = if open >= limit {
-            Style::Bad
-        } else {
-            Style::Plain
-        };
+        let style = if open >= limit { Style::Bad } else { Style::Plain };
         self.add_note(style, format!("{open} of {limit} connections taken"));
         self.add_note(Style::Idle, format!("{} idle", open - busy));
         if open >= limit {

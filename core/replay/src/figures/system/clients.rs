@@ -25,14 +25,7 @@ impl SystemSource {
         let (from, to) = cursor.recent_time_range();
         let [opened, closed] = [BreakerState::Open, BreakerState::Closed]
             .map(|state| self.gates.last_transition_to(state, cursor.at));
-        (
-            from.max(closed),
-            if opened.max(closed) < to {
-                to
-            } else {
-                cursor.at
-            },
-        )
+        (from.max(closed), if opened.max(closed) < to { to } else { cursor.at })
     }
 
     /// A client's outcomes within the window of the charts, so that its card agrees with the timeline. Light traffic and a sporadic
@@ -41,9 +34,7 @@ impl SystemSource {
         let ((from, to), second) = (self.recent_time_range(cursor), playback_second(cursor.plan));
         let tally = |from, to| self.requests.tally_in_range(client, (from, to));
         // No request may fall between two samples of playback.
-        let window = Course::of(cursor.recording)
-            .window()
-            .max(second.scaled(0.2));
+        let window = Course::of(cursor.recording).window().max(second.scaled(0.2));
         let latest = tally(from.max(Instant(to.0.saturating_sub(window.0))), to);
         let longer = tally(from, to);
         let is_sporadic = longer.dominant_harm().is_some_and(|harm| {
@@ -51,11 +42,7 @@ impl SystemSource {
                 && harm.percent * latest.ended_count() < 100 * MIN_EXPECTED_HARMS
                 && tally(to, to + second).dominant_harm().is_some()
         });
-        if is_sporadic || latest.ended_count() < MIN_WINDOW_REQUESTS {
-            longer
-        } else {
-            latest
-        }
+        if is_sporadic || latest.ended_count() < MIN_WINDOW_REQUESTS { longer } else { latest }
     }
 }
 
@@ -72,11 +59,8 @@ pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
     if attempts < 10.0 || recording.sampled > 0 {
         return 0;
     }
-    let [first, last] = [from, to].map(|at| {
-        recording
-            .operations
-            .partition_point(|request| request.arrived < at)
-    });
+    let [first, last] =
+        [from, to].map(|at| recording.operations.partition_point(|request| request.arrived < at));
     let requests = recording.operations[first..last]
         .iter()
         .filter(|request| usize::from(request.client) == client);
@@ -97,20 +81,15 @@ impl CardBuilder<'_> {
             self.add_note(Style::Waiting, format!("{count} overdue"));
         }
         if let Some(route) = moment.plan.shape.client_routes[node] {
-            let attempts = recent_rate(
-                moment,
-                &moment.recording.routes[usize::from(route)].attempts,
-            );
+            let attempts =
+                recent_rate(moment, &moment.recording.routes[usize::from(route)].attempts);
             if attempts >= 1.0 {
                 self.card.tag = Style::Plain.label(format!("{attempts:.0}/s"));
             }
         }
         if let Some(latency) = tally.mean_latency().filter(|_| self.card.notes.is_empty()) {
             let text = format!("avg {}", Unit::Seconds.print(latency));
-            match requests
-                .initial_mean_latency(node)
-                .filter(|first| latency > 3.0 * first)
-            {
+            match requests.initial_mean_latency(node).filter(|first| latency > 3.0 * first) {
                 Some(first) => self.add_note(
                     Style::Waiting,
                     format!("{text}, was {}", Unit::Seconds.print(first)),

@@ -40,23 +40,16 @@ impl SystemSource {
         let Some(settings) = settings_at(cursor.plan, cursor.at).routes[edge.route].gate_as()
         else {
             let (policy, gate) = limit?;
-            let has_compartment = caller
-                .rows
-                .iter()
-                .any(|row| row.callees.contains(&edge.callee_card()));
+            let has_compartment =
+                caller.rows.iter().any(|row| row.callees.contains(&edge.callee_card()));
             return Some(if policy == AdmissionPolicy::Bulkhead && has_compartment {
-                Gate {
-                    style: gate.style,
-                    ..Gate::default()
-                }
+                Gate { style: gate.style, ..Gate::default() }
             } else {
                 gate
             });
         };
-        let mut gate = breaker_gate(
-            &self.gates.breaker_at(cursor, settings, edge.route as u16),
-            settings,
-        );
+        let mut gate =
+            breaker_gate(&self.gates.breaker_at(cursor, settings, edge.route as u16), settings);
         if gate.style == Style::Bad {
             show(Symptom::Rejecting);
         } else if let Some((policy, _)) = limit.filter(|(_, limit)| limit.style == Style::Bad) {
@@ -79,9 +72,7 @@ impl SystemSource {
         let (policy, _) =
             AdmissionPolicy::shown_for_route(moment, &settings.routes[edge.route], route)
                 .filter(|(policy, _)| *policy != AdmissionPolicy::Breaker)?;
-        let gate = self
-            .gates
-            .gate_at(moment, settings, &self.attempts, route)?;
+        let gate = self.gates.gate_at(moment, settings, &self.attempts, route)?;
         let is_rejecting = gate.tone == Tone::Bad;
         let is_full =
             matches!(gate.state, GateState::Permits(used, _, capacity) if used >= capacity);
@@ -94,11 +85,7 @@ impl SystemSource {
             _ if is_rejecting => ("rejecting".to_owned(), 1, 1),
             _ => ("passing".to_owned(), 0, 1),
         };
-        let style = if is_rejecting || is_full {
-            Style::Bad
-        } else {
-            Style::Plain
-        };
+        let style = if is_rejecting || is_full { Style::Bad } else { Style::Plain };
         if policy == AdmissionPolicy::Pool && style == Style::Bad {
             show(Symptom::NoConnections);
         } else if is_rejecting {
@@ -116,12 +103,7 @@ impl SystemSource {
 
 /// Draws a circuit breaker: its three states, failure count and timer.
 fn breaker_gate(breaker: &BreakerSnapshot, settings: &BreakerSettings) -> Gate {
-    let BreakerSnapshot {
-        state,
-        failed,
-        calls,
-        ..
-    } = *breaker;
+    let BreakerSnapshot { state, failed, calls, .. } = *breaker;
     let (count, level) = match (state, settings.trip) {
         (BreakerState::HalfOpen, _) => (
             format!("{} of {} passed", calls - failed, settings.trial.successes),
@@ -138,11 +120,7 @@ fn breaker_gate(breaker: &BreakerSnapshot, settings: &BreakerSettings) -> Gate {
         ),
     };
     let format_time = |seconds: f64| {
-        if seconds < 3.0 {
-            Unit::Seconds.print(seconds)
-        } else {
-            format!("{seconds:.0} s")
-        }
+        if seconds < 3.0 { Unit::Seconds.print(seconds) } else { format!("{seconds:.0} s") }
     };
     let timer = match state {
         BreakerState::Closed => Style::Idle.label(format!("{} timer", format_time(breaker.period))),

@@ -57,12 +57,7 @@ impl Graph {
     ) -> Self {
         let topology = &plan.shape.topology;
         let mut calls = Vec::new();
-        for (link, _) in topology
-            .links
-            .iter()
-            .zip(&history.sent)
-            .filter(|&(_, sent)| *sent > 0)
-        {
+        for (link, _) in topology.links.iter().zip(&history.sent).filter(|&(_, sent)| *sent > 0) {
             let route = &topology.routes[link.route as usize];
             let call = (route.from as usize, route.to as usize);
             // Registrations and lookups would cross every wire of the requests.
@@ -100,13 +95,11 @@ impl Graph {
                     free_cards,
                 );
                 free_cards -= processes_by_card.len() - 1;
-                graph
-                    .vertices
-                    .extend(processes_by_card.into_iter().map(|processes| Vertex {
-                        node,
-                        processes,
-                        column,
-                    }));
+                graph.vertices.extend(processes_by_card.into_iter().map(|processes| Vertex {
+                    node,
+                    processes,
+                    column,
+                }));
             }
         }
         graph.add_edges((plan, recording), history, &calls);
@@ -137,9 +130,8 @@ impl Graph {
         calls: &[(usize, usize)],
     ) {
         let topology = &plan.shape.topology;
-        let vertex_of: Vec<_> = (0..topology.processes.len() as u32)
-            .map(|process| self.vertex_of(process))
-            .collect();
+        let vertex_of: Vec<_> =
+            (0..topology.processes.len() as u32).map(|process| self.vertex_of(process)).collect();
         self.edge_of = vec![None; topology.links.len()];
         for (index, link) in topology.links.iter().enumerate() {
             let route = &topology.routes[link.route as usize];
@@ -180,11 +172,7 @@ impl Graph {
             };
             let dummy_vertex = self.vertices.iter().position(is_dummy).unwrap_or_else(|| {
                 let processes = 0..0;
-                self.vertices.push(Vertex {
-                    node,
-                    processes,
-                    column,
-                });
+                self.vertices.push(Vertex { node, processes, column });
                 self.vertices.len() - 1
             });
             path.push(dummy_vertex as u32);
@@ -208,9 +196,8 @@ impl Graph {
             let is_grouped = is_client(vertex) || self.cards_of(vertex.node).len() > 1;
             groups.push(earlier.count() as u32 * u32::from(is_grouped));
         }
-        let sides = partition.map_or_else(Vec::new, |conditions| {
-            self.vertex_partition_sides(plan, conditions)
-        });
+        let sides = partition
+            .map_or_else(Vec::new, |conditions| self.vertex_partition_sides(plan, conditions));
         let servers = (0..sides.len())
             .filter(|index| sides[*index] > 0 && !is_client(&self.vertices[*index]));
         if let Some(top) = servers.min_by_key(|index| groups[*index]) {
@@ -227,13 +214,7 @@ impl Graph {
     fn sort_columns(&mut self, plan: &Plan, partition: Option<&Conditions>) {
         let groups = self.vertex_groups(plan, partition);
         let (mut order, mut heights) = (Vec::new(), vec![0.5; self.vertices.len()]);
-        for column in 0..=self
-            .vertices
-            .iter()
-            .map(|vertex| vertex.column)
-            .max()
-            .unwrap_or(0)
-        {
+        for column in 0..=self.vertices.iter().map(|vertex| vertex.column).max().unwrap_or(0) {
             let key = |index: usize| {
                 let vertex = &self.vertices[index];
                 let steps = self.edges.iter().flat_map(|edge| edge.path.windows(2));
@@ -258,15 +239,9 @@ impl Graph {
             }
         }
         for vertex in self.edges.iter_mut().flat_map(|edge| &mut edge.path) {
-            *vertex = order
-                .iter()
-                .take_while(|old| **old != *vertex as usize)
-                .count() as u32;
+            *vertex = order.iter().take_while(|old| **old != *vertex as usize).count() as u32;
         }
-        self.vertices = order
-            .iter()
-            .map(|old| self.vertices[*old].clone())
-            .collect();
+        self.vertices = order.iter().map(|old| self.vertices[*old].clone()).collect();
     }
 
     /// For each vertex: its side of a network partition, 1 or 2; 0 if it is on neither.
@@ -290,28 +265,19 @@ pub(super) fn region(plan: &Plan, process: u32) -> &str {
 
 /// True if a gate ever rejects a call on a route.
 pub(super) fn is_gated(recording: &Recording, route: usize) -> bool {
-    recording.routes[route]
-        .refused
-        .iter()
-        .any(|count| *count > 0)
+    recording.routes[route].refused.iter().any(|count| *count > 0)
 }
 
 /// By process: its side of a network partition, 1 or 2; 0 if it is on neither.
 pub(in crate::figures) fn process_partition_sides(plan: &Plan, conditions: &Conditions) -> Vec<u8> {
     let links = plan.shape.topology.links.iter().zip(&conditions.links);
-    let partitioned_links: Vec<_> = links
-        .filter(|(_, condition)| condition.cut)
-        .map(|(link, _)| link)
-        .collect();
+    let partitioned_links: Vec<_> =
+        links.filter(|(_, condition)| condition.cut).map(|(link, _)| link).collect();
     let mut sides = vec![0; plan.shape.processes.len()];
     if let Some(first) = partitioned_links.first() {
         sides[first.from.min(first.to) as usize] = 1;
     }
-    for link in partitioned_links
-        .iter()
-        .cycle()
-        .take(3 * partitioned_links.len())
-    {
+    for link in partitioned_links.iter().cycle().take(3 * partitioned_links.len()) {
         for (known, opposite) in [(link.from, link.to), (link.to, link.from)] {
             if sides[known as usize] > 0 && sides[opposite as usize] == 0 {
                 sides[opposite as usize] = 3 - sides[known as usize];
@@ -405,15 +371,10 @@ fn process_groups(
 ) -> Vec<Range<u32>> {
     let node_info = &plan.shape.topology.nodes[node];
     let members = node_info.member_processes();
-    let replicas: Vec<_> = members
-        .clone()
-        .filter(|process| history.ever_exists(*process))
-        .collect();
+    let replicas: Vec<_> =
+        members.clone().filter(|process| history.ever_exists(*process)).collect();
     let is_hit = |fault: &netsplit_engine::plan::PlannedFault| {
-        let faulted_members = fault
-            .processes
-            .iter()
-            .filter(|process| members.contains(process));
+        let faulted_members = fault.processes.iter().filter(|process| members.contains(process));
         fault.does_something()
             && fault.from < fault.to
             && (1..replicas.len()).contains(&faulted_members.count())
@@ -431,15 +392,8 @@ fn process_groups(
     let should_split = is_wanted || is_cut || has_status_change || plan.faults.iter().any(is_hit);
     let has_coordinators = node_info.endpoints().start > 0;
     if should_split && !has_coordinators && (1..=free + 1).contains(&replicas.len()) {
-        return replicas
-            .into_iter()
-            .map(|process| process..process + 1)
-            .collect();
+        return replicas.into_iter().map(|process| process..process + 1).collect();
     }
-    let processes = if has_coordinators {
-        node_info.processes()
-    } else {
-        members
-    };
+    let processes = if has_coordinators { node_info.processes() } else { members };
     Vec::from([processes])
 }

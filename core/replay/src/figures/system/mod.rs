@@ -47,10 +47,7 @@ pub(super) const FAMILY: FigureFamily = FigureFamily {
             title: "Requests through the system".to_owned(),
             index: 0,
         };
-        super::has_clients(plan)
-            .then_some(subject)
-            .into_iter()
-            .collect()
+        super::has_clients(plan).then_some(subject).into_iter().collect()
     },
     build_source: |plan, recording, _| Box::new(SystemSource::new(plan, recording, None, &[])),
 };
@@ -93,26 +90,20 @@ impl SystemSource {
         let mut nodes: Vec<_> = graph.vertices.iter().map(|vertex| vertex.node).collect();
         sort::ascending(&mut nodes);
         nodes.dedup();
-        let caches = nodes
-            .iter()
-            .filter_map(|node| CacheIndex::new(plan, recording, &attempts, *node));
+        let caches =
+            nodes.iter().filter_map(|node| CacheIndex::new(plan, recording, &attempts, *node));
         let caches = caches.collect();
         nodes.retain(|node| plan.shape.traits[*node].sends);
         let mut peaks = vec![(0, 0); plan.shape.traits.len()];
         for (loads, process) in history.loads.iter().zip(&plan.shape.processes) {
             let peak = &mut peaks[usize::from(process.node)];
-            *peak = loads
-                .iter()
-                .fold(*peak, |peak, load| (load.1.max(peak.0), load.2.max(peak.1)));
+            *peak = loads.iter().fold(*peak, |peak, load| (load.1.max(peak.0), load.2.max(peak.1)));
         }
         let mut limits_connections = vec![false; peaks.len()];
         let mut misdirected = Vec::new();
         for seen in &recording.observations {
             match seen.what {
-                Observed::Connections {
-                    change: ConnectionChange::Refused,
-                    ..
-                } => {
+                Observed::Connections { change: ConnectionChange::Refused, .. } => {
                     limits_connections
                         [usize::from(plan.shape.processes[seen.process as usize].node)] = true;
                 }
@@ -120,9 +111,8 @@ impl SystemSource {
                 _ => {}
             }
         }
-        let breaker_count = (0..recording.routes.len())
-            .filter(|route| plan.has_breaker(*route))
-            .count();
+        let breaker_count =
+            (0..recording.routes.len()).filter(|route| plan.has_breaker(*route)).count();
         let is_gated = |route: usize| {
             graph::is_gated(recording, route)
                 || plan.settings[0].routes[route].has_pool
@@ -157,17 +147,14 @@ impl SystemSource {
         drawing: &'a mut Drawing,
         process: u32,
     ) -> Option<&'a mut super::drawing::Card> {
-        drawing
-            .cards
-            .get_mut(self.graph.vertex_of(process)? as usize)
+        drawing.cards.get_mut(self.graph.vertex_of(process)? as usize)
     }
 
     pub(super) fn drawing(&self, moment: &Cursor<'_>) -> Drawing {
         let (mut drawing, mut symptoms) = (Drawing::default(), Vec::new());
-        for (index, side) in (0..).zip(
-            self.graph
-                .vertex_partition_sides(moment.plan, moment.conditions),
-        ) {
+        for (index, side) in
+            (0..).zip(self.graph.vertex_partition_sides(moment.plan, moment.conditions))
+        {
             let card = cards::build_card(self, moment, index, &mut symptoms);
             drawing.cards.push(super::drawing::Card { side, ..card });
         }

@@ -32,12 +32,7 @@ pub(super) fn for_attempt(script: &AnimationScript<'_>, index: usize, attempt: &
         return Reason::Passed;
     }
     let is_immediate = attempt.left == attempt.arrived;
-    match script
-        .system
-        .history
-        .process_state_at(callee, attempt.left)
-        .status
-    {
+    match script.system.history.process_state_at(callee, attempt.left).status {
         Status::Up | Status::Paused | Status::Terminating => {}
         _ if is_immediate => return Reason::NotAdmitted(label(Mechanism::Down)),
         _ => return Reason::Inside(label(Mechanism::Crashed)),
@@ -50,10 +45,7 @@ pub(super) fn for_attempt(script: &AnimationScript<'_>, index: usize, attempt: &
             return Reason::Gate(route, tag(Mechanism::Failed(failure.outcome)));
         }
     }
-    let last_call = script
-        .attempts
-        .iter()
-        .rfind(|(_, call)| call.parent == Some(index));
+    let last_call = script.attempts.iter().rfind(|(_, call)| call.parent == Some(index));
     if last_call.is_some_and(|(_, call)| call.succeeded != Some(true) || call.ended < call.left) {
         return Reason::Passed;
     }
@@ -104,9 +96,7 @@ pub(super) fn is_delayed_by_loss(
 pub(super) fn loss_reason(script: &AnimationScript<'_>, attempt: &Attempt) -> &'static str {
     let faults = &script.plan.faults;
     let is_active = |fault: usize| (faults[fault].from..faults[fault].to).contains(&attempt.sent);
-    let conditions = script
-        .plan
-        .conditions(is_active, &script.recording.resolved_targets);
+    let conditions = script.plan.conditions(is_active, &script.recording.resolved_targets);
     if conditions.links[attempt.link as usize].cut {
         tag(Mechanism::Spent(Delay::Partition))
     } else {
@@ -118,8 +108,5 @@ pub(super) fn loss_reason(script: &AnimationScript<'_>, attempt: &Attempt) -> &'
 pub(super) fn travel_time_factor(script: &AnimationScript<'_>, attempt: &Attempt) -> f64 {
     let latency = super::wires::base_latency(script.plan, attempt.link, attempt.sent);
     let travel_seconds = (attempt.arrived - attempt.sent).as_secs();
-    1.0 + 1.5
-        * (travel_seconds.min(latency * 4.0).max(latency) / 0.2)
-            .min(1.0)
-            .sqrt()
+    1.0 + 1.5 * (travel_seconds.min(latency * 4.0).max(latency) / 0.2).min(1.0).sqrt()
 }

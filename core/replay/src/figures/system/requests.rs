@@ -119,11 +119,7 @@ impl RequestIndex {
             {
                 let latency = f32::from(request.is_success())
                     * request.latency_until(recording.end).as_secs() as f32;
-                tick.push(Completion {
-                    at: request.completed,
-                    client_outcome,
-                    latency,
-                });
+                tick.push(Completion { at: request.completed, client_outcome, latency });
             }
             if attempt_counts[index] > 0
                 && !requests.completions[client].is_empty()
@@ -158,8 +154,7 @@ impl RequestIndex {
             let client = usize::from(request.client);
             let overdue_at = request.arrived + overdue_thresholds[client];
             if overdue_at < request.completed {
-                self.overdue_ranges
-                    .push((client, overdue_at, request.completed));
+                self.overdue_ranges.push((client, overdue_at, request.completed));
             }
         }
     }
@@ -168,10 +163,7 @@ impl RequestIndex {
     pub(super) fn initial_mean_latency(&self, client: usize) -> Option<f64> {
         self.tally_in_range(
             client,
-            (
-                Instant::ZERO + self.bin_width * 5,
-                Instant::ZERO + self.bin_width * 10,
-            ),
+            (Instant::ZERO + self.bin_width * 5, Instant::ZERO + self.bin_width * 10),
         )
         .mean_latency()
     }
@@ -181,9 +173,7 @@ impl RequestIndex {
     }
 
     pub(super) fn read_of(&self, request: u32) -> Option<&VersionRead> {
-        let position = self
-            .reads
-            .binary_search_by_key(&request, |read| read.request);
+        let position = self.reads.binary_search_by_key(&request, |read| read.request);
         self.reads.get(position.ok()?)
     }
 
@@ -194,15 +184,9 @@ impl RequestIndex {
         (from, to): (Instant, Instant),
     ) -> OutcomeTally {
         let [first, last] = [from, to].map(|at| (at.0 / self.bin_width.0) as usize);
-        let nearby_completions = self.completions[client]
-            .iter()
-            .take(last + 1)
-            .skip(first)
-            .flatten();
-        let mut tally = OutcomeTally {
-            range: (from, to),
-            ..OutcomeTally::default()
-        };
+        let nearby_completions =
+            self.completions[client].iter().take(last + 1).skip(first).flatten();
+        let mut tally = OutcomeTally { range: (from, to), ..OutcomeTally::default() };
         for completion in
             nearby_completions.filter(|completion| (from..=to).contains(&completion.at))
         {
@@ -244,9 +228,8 @@ fn stratified_sample(
     for &(request, arrived, class) in candidates {
         counts[class] += 1.0;
         count += 1.0;
-        let gap = last.map_or(1.0, |last| {
-            arrived.since(last).as_secs() / playback_second.as_secs()
-        });
+        let gap =
+            last.map_or(1.0, |last| arrived.since(last).as_secs() / playback_second.as_secs());
         if gap < 0.22 || count * weight < 1.0 && gap < 0.7 {
             continue;
         }
@@ -289,9 +272,7 @@ impl OutcomeTally {
 
     /// The number of overdue requests, if the ended ones alone would mislead.
     pub(super) fn notable_overdue_count(&self) -> Option<u32> {
-        let looks_healthy = self
-            .dominant_harm()
-            .is_none_or(|trouble| trouble.percent < 10);
+        let looks_healthy = self.dominant_harm().is_none_or(|trouble| trouble.percent < 10);
         Some(self.count(ClientOutcome::Open))
             .filter(|count| looks_healthy && count * 8 > self.ended_count())
     }
@@ -343,21 +324,14 @@ impl OutcomeTally {
             _ if stale > failed + timed_out => {
                 (Harm::StaleReads, stale, Style::Bad.label("read stale data"))
             }
-            (0, 0) if degraded > 0 => (
-                Harm::Fallbacks,
-                degraded,
-                Style::Waiting.label("get a fallback"),
-            ),
+            (0, 0) if degraded > 0 => {
+                (Harm::Fallbacks, degraded, Style::Waiting.label("get a fallback"))
+            }
             (0, 0) => return None,
             (0, _) => (Harm::Failures, timed_out, Style::Waiting.label("time out")),
             _ => (Harm::Failures, failed + timed_out, Style::Bad.label("fail")),
         };
         let percent = (u64::from(count) * 100 / u64::from(self.ended_count())).max(1);
-        Some(DominantHarm {
-            harm,
-            percent: percent as u32,
-            range: self.range,
-            label,
-        })
+        Some(DominantHarm { harm, percent: percent as u32, range: self.range, label })
     }
 }

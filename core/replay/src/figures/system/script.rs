@@ -105,11 +105,7 @@ pub(super) fn request_legs(
         playback_second,
         legs: Vec::new(),
         leg_end_times: vec![(operation.arrived, operation.arrived.as_secs())],
-        token: Token {
-            serial: request,
-            attempt: 1,
-            ..Token::default()
-        },
+        token: Token { serial: request, attempt: 1, ..Token::default() },
         timeout_at: NEVER,
         time_offset: (0.0, false),
     };
@@ -133,19 +129,14 @@ pub(super) fn request_legs(
         script.add_leg(
             [Exit, Exit],
             operation.completed,
-            if script.token.label.text.is_empty() {
-                0.1
-            } else {
-                0.6
-            },
+            if script.token.label.text.is_empty() { 0.1 } else { 0.6 },
         );
     }
     for leg in &mut script.legs {
         let time_offset = script.time_offset.0;
         (leg.from, leg.to) = (leg.from - time_offset, leg.to - time_offset);
-        leg.timeout_range = leg
-            .timeout_range
-            .map(|(start, end)| (start - time_offset, end - time_offset));
+        leg.timeout_range =
+            leg.timeout_range.map(|(start, end)| (start - time_offset, end - time_offset));
     }
     script.add_callees();
     script.legs
@@ -162,15 +153,9 @@ impl AnimationScript<'_> {
                 let edge = is_call.then(|| &self.system.graph.edges[leg.token.place as usize])?;
                 (!token.is_on_wire && edge.path[0] == token.place).then(|| edge.callee_card())
             };
-            let (last, next) = (
-                earlier.iter().rev().find_map(callee_of),
-                later.iter().find_map(callee_of),
-            );
-            let callee = if token.way[1] == Entrance {
-                last.or(next)
-            } else {
-                next.or(last)
-            };
+            let (last, next) =
+                (earlier.iter().rev().find_map(callee_of), later.iter().find_map(callee_of));
+            let callee = if token.way[1] == Entrance { last.or(next) } else { next.or(last) };
             self.legs[index].token.callee = callee;
         }
     }
@@ -190,10 +175,8 @@ impl AnimationScript<'_> {
     /// Moves the token until the simulated time `until`, but for at least `min_seconds` of playback.
     fn add_leg(&mut self, way: [Stop; 2], until: Instant, min_seconds: f64) {
         let (real, from) = self.now();
-        let (until, playback_second) = (
-            until.min(self.recording.end).max(real),
-            self.playback_second.as_secs(),
-        );
+        let (until, playback_second) =
+            (until.min(self.recording.end).max(real), self.playback_second.as_secs());
         let simulated_seconds = (until - real).as_secs();
         let mut min_duration = min_seconds * playback_second;
         if real < self.timeout_at && self.timeout_at <= until {
@@ -203,13 +186,7 @@ impl AnimationScript<'_> {
         }
         let to = from + simulated_seconds.max(min_duration);
         self.leg_end_times.push((until, to));
-        let (token, timeout) = (
-            Token {
-                way,
-                ..self.token.clone()
-            },
-            None,
-        );
+        let (token, timeout) = (Token { way, ..self.token.clone() }, None);
         self.legs.push(Leg {
             from,
             to,
@@ -225,11 +202,9 @@ impl AnimationScript<'_> {
         let clock = &self.leg_end_times[first..];
         let next = clock.partition_point(|(real, _)| *real < at);
         let (real, shown) = clock[next.saturating_sub(1)];
-        clock
-            .get(next)
-            .map_or(shown + (at - real).as_secs(), |end| {
-                shown + (end.1 - shown) * crate::figures::consensus::time_fraction(real, end.0, at)
-            })
+        clock.get(next).map_or(shown + (at - real).as_secs(), |end| {
+            shown + (end.1 - shown) * crate::figures::consensus::time_fraction(real, end.0, at)
+        })
     }
 
     /// Animates the most informative calls that a handler awaited. Returns the style of the last outcome, if any.
@@ -273,11 +248,7 @@ impl AnimationScript<'_> {
             (
                 !is_final,
                 !is_notable,
-                if is_notable {
-                    attempt.sent.0
-                } else {
-                    !(attempt.ended - attempt.sent).0
-                },
+                if is_notable { attempt.sent.0 } else { !(attempt.ended - attempt.sent).0 },
             )
         });
         let mut kept: Vec<(usize, Attempt)> = Vec::new();
@@ -289,9 +260,7 @@ impl AnimationScript<'_> {
                     == (attempt.route, attempt.number, attempt.succeeded)
             };
             if kept.len() < MAX_CALLS
-                && !kept
-                    .iter()
-                    .any(|(_, other)| overlaps(other) || is_alike(other))
+                && !kept.iter().any(|(_, other)| overlaps(other) || is_alike(other))
             {
                 kept.push((index, attempt));
             }
@@ -347,23 +316,16 @@ impl AnimationScript<'_> {
         let timeout = crate::figures::queue::attempts::settings_at(self.plan, attempt.sent).routes
             [usize::from(attempt.route)]
         .timeout;
-        let timeout_fraction = timeout.map_or(0.0, |timeout| {
-            (attempt.ended - attempt.sent).as_secs() / timeout.as_secs()
-        });
+        let timeout_fraction = timeout
+            .map_or(0.0, |timeout| (attempt.ended - attempt.sent).as_secs() / timeout.as_secs());
         if is_abandoned || (0.2..=1.0).contains(&timeout_fraction) {
-            let expiry = if is_abandoned {
-                end
-            } else {
-                start + (self.now().1 - start) / timeout_fraction
-            };
+            let expiry =
+                if is_abandoned { end } else { start + (self.now().1 - start) / timeout_fraction };
             self.set_timeout_range(first_leg, (start, expiry), is_abandoned.then_some(end));
         }
         if is_abandoned {
             self.leg_end_times.truncate(
-                first
-                    + self.leg_end_times[first..]
-                        .partition_point(|&(_, time)| time < end)
-                        .max(1),
+                first + self.leg_end_times[first..].partition_point(|&(_, time)| time < end).max(1),
             );
             self.leg_end_times.push((attempt.ended, end));
             self.token.label = Style::Waiting.label(if timeout_fraction > 0.99 {
@@ -385,9 +347,7 @@ impl AnimationScript<'_> {
         for leg in &mut self.legs[first_leg..] {
             let is_in_flight = matches!(leg.token.label.style, Style::Active | Style::Repeat);
             if (is_in_flight || abandoned_at.is_some_and(|at| leg.from >= at))
-                && leg
-                    .timeout_range
-                    .is_none_or(|(_, deadline)| deadline > expiry)
+                && leg.timeout_range.is_none_or(|(_, deadline)| deadline > expiry)
             {
                 leg.timeout_range = Some((start, expiry));
             }
@@ -398,12 +358,8 @@ impl AnimationScript<'_> {
     fn travel_to_callee(&mut self, attempt: &Attempt, edge: u32, hop: f64) -> bool {
         self.place_on_wire(edge);
         let callee = self.plan.shape.topology.links[attempt.link as usize].to;
-        let is_host_down = self
-            .system
-            .history
-            .process_state_at(callee, attempt.sent)
-            .status
-            == Status::HostDown;
+        let is_host_down =
+            self.system.history.process_state_at(callee, attempt.sent).status == Status::HostDown;
         if attempt.arrived == NEVER && (is_host_down || !attempt.was_lost) {
             self.add_leg([Exit, Entrance], attempt.sent, hop);
             self.mark_decisive_stop(attempt.sent, true);
@@ -469,20 +425,13 @@ impl AnimationScript<'_> {
         let mut stop = Entrance;
         if has_waited {
             self.add_leg([Entrance, QueueTail], attempt.arrived, STEP_SECONDS);
-            self.add_leg(
-                [QueueTail, QueueHead],
-                attempt.started.min(attempt.left),
-                0.4,
-            );
+            self.add_leg([QueueTail, QueueHead], attempt.started.min(attempt.left), 0.4);
             stop = QueueHead;
         }
         if attempt.started != NEVER || !has_waited {
             self.add_leg([stop, Middle], self.now().0, STEP_SECONDS);
             stop = Middle;
-            if self
-                .animate_calls(Some(index), vertex, attempt.left)
-                .is_some()
-            {
+            if self.animate_calls(Some(index), vertex, attempt.left).is_some() {
                 stop = Exit;
             }
         }
@@ -518,11 +467,8 @@ impl AnimationScript<'_> {
         let mut children = self.child_attempts(Some(index));
         children.retain(|(_, attempt)| attempt.ended > parent.left);
         children.dedup_by_key(|(_, attempt)| (attempt.route, attempt.number));
-        let (token, clock_length, expires) = (
-            self.token.clone(),
-            self.leg_end_times.len(),
-            self.timeout_at,
-        );
+        let (token, clock_length, expires) =
+            (self.token.clone(), self.leg_end_times.len(), self.timeout_at);
         for (child, attempt) in children.into_iter().take(MAX_CALLS) {
             self.token.attempt = attempt.number.into();
             (self.token.label, self.timeout_at) = (in_flight_label(self.token.attempt), NEVER);
@@ -560,9 +506,5 @@ impl AnimationScript<'_> {
 
 /// The label of an attempt in flight.
 fn in_flight_label(attempt: u32) -> Label {
-    if attempt > 1 {
-        Style::Repeat.label("retry")
-    } else {
-        Style::Active.label("")
-    }
+    if attempt > 1 { Style::Repeat.label("retry") } else { Style::Active.label("") }
 }

@@ -17,31 +17,20 @@ impl CardBuilder<'_> {
         let pool = settings_at(moment.plan, moment.at).nodes[node].pool;
         let (mut peak_busy, peak_queue) = self.system.peak_loads[node];
         let (at, mut busy, queued) = self.system.history.load_at(process, moment);
-        let mut replica = Replica {
-            busy,
-            queued,
-            ..replica_state(moment, process)
-        };
+        let mut replica = Replica { busy, queued, ..replica_state(moment, process) };
         let mut outbound_routes = shape.routes_of[node].clone();
         outbound_routes.retain(|route| !shape.is_between_peers(*route));
         outbound_routes.truncate(DEPENDENCIES);
         let attempts = &self.system.attempts;
-        let served_requests = fill_replica_requests(
-            moment,
-            attempts,
-            (at, process),
-            &outbound_routes,
-            &mut replica,
-        );
+        let served_requests =
+            fill_replica_requests(moment, attempts, (at, process), &outbound_routes, &mut replica);
         if shape.topology.nodes[node].kind == "broker" {
             // The load of a broker includes undelivered events, which hold no thread. Only a queue proves that all threads are busy.
             let threads = pool.slots.unwrap_or(0);
             busy = (served_requests.0.len() as u32).max(threads * u32::from(queued > 0));
             (replica.busy, peak_busy) = (busy, threads * u32::from(peak_queue > 0));
         }
-        let thread_limit = pool
-            .slots
-            .filter(|slots| *slots <= 8 || peak_busy >= *slots);
+        let thread_limit = pool.slots.filter(|slots| *slots <= 8 || peak_busy >= *slots);
         let is_full = thread_limit.is_some_and(|threads| busy >= threads) && queued > 0;
         // A brief wait for a callee is ordinary until it exhausts the pool.
         let is_slow = attempts
@@ -65,11 +54,8 @@ impl CardBuilder<'_> {
         let is_small = thread_limit.is_some_and(|threads| threads <= 8);
         self.row.queue_scale = peak_queue.max(queued) * u32::from(peak_queue > 2 || is_small);
         let is_long = self.add_queue(&replica, pool.queue);
-        if let Some(bulkheads) = self
-            .system
-            .bulkheads
-            .as_ref()
-            .filter(|bulkheads| bulkheads.node == node)
+        if let Some(bulkheads) =
+            self.system.bulkheads.as_ref().filter(|bulkheads| bulkheads.node == node)
         {
             self.add_compartments(bulkheads, at, &served_requests);
         }
@@ -90,21 +76,15 @@ impl CardBuilder<'_> {
         (is_blocked, is_long): (bool, bool),
     ) {
         let busy = replica.busy;
-        let main_blocker = outbound_routes
-            .iter()
-            .zip(replica.blocked)
-            .max_by_key(|&(_, waiting)| waiting);
+        let main_blocker =
+            outbound_routes.iter().zip(replica.blocked).max_by_key(|&(_, waiting)| waiting);
         let main_blocker = main_blocker
             .filter(|&(_, waiting)| is_blocked && waiting * 2 > busy && (is_long || busy > 8));
         if let Some((route, count)) = main_blocker {
             self.note_blocked_threads(*route, count, is_long);
         } else if is_long {
             self.note_dominant_type(
-                if busy > 4 {
-                    &served_requests.0
-                } else {
-                    &served_requests.1
-                },
+                if busy > 4 { &served_requests.0 } else { &served_requests.1 },
                 busy > 4,
             );
         } else if self.row.content == Content::Work && self.row.places > 0 && busy > 12 {
@@ -157,14 +137,9 @@ impl CardBuilder<'_> {
         let (plan, kinds) = (self.moment.plan, &self.moment.recording.kinds);
         for (name, kind) in plan.request_types.iter().zip(1..) {
             let has_kind = |request: usize| {
-                kinds
-                    .get(request)
-                    .is_some_and(|request_kind| request_kind.0 == kind)
+                kinds.get(request).is_some_and(|request_kind| request_kind.0 == kind)
             };
-            let type_count = served
-                .iter()
-                .filter(|request| has_kind(**request as usize))
-                .count();
+            let type_count = served.iter().filter(|request| has_kind(**request as usize)).count();
             let sample_stride = kinds.len() / 200 + 1;
             let sampled_count = (0..kinds.len())
                 .step_by(sample_stride)

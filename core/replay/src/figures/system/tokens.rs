@@ -32,10 +32,8 @@ impl SystemSource {
                 attempts[position].push((index, *attempt));
             }
         }
-        let traced_requests = requests
-            .iter()
-            .zip(attempts)
-            .filter(|(request, _)| self.requests.is_traced(**request));
+        let traced_requests =
+            requests.iter().zip(attempts).filter(|(request, _)| self.requests.is_traced(**request));
         traced_requests
             .flat_map(|(request, attempts)| {
                 script::request_legs(self, run, (*request, playback_second), &attempts)
@@ -54,10 +52,7 @@ impl SystemSource {
         };
         let legs = self.request_legs(run, &[request], Span::ZERO);
         let last = legs.iter().rfind(|leg| leg.from < leg.to).or(legs.last())?;
-        Some(Episode::at(
-            focus,
-            Instant::from_secs(f64::midpoint(last.from, last.to)),
-        ))
+        Some(Episode::at(focus, Instant::from_secs(f64::midpoint(last.from, last.to))))
     }
 
     pub(super) fn add_requests(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
@@ -69,14 +64,12 @@ impl SystemSource {
         let is_new = |request: &u32| self.requests.followed.binary_search(request).is_err();
         let (sample, others) = match (cursor.is_playing, witness.filter(is_new)) {
             (true, None) => (&self.legs[..], Vec::new()),
-            (true, Some(request)) => (
-                &self.legs[..],
-                self.request_legs(run, &[request], playback_second),
-            ),
-            (false, _) => (
-                &[][..],
-                self.request_legs(run, &self.in_flight_requests(cursor), Span::ZERO),
-            ),
+            (true, Some(request)) => {
+                (&self.legs[..], self.request_legs(run, &[request], playback_second))
+            }
+            (false, _) => {
+                (&[][..], self.request_legs(run, &self.in_flight_requests(cursor), Span::ZERO))
+            }
         };
         let now = cursor.at.as_secs();
         for leg in others.iter().chain(sample) {
@@ -117,11 +110,8 @@ impl SystemSource {
             .map(|(id, _)| id)
             .collect();
         let mut shown_requests = self.requests.followed.clone();
-        shown_requests.extend(
-            open_requests
-                .iter()
-                .step_by(open_requests.len() / MAX_IN_FLIGHT + 1),
-        );
+        shown_requests
+            .extend(open_requests.iter().step_by(open_requests.len() / MAX_IN_FLIGHT + 1));
         shown_requests.extend(cursor.focused_request());
         sort::ascending(&mut shown_requests);
         shown_requests.dedup();
@@ -131,26 +121,20 @@ impl SystemSource {
     /// True if a slowed-down move belongs to a request that failed during a fault or at a breaker, which has since ended or closed.
     fn has_failed_before_recovery(&self, cursor: &Cursor<'_>, leg: &Leg) -> bool {
         let request = cursor.recording.operations.get(leg.token.serial as usize);
-        request
-            .filter(|request| !request.is_success() && cursor.is_playing)
-            .is_some_and(|request| {
+        request.filter(|request| !request.is_success() && cursor.is_playing).is_some_and(
+            |request| {
                 let (ended, mut faults) = (request.completed, cursor.plan.faults.iter());
-                ended
-                    < self
-                        .gates
-                        .last_transition_to(BreakerState::Closed, cursor.at)
+                ended < self.gates.last_transition_to(BreakerState::Closed, cursor.at)
                     || faults.any(|fault| {
                         (fault.from..fault.to).contains(&ended) && fault.to <= cursor.at
                     })
-            })
+            },
+        )
     }
 
     /// True if the place of a slowed-down move has changed its state between the real move and the cursor.
     fn is_leg_outdated(&self, cursor: &Cursor<'_>, drawing: &Drawing, leg: &Leg) -> bool {
-        let (real, place) = (
-            cursor.at.clamp(leg.real.0, leg.real.1),
-            leg.token.place as usize,
-        );
+        let (real, place) = (cursor.at.clamp(leg.real.0, leg.real.1), leg.token.place as usize);
         let has_changed = |vertex: usize| {
             let status = |process, at| self.history.process_state_at(process, at).status;
             let mut processes = self.graph.vertices[vertex].processes.clone();
@@ -167,10 +151,8 @@ impl SystemSource {
             active_range.contains(&real) != active_range.contains(&cursor.at)
                 && fault.links.contains(&edge.links[0])
         });
-        let is_gate_closed = drawing.wires[place]
-            .gate
-            .as_ref()
-            .is_some_and(|gate| gate.style == Style::Good);
+        let is_gate_closed =
+            drawing.wires[place].gate.as_ref().is_some_and(|gate| gate.style == Style::Good);
         has_other_faults
             || leg.is_rejection && is_gate_closed
             || has_changed(edge.callee_card() as usize)
@@ -196,10 +178,8 @@ impl SystemSource {
         if style == Style::Bad && request.completed < self.recent_time_range(cursor).1 {
             let ended = Unit::Seconds.print(request.completed.as_secs());
             return is_drawn.then(|| {
-                Style::Plain.label(format!(
-                    "Earlier, at {ended}, request #{id} {} {latency}",
-                    verbs[1]
-                ))
+                Style::Plain
+                    .label(format!("Earlier, at {ended}, request #{id} {} {latency}", verbs[1]))
             });
         }
         let verb = verbs[usize::from(!is_drawn && request.completed <= cursor.at)];

@@ -20,10 +20,7 @@ const NOTABLE_LATENCY: f64 = 0.008;
 /// The mean one-way latency of a link without faults, in seconds.
 pub(super) fn base_latency(plan: &Plan, link: u32, at: Instant) -> f64 {
     let profile = usize::from(plan.shape.link_profiles[link as usize]);
-    settings_at(plan, at).profiles[profile]
-        .latency
-        .mean()
-        .unwrap_or(0.0)
+    settings_at(plan, at).profiles[profile].latency.mean().unwrap_or(0.0)
 }
 
 impl SystemSource {
@@ -63,11 +60,9 @@ impl SystemSource {
                 );
             }
             drawing.wires.push(wire);
-            drawing.tokens.extend(
-                edge.links
-                    .iter()
-                    .find_map(|link| self.protocol_token(moment, *link)),
-            );
+            drawing
+                .tokens
+                .extend(edge.links.iter().find_map(|link| self.protocol_token(moment, *link)));
         }
     }
 
@@ -108,10 +103,7 @@ fn protocol_token(moment: &Cursor<'_>, times: &[Instant], link: u32) -> Option<T
         serial: !link,
         message: crate::figures::transmissions::message_sent_on(moment, link, sent_at),
         is_on_wire: true,
-        way: [
-            Stop::Exit,
-            if is_cut { Stop::Middle } else { Stop::Entrance },
-        ],
+        way: [Stop::Exit, if is_cut { Stop::Middle } else { Stop::Entrance }],
         progress,
         label: Style::Network.label(""),
         ..Token::default()

@@ -24,10 +24,7 @@ const HISTOGRAM_BINS: usize = 120;
 fn subjects(plan: &Plan) -> Vec<Subject> {
     let has_retries =
         (0..plan.shape.routes.len()).any(|route| RepeatKind::for_route(plan, route).is_some());
-    let variants = [
-        ("replicas", "Replicas over time"),
-        ("retries", "Retries over time"),
-    ];
+    let variants = [("replicas", "Replicas over time"), ("retries", "Retries over time")];
     let variant_count = usize::from(super::has_clients(plan)) * (1 + usize::from(has_retries));
     let subjects = variants.into_iter().zip(0..).take(variant_count);
     subjects

@@ -37,23 +37,13 @@ impl ReplicaTimeline {
     pub(super) fn new(plan: &Plan, recording: &Recording) -> Self {
         let history = History::of(plan, recording);
         let processes = shown_processes(plan, &history);
-        let process_states = processes
-            .iter()
-            .flat_map(|process| &history.process_states[*process as usize]);
-        let outage_count = process_states
-            .filter(|process_state| is_down(process_state))
-            .count();
-        let excerpt_length = (outage_count > MAX_OUTAGES).then(|| {
-            plan.duration
-                .scaled(OUTAGES_PER_EXCERPT / outage_count as f64)
-                .max(Span(1))
-        });
-        let mut figure = Self {
-            history,
-            processes,
-            excerpt_length,
-            full_drawing: Drawing::default(),
-        };
+        let process_states =
+            processes.iter().flat_map(|process| &history.process_states[*process as usize]);
+        let outage_count = process_states.filter(|process_state| is_down(process_state)).count();
+        let excerpt_length = (outage_count > MAX_OUTAGES)
+            .then(|| plan.duration.scaled(OUTAGES_PER_EXCERPT / outage_count as f64).max(Span(1)));
+        let mut figure =
+            Self { history, processes, excerpt_length, full_drawing: Drawing::default() };
         if excerpt_length.is_none() {
             figure.full_drawing = figure.draw_range(plan, recording, Instant::ZERO, recording.end);
         }
@@ -75,18 +65,12 @@ impl ReplicaTimeline {
             [from, to].map(|at| operations.partition_point(|request| request.arrived < at));
         // An excerpt compares individual requests with individual outages, so it uses the finest bins.
         let is_excerpt = self.excerpt_length.is_some();
-        drawing.histogram = vec![
-            (0, 0);
-            if is_excerpt {
-                HISTOGRAM_BINS
-            } else {
-                (last - first).clamp(1, HISTOGRAM_BINS)
-            }
-        ];
-        for request in operations[first..last]
-            .iter()
-            .filter(|request| request.outcome.is_some())
-        {
+        drawing.histogram =
+            vec![
+                (0, 0);
+                if is_excerpt { HISTOGRAM_BINS } else { (last - first).clamp(1, HISTOGRAM_BINS) }
+            ];
+        for request in operations[first..last].iter().filter(|request| request.outcome.is_some()) {
             let at = if is_excerpt && request.is_success() {
                 request.completed
             } else {
@@ -127,10 +111,7 @@ impl ReplicaTimeline {
         let x = |at| time_fraction(from, to, at);
         for (&process, rank) in self.processes.iter().zip(0..) {
             let process_info = &plan.shape.topology.processes[process as usize];
-            let mut lane = Lane {
-                rank,
-                ..Lane::new(&process_info.name, &process_info.label)
-            };
+            let mut lane = Lane { rank, ..Lane::new(&process_info.name, &process_info.label) };
             let process_states = &self.history.process_states[process as usize];
             let end_times = process_states
                 .iter()
@@ -163,11 +144,10 @@ impl ReplicaTimeline {
             [from, to].map(|at| observations.partition_point(|observation| observation.at < at));
         for observation in &observations[first..last] {
             let (process, label) = match observation.what {
-                Observed::Thinks {
-                    of,
-                    opinion: Opinion::Failed,
-                } if of != observation.process
-                    && self.history.process_state_at(of, observation.at).status != Status::Up =>
+                Observed::Thinks { of, opinion: Opinion::Failed }
+                    if of != observation.process
+                        && self.history.process_state_at(of, observation.at).status
+                            != Status::Up =>
                 {
                     let is_really_down =
                         is_down(&self.history.process_state_at(of, observation.at));
@@ -180,23 +160,17 @@ impl ReplicaTimeline {
                         }),
                     )
                 }
-                Observed::Health {
-                    of,
-                    change: HealthChange::Killed,
-                } => (of, Style::Bad.label("killed by liveness probe")),
+                Observed::Health { of, change: HealthChange::Killed } => {
+                    (of, Style::Bad.label("killed by liveness probe"))
+                }
                 _ => continue,
             };
             let x = time_fraction(from, to, observation.at);
-            if let Some(lane) = self
-                .processes
-                .iter()
-                .position(|lane_process| *lane_process == process)
+            if let Some(lane) =
+                self.processes.iter().position(|lane_process| *lane_process == process)
             {
                 let bars = &mut drawing.lanes[lane].bars;
-                if bars
-                    .last()
-                    .is_none_or(|last| last.label != label || x - last.from > 0.06)
-                {
+                if bars.last().is_none_or(|last| last.label != label || x - last.from > 0.06) {
                     bars.push(label.marker_at(x));
                 }
             }
@@ -217,10 +191,7 @@ impl ReplicaTimeline {
             .map(|process| (process, self.history.process_state_at(process, moment.at)))
             .collect();
         let count = |predicate: &dyn Fn(&ProcessState) -> bool| {
-            process_states
-                .iter()
-                .filter(|(_, replica)| predicate(replica))
-                .count()
+            process_states.iter().filter(|(_, replica)| predicate(replica)).count()
         };
         let node = |&(process, _): &(u32, ProcessState)| {
             moment.plan.shape.processes[process as usize].node
@@ -248,14 +219,8 @@ impl ReplicaTimeline {
                 state_label(replica).style,
                 format!("{} is {}", moment.name(*process), state_label(replica).text),
             ),
-            _ if starting > 0 => (
-                Style::Waiting,
-                format!("{up} up, {starting} still starting"),
-            ),
-            _ => (
-                Style::Plain,
-                format!("{} up", netsplit_base::params::counted(up, "replica")),
-            ),
+            _ if starting > 0 => (Style::Waiting, format!("{up} up, {starting} still starting")),
+            _ => (Style::Plain, format!("{} up", netsplit_base::params::counted(up, "replica"))),
         };
         let ((from, to), requests) = (moment.recent_time_range(), &moment.recording.operations);
         let [first, last] =
@@ -283,25 +248,14 @@ fn shown_processes(plan: &Plan, history: &History) -> Vec<u32> {
         let shows_all_replicas = (is_elastic
             || affected_processes.is_empty() && node.members() <= 5)
             && node.member_processes().any(changes_state);
-        for process in node
-            .member_processes()
-            .filter(|process| history.ever_exists(*process))
-        {
+        for process in node.member_processes().filter(|process| history.ever_exists(*process)) {
             servers.push(process);
             affected_processes
                 .extend((shows_all_replicas || changes_state(process)).then_some(process));
         }
     }
-    let candidates = if affected_processes.is_empty() {
-        servers
-    } else {
-        affected_processes
-    };
-    candidates
-        .iter()
-        .copied()
-        .step_by(candidates.len().div_ceil(MAX_LANES).max(1))
-        .collect()
+    let candidates = if affected_processes.is_empty() { servers } else { affected_processes };
+    candidates.iter().copied().step_by(candidates.len().div_ceil(MAX_LANES).max(1)).collect()
 }
 
 fn state_label(process_state: &ProcessState) -> Label {
@@ -366,9 +320,7 @@ impl Source for ReplicaTimeline {
             };
         };
         let page_start = Instant(moment.example_time().0.saturating_sub(1) / length.0 * length.0);
-        let from = moment
-            .focus
-            .map_or(page_start, |focus| excerpt_start(focus, length));
+        let from = moment.focus.map_or(page_start, |focus| excerpt_start(focus, length));
         let mut drawing = self.draw_range(moment.plan, moment.recording, from, from + length);
         linear_axis(from, length).place_cursor(moment, &mut drawing);
         drawing
@@ -378,12 +330,8 @@ impl Source for ReplicaTimeline {
         if let Some(length) = self.excerpt_length {
             return linear_axis(excerpt_start(focus, length), length).episode(focus);
         }
-        let completed_at = focus
-            .request
-            .map(|request| recording.operations[request as usize].completed);
-        Some(Episode::at(
-            focus,
-            completed_at.unwrap_or(focus.at).min(recording.end),
-        ))
+        let completed_at =
+            focus.request.map(|request| recording.operations[request as usize].completed);
+        Some(Episode::at(focus, completed_at.unwrap_or(focus.at).min(recording.end)))
     }
 }

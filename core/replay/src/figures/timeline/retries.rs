@@ -37,15 +37,11 @@ impl RetryTimeline {
         for attempt in &route_attempts {
             retries_per_route[usize::from(attempt.route)] += u32::from(attempt.number > 1);
         }
-        let route = (0..retries_per_route.len())
-            .max_by_key(|route| retries_per_route[*route])
-            .unwrap_or(0);
+        let route =
+            (0..retries_per_route.len()).max_by_key(|route| retries_per_route[*route]).unwrap_or(0);
         route_attempts.retain(|attempt| usize::from(attempt.route) == route);
         let (requests, range) = peak_requests(recording, &route_attempts);
-        let mut figure = Self {
-            range,
-            ..Self::default()
-        };
+        let mut figure = Self { range, ..Self::default() };
         if requests.is_empty() {
             figure.drawing.callout = Style::Good.label("No request is retried");
             figure.drawing.lanes = empty_client_lanes(plan);
@@ -76,20 +72,16 @@ impl RetryTimeline {
             let mut lane = Lane::new(&caller.name, &format!("{noun} {}", rank + 1));
             // Interleave the ranks, so that a figure with room for few lanes still covers the whole range.
             lane.rank = rank % 2 * 6 + rank / 2;
-            let attempts: Vec<_> = route_attempts
-                .iter()
-                .filter(|attempt| attempt.request == *request)
-                .collect();
+            let attempts: Vec<_> =
+                route_attempts.iter().filter(|attempt| attempt.request == *request).collect();
             fill_lane(&mut lane, &attempts, &x, recording);
             figure.drawing.lanes.push(lane);
         }
         let axis_seconds = (range.1 - range.0).as_secs() / AXIS_FILL_FRACTION;
         figure.drawing.ticks =
             linear_ticks(range.0.as_secs() - 0.01 * axis_seconds, axis_seconds, false);
-        figure.drawing.histogram_labels = [
-            "Attempts".to_owned(),
-            format!("max {}/bar", peak_count(&figure.drawing.histogram)),
-        ];
+        figure.drawing.histogram_labels =
+            ["Attempts".to_owned(), format!("max {}/bar", peak_count(&figure.drawing.histogram))];
         figure.drawing.callout = if has_waves(&retry_histogram) {
             Style::Repeat.label("Retries arrive together, in waves")
         } else {
@@ -100,18 +92,12 @@ impl RetryTimeline {
     }
 
     fn axis(&self) -> Axis {
-        Axis::new(
-            vec![self.range.0, self.range.1],
-            (0.01, 0.99 - AXIS_FILL_FRACTION),
-        )
+        Axis::new(vec![self.range.0, self.range.1], (0.01, 0.99 - AXIS_FILL_FRACTION))
     }
 
     fn attempts_of(&self, request: u32) -> Option<Vec<&Attempt>> {
-        let attempts: Vec<_> = self
-            .attempts
-            .iter()
-            .filter(|attempt| attempt.request == request)
-            .collect();
+        let attempts: Vec<_> =
+            self.attempts.iter().filter(|attempt| attempt.request == request).collect();
         (!attempts.is_empty()).then_some(attempts)
     }
 }
@@ -131,15 +117,9 @@ fn has_succeeded(attempt: &Attempt) -> bool {
 /// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
 fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Instant, Instant)) {
     let course = Course::of(recording);
-    let retry_counts = course.count(
-        attempts
-            .iter()
-            .filter(|attempt| attempt.number > 1)
-            .map(|attempt| attempt.sent),
-    );
-    let bin = (0..retry_counts.len())
-        .max_by_key(|bin| (retry_counts[*bin], !*bin))
-        .unwrap_or(0);
+    let retry_counts = course
+        .count(attempts.iter().filter(|attempt| attempt.number > 1).map(|attempt| attempt.sent));
+    let bin = (0..retry_counts.len()).max_by_key(|bin| (retry_counts[*bin], !*bin)).unwrap_or(0);
     // For each request, the send times of its first attempt and its last retry.
     let mut spans = vec![(Instant::NEVER, None); recording.operations.len()];
     for attempt in attempts {
@@ -164,25 +144,15 @@ fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Ins
 /// An evenly spaced sample of the requests. If the sample would show no failure, a failed request is inserted in third place, which even a small
 /// figure shows.
 fn sample_evenly(recording: &Recording, requests: &[u32], attempts: &[Attempt]) -> Vec<u32> {
-    let mut sample: Vec<_> = requests
-        .iter()
-        .copied()
-        .step_by(requests.len().div_ceil(MAX_LANES))
-        .collect();
-    let retried_requests = attempts
-        .iter()
-        .filter(|attempt| attempt.number > 1)
-        .map(|attempt| &attempt.request);
-    let failed_request = requests
-        .iter()
-        .chain(retried_requests)
-        .find(|request| has_failed(recording, **request));
-    if let Some(&failed) = failed_request.filter(|_| {
-        !sample
-            .iter()
-            .skip(1)
-            .any(|request| has_failed(recording, *request))
-    }) {
+    let mut sample: Vec<_> =
+        requests.iter().copied().step_by(requests.len().div_ceil(MAX_LANES)).collect();
+    let retried_requests =
+        attempts.iter().filter(|attempt| attempt.number > 1).map(|attempt| &attempt.request);
+    let failed_request =
+        requests.iter().chain(retried_requests).find(|request| has_failed(recording, **request));
+    if let Some(&failed) = failed_request
+        .filter(|_| !sample.iter().skip(1).any(|request| has_failed(recording, *request)))
+    {
         sample.retain(|request| *request != failed);
         sample.insert(sample.len().min(2), failed);
         sample.truncate(MAX_LANES);
@@ -202,23 +172,16 @@ fn fill_lane(
     recording: &Recording,
 ) {
     let last = attempts[attempts.len() - 1];
-    let backoffs = attempts
-        .windows(2)
-        .filter(|pair| pair[0].ended < pair[1].sent);
+    let backoffs = attempts.windows(2).filter(|pair| pair[0].ended < pair[1].sent);
     lane.strands = vec![
         backoffs
-            .map(|pair| {
-                Style::Repeat
-                    .label("backoff")
-                    .bar_over(x(pair[0].ended), x(pair[1].sent))
-            })
+            .map(|pair| Style::Repeat.label("backoff").bar_over(x(pair[0].ended), x(pair[1].sent)))
             .collect(),
     ];
     for attempt in attempts {
         let (sent, ended) = (x(attempt.sent), x(attempt.ended));
         if ended - sent > 0.02 {
-            lane.bars
-                .push(Style::Waiting.label("waiting").bar_over(sent, ended));
+            lane.bars.push(Style::Waiting.label("waiting").bar_over(sent, ended));
         }
         let is_final = attempt.number == last.number
             && recording.operations[attempt.request as usize].completed <= attempt.ended;
@@ -242,10 +205,7 @@ fn has_waves(bins: &[(u32, u32)]) -> bool {
     let mut retries_in_waves = 0;
     for (index, (count, _)) in bins.iter().enumerate() {
         let nearby_bins = &bins[index.saturating_sub(3)..bins.len().min(index + 4)];
-        let quiet_bins = nearby_bins
-            .iter()
-            .filter(|other| other.0 * 5 <= *count)
-            .count();
+        let quiet_bins = nearby_bins.iter().filter(|other| other.0 * 5 <= *count).count();
         retries_in_waves += count * u32::from(*count >= 5 && quiet_bins >= 3);
     }
     2 * retries_in_waves > bins.iter().map(|bin| bin.0).sum()
@@ -264,9 +224,8 @@ impl Source for RetryTimeline {
             return drawing;
         }
         let axis = self.axis();
-        if let Some(attempts) = moment
-            .focused_request()
-            .and_then(|request| self.attempts_of(request))
+        if let Some(attempts) =
+            moment.focused_request().and_then(|request| self.attempts_of(request))
         {
             drawing.lanes[0].bars.clear();
             fill_lane(
@@ -283,9 +242,7 @@ impl Source for RetryTimeline {
 
     fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         if self.attempts.is_empty()
-            || focus
-                .request
-                .is_some_and(|request| self.attempts_of(request).is_none())
+            || focus.request.is_some_and(|request| self.attempts_of(request).is_none())
         {
             return None;
         }

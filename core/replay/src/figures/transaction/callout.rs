@@ -27,12 +27,8 @@ pub(super) fn build(
     let unresponsive_at =
         |at: Instant| unavailable_participant(index, moment, record, at, |state| state.is_none());
     let holds_lock = |state: Option<State>| state.is_some_and(State::holds_lock);
-    let change = |state| {
-        record
-            .changes
-            .iter()
-            .find(|change| change.state == state && change.at <= at)
-    };
+    let change =
+        |state| record.changes.iter().find(|change| change.state == state && change.at <= at);
     let veto = change(State::Refused)
         .or(change(State::VotedNo))
         .map(|change| Mechanism::Vetoed.at(change.process));
@@ -44,10 +40,7 @@ pub(super) fn build(
             unavailable_participant(index, moment, record, at, holds_lock),
         ),
         Stage::Blocked => {
-            let waiter = waiters
-                .iter()
-                .flatten()
-                .find(|waiter| waiter.prepare.arrives <= at);
+            let waiter = waiters.iter().flatten().find(|waiter| waiter.prepare.arrives <= at);
             (
                 Style::Bad,
                 "Blocked in doubt, and blocking others",
@@ -102,10 +95,8 @@ fn unavailable_participant(
     at: Instant,
     is_awaited: fn(Option<State>) -> bool,
 ) -> Option<Cause> {
-    let mut awaited = record
-        .participants
-        .iter()
-        .filter(|process| is_awaited(record.state_at(**process, at)));
+    let mut awaited =
+        record.participants.iter().filter(|process| is_awaited(record.state_at(**process, at)));
     awaited.find_map(|&process| unavailability(index, moment, record, at, process))
 }
 
@@ -118,9 +109,7 @@ fn unavailability(
     process: u32,
 ) -> Option<Cause> {
     let is_cut = at == moment.at && is_partitioned(moment, record, process);
-    let delay = index
-        .outage_delay(process, at)
-        .or(is_cut.then_some(Delay::Partition))?;
+    let delay = index.outage_delay(process, at).or(is_cut.then_some(Delay::Partition))?;
     Some(Mechanism::Spent(delay).at(process))
 }
 
@@ -157,17 +146,9 @@ pub(super) fn is_partitioned(
     record: &TransactionRecord,
     process: u32,
 ) -> bool {
-    let mut links = moment
-        .plan
-        .shape
-        .topology
-        .links
-        .iter()
-        .zip(&moment.conditions.links);
-    let both_directions = [
-        (record.lane_processes[0], process),
-        (process, record.lane_processes[0]),
-    ];
+    let mut links = moment.plan.shape.topology.links.iter().zip(&moment.conditions.links);
+    let both_directions =
+        [(record.lane_processes[0], process), (process, record.lane_processes[0])];
     links.any(|(link, state)| state.cut && both_directions.contains(&(link.from, link.to)))
 }
 
@@ -175,18 +156,14 @@ impl TransactionIndex {
     /// The lanes of a transaction, each with only its fault at an instant.
     fn fault_lanes(&self, record: &TransactionRecord, at: Instant) -> Vec<Lane> {
         let lane = |process: &u32| Lane {
-            fault: outage_label(self.status_at(*process, at))
-                .unwrap_or_default()
-                .to_owned(),
+            fault: outage_label(self.status_at(*process, at)).unwrap_or_default().to_owned(),
             ..Lane::default()
         };
         record.lane_processes.iter().map(lane).collect()
     }
 
     fn status_at(&self, process: u32, at: Instant) -> Status {
-        let last = self.status_history[process as usize]
-            .iter()
-            .rfind(|(since, _)| *since <= at);
+        let last = self.status_history[process as usize].iter().rfind(|(since, _)| *since <= at);
         last.map_or(Status::Up, |(_, status)| *status)
     }
 

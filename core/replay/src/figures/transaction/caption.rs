@@ -72,21 +72,13 @@ pub(super) fn stage_and_caption(
     lanes: &[Lane],
     at: Instant,
 ) -> (Stage, Caption) {
-    let view = TransactionView {
-        record,
-        lanes,
-        at,
-        outcome: index.outcome_tone(record, at),
-    };
+    let view = TransactionView { record, lanes, at, outcome: index.outcome_tone(record, at) };
     let (tone, stage, reason) = match index.protocol {
         Protocol::Commit(phases) if view.outcome == Tone::Busy => view.open_commit_caption(phases),
         Protocol::Commit(_) => view.ended_commit_caption(),
         Protocol::Orchestration | Protocol::Choreography => view.saga_caption(index.protocol),
     };
-    (
-        stage,
-        Caption::new(tone, stage.headline().to_owned(), reason),
-    )
+    (stage, Caption::new(tone, stage.headline().to_owned(), reason))
 }
 
 impl TransactionView<'_> {
@@ -179,10 +171,8 @@ impl TransactionView<'_> {
 
     fn ended_commit_caption(&self) -> CaptionParts {
         let committed = self.names_in_states(&[Some(State::Committed)]);
-        let (no_voters, non_voters) = (
-            self.names_in_states(&[Some(State::VotedNo)]),
-            self.names_in_states(&[None]),
-        );
+        let (no_voters, non_voters) =
+            (self.names_in_states(&[Some(State::VotedNo)]), self.names_in_states(&[None]));
         let (stage, reason) = match self.outcome {
             Tone::Good => (Stage::Committed, format!("Every participant voted yes, so {committed} committed and released the locks.")),
             Tone::Bad if self.has_reached(State::Lost) => (Stage::Inconsistent, "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
@@ -195,10 +185,8 @@ impl TransactionView<'_> {
     }
 
     fn saga_caption(&self, protocol: Protocol) -> CaptionParts {
-        let (done, pending) = (
-            self.names_in_states(&[Some(State::Done)]),
-            self.names_in_states(&[None]),
-        );
+        let (done, pending) =
+            (self.names_in_states(&[Some(State::Done)]), self.names_in_states(&[None]));
         let refused = self.names_in_states(&[Some(State::Refused)]);
         let cause = if refused.is_empty() {
             "A step timed out".to_owned()

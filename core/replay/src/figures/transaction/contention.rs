@@ -31,13 +31,10 @@ impl TransactionIndex {
         }
         let other_coordinators = (0..plan.shape.topology.nodes.len() as u32)
             .filter(|other| *other != node && Protocol::of(plan, *other).is_some());
-        let peers = other_coordinators
-            .map(|other| Self::new(plan, recording, other))
-            .filter(|peer| {
-                let shares_participant = peer
-                    .participants
-                    .iter()
-                    .any(|process| index.participants.contains(process));
+        let peers =
+            other_coordinators.map(|other| Self::new(plan, recording, other)).filter(|peer| {
+                let shares_participant =
+                    peer.participants.iter().any(|process| index.participants.contains(process));
                 shares_participant && !peer.records.is_empty() && !peer.is_sharded()
             });
         index.peer_coordinators = peers.take(MAX_PEERS).collect();
@@ -45,9 +42,7 @@ impl TransactionIndex {
     }
 
     fn is_sharded(&self) -> bool {
-        self.records
-            .iter()
-            .any(|record| record.participants != self.participants)
+        self.records.iter().any(|record| record.participants != self.participants)
     }
 
     /// For each peer, a transaction that waits for a lock of `holder`: the `preferred` request if it waits, or else the earliest waiter.
@@ -57,9 +52,8 @@ impl TransactionIndex {
         preferred: Option<u32>,
     ) -> Vec<Option<LockWaiter<'_>>> {
         let waiters = self.peer_coordinators.iter().map(|peer| {
-            let later = peer.records[peer
-                .records
-                .partition_point(|record| record.started < holder.started)..]
+            let later = peer.records
+                [peer.records.partition_point(|record| record.started < holder.started)..]
                 .iter();
             let concurrent = later.take_while(|record| record.started < holder.ended);
             concurrent
@@ -101,22 +95,14 @@ impl<'a> LockWaiter<'a> {
         });
         let decision = changes
             .find(|change| matches!(change.state, State::DecidedCommit | State::DecidedAbort));
-        (!acquires_lock).then_some(Self {
-            record,
-            prepare,
-            decision: decision.copied(),
-        })
+        (!acquires_lock).then_some(Self { record, prepare, decision: decision.copied() })
     }
 
     pub(super) fn bars(&self, axis: &Axis) -> Vec<Bar> {
         let end = self.decision.map_or(1.0, |decision| axis.x_at(decision.at));
-        let wait_bar = Style::Waiting
-            .label("waits for the lock")
-            .bar_over(axis.x_at(self.prepare.sent), end);
-        let mut bars = vec![Bar {
-            short: "waits".to_owned(),
-            ..wait_bar
-        }];
+        let wait_bar =
+            Style::Waiting.label("waits for the lock").bar_over(axis.x_at(self.prepare.sent), end);
+        let mut bars = vec![Bar { short: "waits".to_owned(), ..wait_bar }];
         bars.extend(self.decision.map(|decision| match decision.state {
             State::DecidedCommit => Style::Good.label("commits").marker_at(end),
             _ => Style::Bad.label("aborts").marker_at(end),
@@ -125,18 +111,9 @@ impl<'a> LockWaiter<'a> {
     }
 
     pub(super) fn arrow(&self, plan: &Plan, axis: &Axis, lanes: [u32; 2]) -> Arrow {
-        let Message {
-            from,
-            to,
-            sent,
-            arrives,
-            kind,
-            ..
-        } = self.prepare;
+        let Message { from, to, sent, arrives, kind, .. } = self.prepare;
         let message = drawing::Message::new(plan, kind.word(), [from, to], (sent, arrives));
-        let bar = Style::Network
-            .label(kind.word())
-            .bar_over(axis.x_at(sent), axis.x_at(arrives));
+        let bar = Style::Network.label(kind.word()).bar_over(axis.x_at(sent), axis.x_at(arrives));
         bar.arrow_between(lanes[0], lanes[1])
             .carrying(message.meaning("This other transaction needs the locked account."))
     }

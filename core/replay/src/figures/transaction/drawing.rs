@@ -35,10 +35,8 @@ pub(super) fn of(
     }
     add_messages(&mut drawing, (index, plan), record, until, &axis);
     for (peer, waiter) in index.peer_coordinators.iter().zip(&waiters) {
-        let process = waiter
-            .as_ref()
-            .map_or(&peer.records[0], |waiter| waiter.record)
-            .lane_processes[0];
+        let process =
+            waiter.as_ref().map_or(&peer.records[0], |waiter| waiter.record).lane_processes[0];
         let position = drawing.lanes.len() as u32;
         let mut lane = empty_lane(plan, process, position);
         match waiter {
@@ -87,11 +85,7 @@ fn empty_lane(plan: &Plan, process: u32, rank: u32) -> Lane {
 fn add_outages(lane: &mut Lane, index: &TransactionIndex, process: u32, axis: &Axis) {
     let statuses = index.status_history[process as usize].iter();
     let history: Vec<_> = statuses
-        .map(|&(since, status)| ProcessState {
-            since,
-            status,
-            ..ProcessState::default()
-        })
+        .map(|&(since, status)| ProcessState { since, status, ..ProcessState::default() })
         .collect();
     lane.add_outages(&history, axis);
 }
@@ -103,17 +97,12 @@ fn add_states(
     process: u32,
     axis: &Axis,
 ) {
-    let changes = record
-        .changes
-        .iter()
-        .filter(|change| change.process == process);
+    let changes = record.changes.iter().filter(|change| change.process == process);
     let changes: Vec<_> = changes.collect();
     let is_stuck = index.protocol == Protocol::Choreography && record.ended == Instant::NEVER;
     for (position, change) in changes.iter().enumerate() {
         let from = axis.x_at(change.at);
-        let to = changes
-            .get(position + 1)
-            .map_or(1.0, |next| axis.x_at(next.at));
+        let to = changes.get(position + 1).map_or(1.0, |next| axis.x_at(next.at));
         if let Some((amount, balance)) = change.balance_change {
             let format_dollars = |amount: i64| Unit::Dollars.print(amount as f64);
             if position == 0 {
@@ -125,10 +114,9 @@ fn add_states(
             }
             let (style, verb) = match change.state {
                 State::Refused => (Style::Plain, ""),
-                State::Compensated => (
-                    Style::Plain,
-                    if amount > 0 { "refund" } else { "take back" },
-                ),
+                State::Compensated => {
+                    (Style::Plain, if amount > 0 { "refund" } else { "take back" })
+                }
                 _ => (Style::Active, if amount < 0 { "debit" } else { "credit" }),
             };
             let refund_due = record
@@ -136,9 +124,7 @@ fn add_states(
                 .iter()
                 .find(|other| other.state == State::Compensating && change.is_debit())
                 .map_or(to, |start| axis.x_at(start.at).max(from).min(to));
-            let balance_bar = style
-                .label(format_dollars(balance))
-                .bar_over(from, refund_due);
+            let balance_bar = style.label(format_dollars(balance)).bar_over(from, refund_due);
             let refund_bar = Style::Waiting.label("refund due").bar_over(refund_due, to);
             lane.bars.extend((from < refund_due).then_some(balance_bar));
             lane.bars.extend((refund_due < to).then_some(refund_bar));
@@ -148,18 +134,13 @@ fn add_states(
             };
             lane.bars.push(mark.marker_at(from));
         } else {
-            lane.bars
-                .push(change_label(index.protocol, change).bar_over(from, to));
+            lane.bars.push(change_label(index.protocol, change).bar_over(from, to));
         }
     }
     if is_stuck && record.participants.contains(&process) {
         match changes.last().map(|last| last.state) {
-            None => lane
-                .bars
-                .push(Style::Bad.label("never acts on it").marker_at(0.99)),
-            Some(State::Done) => lane
-                .bars
-                .push(Style::Bad.label("never released").marker_at(0.99)),
+            None => lane.bars.push(Style::Bad.label("never acts on it").marker_at(0.99)),
+            Some(State::Done) => lane.bars.push(Style::Bad.label("never released").marker_at(0.99)),
             Some(_) => {}
         }
     }
@@ -187,9 +168,7 @@ fn add_messages(
     let messages: Vec<_> = record.messages.iter().collect();
     for (position, message) in messages.iter().enumerate() {
         let (word, tone) = state::message_label(message.kind, index.protocol);
-        let message_name = message
-            .topic
-            .map_or(word, |topic| plan.shape.topic_name(topic));
+        let message_name = message.topic.map_or(word, |topic| plan.shape.topic_name(topic));
         let mut earlier = messages[..position]
             .iter()
             .filter(|other| (other.from, other.to) == (message.from, message.to));
@@ -204,9 +183,8 @@ fn add_messages(
             other => other.into(),
         };
         let is_down = index.outage_delay(message.to, message.arrives) == Some(Delay::Downtime);
-        let bar = style
-            .label(message_name)
-            .bar_over(axis.x_at(message.sent), axis.x_at(message.arrives));
+        let bar =
+            style.label(message_name).bar_over(axis.x_at(message.sent), axis.x_at(message.arrives));
         let message_info = Message::new(
             plan,
             message_name,
@@ -215,22 +193,17 @@ fn add_messages(
         );
         let message_info =
             message_info.meaning(state::explain_message(message.kind, index.protocol));
-        let mut arrow = bar
-            .arrow_between(lane(message.from), lane(message.to))
-            .carrying(message_info);
+        let mut arrow =
+            bar.arrow_between(lane(message.from), lane(message.to)).carrying(message_info);
         arrow.is_lost = message.is_lost || is_down;
         let is_late = |first: &&&super::index::Message| overtakes(message, first, &messages);
         if message.topic.is_some()
             && !arrow.is_lost
             && lane(message.from) == 0
-            && earlier
-                .clone()
-                .all(|copy| copy.topic != message.topic || copy.is_lost)
+            && earlier.clone().all(|copy| copy.topic != message.topic || copy.is_lost)
             && let Some(first) = earlier.find(is_late).and_then(|first| first.topic)
         {
-            let mark = Style::Waiting
-                .label("arrives first")
-                .marker_at(arrow.bar.to);
+            let mark = Style::Waiting.label("arrives first").marker_at(arrow.bar.to);
             drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
             if message.arrives <= until {
                 drawing.callout = Style::Bad.label(format!(
@@ -253,8 +226,5 @@ fn overtakes(
     let mut copies = messages
         .iter()
         .filter(|copy| (copy.to, copy.topic) == (first.to, first.topic) && !copy.is_lost);
-    first.topic != message.topic
-        && copies
-            .next()
-            .is_some_and(|copy| copy.arrives > message.arrives)
+    first.topic != message.topic && copies.next().is_some_and(|copy| copy.arrives > message.arrives)
 }

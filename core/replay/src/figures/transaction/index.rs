@@ -138,10 +138,8 @@ impl TransactionIndex {
     /// The highest-ranked transaction that is open at an instant, or else the last to have ended.
     pub(super) fn current_record(&self, at: Instant) -> Option<&TransactionRecord> {
         let started = &self.records[..self.records.partition_point(|record| record.started <= at)];
-        let recent = started
-            .iter()
-            .rev()
-            .take_while(|record| at - record.started < self.max_featured_age());
+        let recent =
+            started.iter().rev().take_while(|record| at - record.started < self.max_featured_age());
         let open = recent.clone().filter(|record| at <= record.ended);
         open.max_by_key(|record| self.example_rank(record))
             .or(recent.max_by_key(|record| record.ended))
@@ -176,9 +174,7 @@ impl TransactionIndex {
             if let Some(record) = ids.get(&key)
                 && (is_new || matches!(change, EventChange::Delivered { .. }))
             {
-                self.records[*record]
-                    .events
-                    .push((seen.at, event.topic(), is_new));
+                self.records[*record].events.push((seen.at, event.topic(), is_new));
             }
         }
         if let Observed::Commitment {
@@ -256,23 +252,15 @@ impl TransactionIndex {
                     *locked ^= 1 << part;
                     let locks = &mut self.lock_history[process as usize];
                     let held = locks.last().map_or(0, |(_, held)| *held);
-                    let new_count = if state.holds_lock() {
-                        held + 1
-                    } else {
-                        held.saturating_sub(1)
-                    };
+                    let new_count =
+                        if state.holds_lock() { held + 1 } else { held.saturating_sub(1) };
                     locks.push((at, new_count));
                 }
             }
         }
         let record = &mut self.records[position];
         if record.state_at(process, at) != Some(state) {
-            record.changes.push(StateChange {
-                at,
-                process,
-                state,
-                balance_change: money,
-            });
+            record.changes.push(StateChange { at, process, state, balance_change: money });
         }
     }
 
@@ -280,24 +268,14 @@ impl TransactionIndex {
         for position in 0..self.records.len() {
             let is_open = self.outcome_tone(&self.records[position], Instant::NEVER) == Tone::Busy;
             let record = &mut self.records[position];
-            let last_change_at = record
-                .changes
-                .last()
-                .map_or(record.started, |change| change.at);
+            let last_change_at = record.changes.last().map_or(record.started, |change| change.at);
             let stays_open = match self.protocol {
                 Protocol::Commit(_) => record.locked_step_mask != 0,
                 Protocol::Orchestration | Protocol::Choreography => is_open,
             };
-            record.ended = if stays_open {
-                Instant::NEVER
-            } else {
-                last_change_at
-            };
+            record.ended = if stays_open { Instant::NEVER } else { last_change_at };
             let record = &self.records[position];
-            let last_featured = self
-                .featured_positions
-                .last()
-                .map(|last| &self.records[*last]);
+            let last_featured = self.featured_positions.last().map(|last| &self.records[*last]);
             match last_featured
                 .filter(|rival| rival.started.0 / SECOND == record.started.0 / SECOND)
             {
@@ -316,26 +294,15 @@ impl TransactionIndex {
         let is_late = record.ended == Instant::NEVER
             && matches!(
                 record.changes[..],
-                [
-                    StateChange {
-                        state: State::Refused,
-                        ..
-                    },
-                    StateChange {
-                        state: State::Done,
-                        ..
-                    }
-                ]
+                [StateChange { state: State::Refused, .. }, StateChange { state: State::Done, .. }]
             );
         (is_broken || is_late, record.ended.since(record.started))
     }
 
     fn read_trace(&mut self, plan: &Plan, recording: &Recording) {
         for record in &mut self.records {
-            record.key = recording
-                .operations
-                .get(record.request as usize)
-                .map(|request| request.key);
+            record.key =
+                recording.operations.get(record.request as usize).map(|request| request.key);
             let changed_processes = record.changes.iter().map(|change| change.process);
             for process in record.participants.iter().copied().chain(changed_processes) {
                 if !record.lane_processes.contains(&process) {
@@ -346,10 +313,8 @@ impl TransactionIndex {
         // By request: its latest transaction so far.
         let (mut requests, mut next) = (SortedMap::new(), 0);
         for entry in &recording.entries {
-            while let Some(record) = self
-                .records
-                .get(next)
-                .filter(|record| record.started <= entry.at)
+            while let Some(record) =
+                self.records.get(next).filter(|record| record.started <= entry.at)
             {
                 requests.insert(u64::from(record.request), next);
                 next += 1;
@@ -368,9 +333,7 @@ impl TransactionIndex {
         }
         for record in &mut self.records {
             // An inquiry goes to every replica of the coordinator, but only one that responds has a lane.
-            record
-                .messages
-                .retain(|message| record.lane_processes.contains(&message.to));
+            record.messages.retain(|message| record.lane_processes.contains(&message.to));
             sort::by_key(&mut record.changes, |change| change.at);
             let arrivals = record.messages.iter().map(|message| message.arrives);
             record.ended = arrivals.fold(record.ended, Instant::max);
@@ -381,13 +344,10 @@ impl TransactionIndex {
     pub(super) fn featured_at(&self, at: Instant) -> Option<&TransactionRecord> {
         let max = self.max_featured_age();
         let record = |position: &usize| &self.records[*position];
-        let started = self
-            .featured_positions
-            .partition_point(|position| record(position).started <= at);
+        let started =
+            self.featured_positions.partition_point(|position| record(position).started <= at);
         let latest = self.featured_positions[..started].iter().rev().map(record);
-        let recent = latest
-            .clone()
-            .take_while(|record| at.since(record.started) < max);
+        let recent = latest.clone().take_while(|record| at.since(record.started) < max);
         let open = recent.filter(|record| record.ended > at).last();
         open.or(latest.clone().next())
     }
@@ -431,11 +391,7 @@ fn apply_saga_step(
     seen: &Observation,
     accounts: &mut Vec<i64>,
 ) -> Option<(i32, i64)> {
-    let Observed::Saga {
-        saga,
-        change: SagaChange::Step { change, .. },
-    } = seen.what
-    else {
+    let Observed::Saga { saga, change: SagaChange::Step { change, .. } } = seen.what else {
         return None;
     };
     let node = usize::from(plan.shape.processes[seen.process as usize].node);
@@ -452,12 +408,7 @@ impl TransactionRecord {
     /// The time axis of the transaction's events up to `until`, extended by `times`.
     pub(super) fn axis(&self, until: Instant, mut times: Vec<Instant>) -> Axis {
         times.push(self.started);
-        times.extend(
-            self.changes
-                .iter()
-                .map(|change| change.at)
-                .filter(|at| *at <= until),
-        );
+        times.extend(self.changes.iter().map(|change| change.at).filter(|at| *at <= until));
         let messages = self.messages.iter().filter(|message| message.sent <= until);
         times.extend(messages.flat_map(|message| [message.sent, message.arrives]));
         Axis::new(times, (0.02, 0.16))
@@ -465,10 +416,7 @@ impl TransactionRecord {
 
     /// The position of a process among the lanes.
     pub(super) fn lane_index(&self, process: u32) -> u32 {
-        self.lane_processes
-            .iter()
-            .take_while(|other| **other != process)
-            .count() as u32
+        self.lane_processes.iter().take_while(|other| **other != process).count() as u32
     }
 
     pub(super) fn state_at(&self, process: u32, at: Instant) -> Option<State> {
@@ -478,20 +426,13 @@ impl TransactionRecord {
     }
 
     pub(super) fn has_reached(&self, state: State, at: Instant) -> bool {
-        self.changes
-            .iter()
-            .any(|change| change.state == state && change.at <= at)
+        self.changes.iter().any(|change| change.state == state && change.at <= at)
     }
 
     /// Records a traced message of the request, if it runs between the transaction's processes.
     fn record_message(&mut self, plan: &Plan, entry: &Entry, protocol: Protocol) {
         let (link, kind, arrives, is_lost) = match entry.what {
-            What::Sent {
-                link,
-                kind,
-                arrives,
-                ..
-            } => (link, kind, arrives, false),
+            What::Sent { link, kind, arrives, .. } => (link, kind, arrives, false),
             What::Lost { link, kind, .. } => (link, kind, entry.at, true),
             _ => return,
         };
@@ -539,29 +480,14 @@ impl TransactionRecord {
             state,
             balance_change: None,
         }));
-        self.messages.push(Message {
-            from,
-            to,
-            sent,
-            arrives,
-            kind,
-            topic,
-            is_lost,
-        });
+        self.messages.push(Message { from, to, sent, arrives, kind, topic, is_lost });
     }
 
     /// Makes room for another copy of a message. The first copy that arrives is always kept.
     fn limit_retries(&mut self, is_copy: &dyn Fn(&Message) -> bool) {
-        let first_delivered = self
-            .messages
-            .iter()
-            .position(|message| is_copy(message) && !message.is_lost);
-        if self
-            .messages
-            .iter()
-            .filter(|message| is_copy(message))
-            .count()
-            > MAX_KEPT_RETRIES
+        let first_delivered =
+            self.messages.iter().position(|message| is_copy(message) && !message.is_lost);
+        if self.messages.iter().filter(|message| is_copy(message)).count() > MAX_KEPT_RETRIES
             && let Some(last) = self.messages.iter().rposition(is_copy)
             && Some(last) != first_delivered
         {
@@ -577,11 +503,7 @@ impl TransactionRecord {
         arrives: Instant,
     ) -> Option<RequestKind> {
         let event = self.events.iter().find(|(at, _, is_published)| {
-            if is_delivery {
-                !is_published && *at == sent
-            } else {
-                *is_published && *at >= arrives
-            }
+            if is_delivery { !is_published && *at == sent } else { *is_published && *at >= arrives }
         });
         event.map(|(_, topic, _)| *topic)
     }

@@ -183,10 +183,7 @@ impl Source for TransactionIndex {
         let focused = moment.focus.and_then(|focus| self.focused_record(focus));
         let Some(record) = focused.or_else(|| self.current_record(moment.example_time())) else {
             let callout = Style::Plain.label("No transaction yet");
-            return Drawing {
-                callout,
-                ..Drawing::default()
-            };
+            return Drawing { callout, ..Drawing::default() };
         };
         drawing::of(self, moment, record)
     }
@@ -207,10 +204,7 @@ impl TransactionIndex {
         let (at, axis) = (moment.at, record.axis(moment.at, Vec::new()));
         let until = at.min(record.ended);
         let x = |time| axis.x_at(time).min(1.0);
-        let (age, start) = (
-            format_elapsed(record.started, until),
-            record.started.as_secs(),
-        );
+        let (age, start) = (format_elapsed(record.started, until), record.started.as_secs());
         figure.title = format!("Request {}: {age} from {start:.3} s", record.request);
         figure.now = (at < record.ended).then(|| x(at));
         let period = |from, to: Option<Instant>, (label, tone): (&str, Tone)| Period {
@@ -221,15 +215,11 @@ impl TransactionIndex {
         };
         for process in record.lane_processes.iter().copied() {
             let mut lane = self.build_lane(moment, record, process);
-            let process_changes = record
-                .changes
-                .iter()
-                .filter(|change| change.process == process);
+            let process_changes = record.changes.iter().filter(|change| change.process == process);
             let mut changes = process_changes.filter(|change| change.at <= at).peekable();
             while let Some(change) = changes.next() {
                 let end = changes.peek().map(|next| next.at);
-                lane.states
-                    .push(period(change.at, end, change.state.label()));
+                lane.states.push(period(change.at, end, change.state.label()));
             }
             let statuses = &self.status_history[process as usize];
             let first = statuses.partition_point(|(time, _)| *time <= record.started);
@@ -245,9 +235,7 @@ impl TransactionIndex {
         }
         for message in record.messages.iter().filter(|message| message.sent <= at) {
             let (label, tone) = state::message_label(message.kind, self.protocol);
-            let topic = message
-                .topic
-                .map(|topic| moment.plan.shape.topic_name(topic));
+            let topic = message.topic.map(|topic| moment.plan.shape.topic_name(topic));
             figure.arrows.push(Arrow {
                 from: (record.lane_index(message.from), x(message.sent)),
                 to: (record.lane_index(message.to), x(message.arrives)),

@@ -38,10 +38,7 @@ impl State {
     /// The id of the transaction that an observation concerns, and the state that it reports.
     pub(super) fn of(what: Observed) -> Option<(u64, Self)> {
         Some(match what {
-            Observed::Commitment {
-                transaction,
-                change,
-            } => (transaction, Self::of_commit(change)?),
+            Observed::Commitment { transaction, change } => (transaction, Self::of_commit(change)?),
             Observed::Saga { saga, change } => (saga, Self::of_saga(change)),
             Observed::Order { order, change } => {
                 let state = match change {

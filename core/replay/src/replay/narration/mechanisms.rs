@@ -21,10 +21,7 @@ const MAX_ELECTION_FRACTION: f64 = 0.1;
 /// The topic index of a notable observation. Each topic is sampled separately, so that a frequent topic does not hide a rare one.
 fn topic_index(observed: &Observed) -> Option<usize> {
     Some(match observed {
-        Observed::Became {
-            role: ReplicaRole::Leader | ReplicaRole::Candidate,
-            ..
-        } => 0,
+        Observed::Became { role: ReplicaRole::Leader | ReplicaRole::Candidate, .. } => 0,
         Observed::Breaker { .. } => 1,
         Observed::Deployment(
             DeploymentChange::Scaled { .. }
@@ -32,24 +29,14 @@ fn topic_index(observed: &Observed) -> Option<usize> {
             | DeploymentChange::Completed { .. },
         ) => 2,
         Observed::Health { .. } | Observed::Ejected { .. } | Observed::Killed(_) => 3,
-        Observed::Thinks {
-            opinion: Opinion::Failed | Opinion::Up,
-            ..
-        } => 4,
-        Observed::Lease {
-            change: LeaseChange::Expired,
-            ..
-        }
-        | Observed::Outdated { .. } => 5,
+        Observed::Thinks { opinion: Opinion::Failed | Opinion::Up, .. } => 4,
+        Observed::Lease { change: LeaseChange::Expired, .. } | Observed::Outdated { .. } => 5,
         Observed::Startup(_) => 6,
         Observed::Settled
         | Observed::Installed { .. }
         | Observed::Truncated { .. }
         | Observed::Source(SourceChange::Replayed { .. } | SourceChange::Rebuilt { .. })
-        | Observed::Group {
-            change: GroupChange::Rebalances,
-            ..
-        } => 7,
+        | Observed::Group { change: GroupChange::Rebalances, .. } => 7,
         _ => return None,
     })
 }
@@ -68,10 +55,7 @@ pub(super) fn add_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
 
 fn add_topic(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>, observations: &[&Observation]) {
     let duration = facts.plan.duration.as_secs();
-    let times: Vec<_> = observations
-        .iter()
-        .map(|observation| observation.at.as_secs())
-        .collect();
+    let times: Vec<_> = observations.iter().map(|observation| observation.at.as_secs()).collect();
     let mut ranks = 0..CUES_PER_TOPIC;
     let mut covered_until = facts.window().0.as_secs();
     for index in (0..observations.len()).filter(|index| is_sampled(&times, *index, duration)) {

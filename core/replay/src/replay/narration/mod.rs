@@ -42,12 +42,7 @@ struct NarratedEvent {
 
 impl NarratedEvent {
     fn new(at: f64, rank: usize, text: String) -> Self {
-        Self {
-            at,
-            until: at,
-            text,
-            cue_rank: rank,
-        }
+        Self { at, until: at, text, cue_rank: rank }
     }
 
     fn span(&self) -> StateTimelineSpan {
@@ -96,10 +91,7 @@ pub fn cues(summary: &Summary) -> &[StateTimelineSpan] {
 }
 
 fn narration_row(summary: &Summary, index: usize) -> &[StateTimelineSpan] {
-    let narration = summary
-        .state_timelines
-        .iter()
-        .find(|timeline| timeline.id == ID);
+    let narration = summary.state_timelines.iter().find(|timeline| timeline.id == ID);
     let row = narration.and_then(|narration| narration.rows.get(index));
     row.map_or(&[], |row| &row.spans)
 }
@@ -128,10 +120,7 @@ fn choose_cues(events: Vec<&NarratedEvent>, duration: f64) -> Vec<&NarratedEvent
 }
 
 fn violation_events(summary: &Summary) -> impl Iterator<Item = NarratedEvent> {
-    let failed_checks = summary
-        .verdicts
-        .iter()
-        .filter(|verdict| verdict.holds == Holds::No);
+    let failed_checks = summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No);
     failed_checks.filter_map(|verdict| {
         let (name, evidence) = (&verdict.name, verdict.evidence.as_ref()?);
         let text = if name.len() + evidence.says.len() <= MAX_EVIDENCE_LENGTH {

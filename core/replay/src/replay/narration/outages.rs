@@ -67,11 +67,7 @@ pub(super) fn events(facts: &Facts<'_>, summary: &Summary) -> Vec<NarratedEvent>
         let recovers =
             last_success.is_some_and(|request| request.completed.as_secs() > quiet_until);
         if recovers && to - from > MIN_CUE_DISTANCE * summary.duration {
-            events.push(NarratedEvent::new(
-                to,
-                rank + 2,
-                "Requests stop failing".to_owned(),
-            ));
+            events.push(NarratedEvent::new(to, rank + 2, "Requests stop failing".to_owned()));
         }
     }
     events
@@ -148,11 +144,7 @@ fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
         let is_cut_off = request.outcome.is_none() && request.arrived >= measured_until;
         request.arrived < to && request.completed >= from && !is_cut_off
     };
-    let mut exposed_requests = recording
-        .operations
-        .iter()
-        .filter(overlaps_fault)
-        .peekable();
+    let mut exposed_requests = recording.operations.iter().filter(overlaps_fault).peekable();
     let is_complete_trace = recording.sampled == 0 && recording.truncated.is_none();
     if !is_complete_trace
         || exposed_requests.peek().is_none()
@@ -202,10 +194,7 @@ fn add_status_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
             let name = facts.plan.process_label(process);
             let text = match other_count {
                 0 => format!("{name} {verb}"),
-                _ => format!(
-                    "{name} {verb}, with {}",
-                    counted(other_count, "other process")
-                ),
+                _ => format!("{name} {verb}, with {}", counted(other_count, "other process")),
             };
             events.push(NarratedEvent::new(times[index], index + 1, text));
         }

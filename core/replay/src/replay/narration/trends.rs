@@ -28,11 +28,7 @@ fn trend(chart: &Chart, line: &Line) -> Option<Trend> {
         ("backlog", name) => (format!("Consumer lag ({name})"), 5.0, 4.0),
         _ => return None,
     };
-    Some(Trend {
-        subject,
-        min_factor: factor,
-        floor,
-    })
+    Some(Trend { subject, min_factor: factor, floor })
 }
 
 pub(super) fn add(events: &mut Vec<NarratedEvent>, summary: &Summary) {
@@ -40,10 +36,7 @@ pub(super) fn add(events: &mut Vec<NarratedEvent>, summary: &Summary) {
         let lines = chart.lines.iter();
         let events_by_line =
             lines.filter_map(|line| Some(change_events(chart, line, &trend(chart, line)?)));
-        for changes in events_by_line
-            .filter(|changes| !changes.is_empty())
-            .take(MAX_LINES)
-        {
+        for changes in events_by_line.filter(|changes| !changes.is_empty()).take(MAX_LINES) {
             events.extend(changes);
         }
     }
@@ -54,22 +47,13 @@ fn change_events(chart: &Chart, line: &Line, trend: &Trend) -> Vec<NarratedEvent
     // Skip the initial values, which cover less than a whole window.
     let first_full_bin = chart.place(chart.window).unwrap_or(0);
     let (mut events, mut level) = (Vec::new(), None);
-    for (index, upcoming_values) in line
-        .values
-        .windows(min_bins)
-        .enumerate()
-        .skip(first_full_bin)
-    {
+    for (index, upcoming_values) in line.values.windows(min_bins).enumerate().skip(first_full_bin) {
         if upcoming_values.iter().any(|value| value.is_nan()) {
             continue;
         }
         let mean = (upcoming_values.iter().sum::<f64>() / min_bins as f64).max(trend.floor);
         let previous_level = *level.get_or_insert(mean);
-        let ratios = || {
-            upcoming_values
-                .iter()
-                .map(|value| value.max(trend.floor) / previous_level)
-        };
+        let ratios = || upcoming_values.iter().map(|value| value.max(trend.floor) / previous_level);
         let verb = if ratios().all(|ratio| ratio >= trend.min_factor) {
             "risen"
         } else if ratios().all(|ratio| ratio * trend.min_factor <= 1.0) {

@@ -40,11 +40,7 @@ pub fn callout(harm: Harm, mechanism: Mechanism) -> Option<String> {
 /// A cause in the words of the change sentence; `None` if the mechanism is unknown.
 pub fn sentence(harm: Harm, mechanism: Mechanism) -> Option<String> {
     let (victims, consequence) = victims(harm);
-    Some(format!(
-        "{} {consequence}{}",
-        capital(victims),
-        predicate(harm, mechanism)?
-    ))
+    Some(format!("{} {consequence}{}", capital(victims), predicate(harm, mechanism)?))
 }
 
 /// The words that follow an effect, such as `Aborted`, to give its cause.

@@ -11,18 +11,12 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
 
 pub fn judge(recording: &Recording) -> Judgement {
     let operations = &recording.operations;
-    let unfinished = operations
-        .iter()
-        .filter(|operation| operation.outcome.is_none())
-        .count() as u64;
+    let unfinished =
+        operations.iter().filter(|operation| operation.outcome.is_none()).count() as u64;
     let first_duplicate = find_request(operations, |operation| operation.endings > 1);
     let counts_differ = unfinished != recording.in_flight;
     let evidence = match first_duplicate {
-        Some(request) => Some(request_evidence(
-            recording,
-            request,
-            "completed more than once",
-        )),
+        Some(request) => Some(request_evidence(recording, request, "completed more than once")),
         None if counts_differ => find_request(operations, |operation| operation.outcome.is_none())
             .map(|request| {
                 request_evidence(recording, request, "never completed and is not in flight")
@@ -46,11 +40,7 @@ pub fn judge(recording: &Recording) -> Judgement {
     if violated {
         // If more requests are in flight than were sent, no single request can serve as evidence.
         let holds = Holds::No;
-        return Judgement {
-            holds,
-            says: message,
-            evidence,
-        };
+        return Judgement { holds, says: message, evidence };
     }
     Judgement::checked(operations.len(), "requests", message, None)
 }
@@ -59,10 +49,7 @@ fn find_request(
     operations: &[ClientRequest],
     predicate: impl Fn(&ClientRequest) -> bool,
 ) -> Option<u32> {
-    operations
-        .iter()
-        .position(predicate)
-        .map(|request| request as u32)
+    operations.iter().position(predicate).map(|request| request as u32)
 }
 
 fn request_evidence(recording: &Recording, request: u32, problem: &str) -> Evidence {
@@ -71,9 +58,6 @@ fn request_evidence(recording: &Recording, request: u32, problem: &str) -> Evide
         at: operation.arrived.as_secs(),
         requests: vec![request],
         processes: Vec::new(),
-        says: format!(
-            "Request {request}, sent at {}, {problem}.",
-            operation.arrived
-        ),
+        says: format!("Request {request}, sent at {}, {problem}.", operation.arrived),
     }
 }

@@ -9,14 +9,9 @@ use netsplit_engine::recording::NodeTotals;
 
 /// Checks a recording.
 pub fn check(facts: &Facts<'_>) -> Judgement {
-    let Facts {
-        plan, recording, ..
-    } = *facts;
+    let Facts { plan, recording, .. } = *facts;
     let nodes = &plan.shape.topology.nodes;
-    let violating_node = recording
-        .nodes
-        .iter()
-        .position(|node| node.area != node.time_inside);
+    let violating_node = recording.nodes.iter().position(|node| node.area != node.time_inside);
     let seconds = recording.end.as_secs();
     let sides = |index: usize| {
         let node = &recording.nodes[index];
@@ -52,8 +47,5 @@ fn format_equation(node: &NodeTotals, seconds: f64) -> String {
     let arrival_rate = node.arrived as f64 / seconds;
     let time_per_request = node.time_inside as f64 / 1e9 / (node.arrived as f64).max(1.0);
     let concurrency = node.area as f64 / 1e9 / seconds;
-    format!(
-        "{concurrency:.3} = {arrival_rate:.1}/s x {:.3} ms",
-        time_per_request * 1e3
-    )
+    format!("{concurrency:.3} = {arrival_rate:.1}/s x {:.3} ms", time_per_request * 1e3)
 }

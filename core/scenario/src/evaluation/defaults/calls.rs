@@ -18,10 +18,7 @@ pub(super) fn default_behind_factor(
     factor: Factor,
     clause: &str,
 ) -> Option<Finding> {
-    let (shape, calls) = (
-        &context.facts.plan.shape,
-        &context.facts.plan.settings[0].routes,
-    );
+    let (shape, calls) = (&context.facts.plan.shape, &context.facts.plan.settings[0].routes);
     let path_if_unset = |route: usize, key: &str| {
         context.path_if_unset(format!("calls.{}.{key}", shape.topology.routes[route].name))
     };
@@ -38,21 +35,15 @@ pub(super) fn default_behind_factor(
                     && calls[*route].timeout.is_none()
             })?;
             path_if_unset(route, "deadline")?;
-            let timeout = routes_to(node)
-                .filter_map(|route| calls[route].timeout)
-                .min();
-            (
-                path_if_unset(route, "timeout")?,
-                timeout.unwrap_or(FALLBACK_TIMEOUT).to_string(),
-            )
+            let timeout = routes_to(node).filter_map(|route| calls[route].timeout).min();
+            (path_if_unset(route, "timeout")?, timeout.unwrap_or(FALLBACK_TIMEOUT).to_string())
         }
         Factor::HeldThreads(holder) if holder.mechanism.delay() == Some(Delay::Connection) => {
             return settings::of_cause(context, symptom, holder, clause);
         }
-        Factor::RevisitedHost(route) => (
-            path_if_unset(route.into(), "retry.host")?,
-            "untried".to_owned(),
-        ),
+        Factor::RevisitedHost(route) => {
+            (path_if_unset(route.into(), "retry.host")?, "untried".to_owned())
+        }
         // The other mechanisms break linearizability without a duplicate.
         Factor::DuplicateWrite(node)
             if symptom.is_violation
@@ -62,18 +53,11 @@ pub(super) fn default_behind_factor(
                 ) || cause.mechanism.delay().is_some()) =>
         {
             let route = routes_to(node).find(|route| calls[*route].retry.attempts > 1)?;
-            (
-                path_if_unset(route, "retry.idempotent_only")?,
-                "true".to_owned(),
-            )
+            (path_if_unset(route, "retry.idempotent_only")?, "true".to_owned())
         }
         _ => return None,
     };
-    Some(Finding {
-        evidence: capital(clause),
-        path,
-        suggested_value: Some(value),
-    })
+    Some(Finding { evidence: capital(clause), path, suggested_value: Some(value) })
 }
 
 /// The default budget of a hedged call, if requests fail or are slow because of a wait. A call to the node of the cause takes precedence.
@@ -84,16 +68,11 @@ pub(super) fn hedge_budget(
     clause: &str,
 ) -> Option<Finding> {
     let plan = context.facts.plan;
-    cause.mechanism.delay().filter(|_| {
-        matches!(
-            symptom.family,
-            MetricFamily::Failures | MetricFamily::Latency
-        )
-    })?;
-    let calls = plan.settings[0]
-        .routes
-        .iter()
-        .zip(&plan.shape.topology.routes);
+    cause
+        .mechanism
+        .delay()
+        .filter(|_| matches!(symptom.family, MetricFamily::Failures | MetricFamily::Latency))?;
+    let calls = plan.settings[0].routes.iter().zip(&plan.shape.topology.routes);
     let (hedge, route) = calls
         .filter_map(|(call, route)| Some((call.hedge?, route)))
         .max_by_key(|(_, route)| route.to == u32::from(cause.place.node(&plan.shape)))?;
@@ -127,19 +106,11 @@ pub(super) fn slow_failure_detection(
             "10ms",
         )
     } else if cause.mechanism == Mechanism::Down || cause.mechanism.is_stall() {
-        let routes = shape
-            .topology
-            .routes
-            .iter()
-            .filter(|route| route.to == u32::from(node));
+        let routes = shape.topology.routes.iter().filter(|route| route.to == u32::from(node));
         let check = routes
             .map(|route| format!("calls.{}.health_check", route.name))
             .find(|path| context.written_value(path).is_some())?;
-        (
-            "a health check removes a replica only after `fall` failed probes",
-            check + ".fall",
-            "1",
-        )
+        ("a health check removes a replica only after `fall` failed probes", check + ".fall", "1")
     } else {
         return None;
     };

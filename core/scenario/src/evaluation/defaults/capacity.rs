@@ -29,11 +29,7 @@ pub(super) fn low_topic_parallelism(
         .any(|fault| fault.effect.is_some() && fault.from < wait.to && wait.from < fault.to);
     let mut topics = source.topics();
     topics.retain(|topic| {
-        !is_disturbed
-            && source
-                .subscribers(topic)
-                .iter()
-                .any(|name| name == subscriber)
+        !is_disturbed && source.subscribers(topic).iter().any(|name| name == subscriber)
     });
     topics.iter().find_map(|topic| {
         let path = context.path_if_unset(format!("nodes.{broker}.topics.{topic}.parallel"))?;
@@ -63,23 +59,12 @@ pub(super) fn lacks_threads(context: &Context<'_>, node: u16) -> bool {
 
 /// True if a call's attempts in flight, by Little's law, fill half of its pools in a run without faults. Other waits are for handshakes.
 pub(super) fn lacks_connections(context: &Context<'_>, route: u16) -> Option<bool> {
-    let (plan, recording, index) = (
-        context.facts.plan,
-        context.facts.recording,
-        usize::from(route),
-    );
-    let (call, name) = (
-        &plan.shape.routes[index],
-        &plan.shape.topology.routes[index].name,
-    );
-    let size = context
-        .effective_value(&format!("calls.{name}.connections.size"))?
-        .as_f64()?;
+    let (plan, recording, index) =
+        (context.facts.plan, context.facts.recording, usize::from(route));
+    let (call, name) = (&plan.shape.routes[index], &plan.shape.topology.routes[index].name);
+    let size = context.effective_value(&format!("calls.{name}.connections.size"))?.as_f64()?;
     let profile = plan.shape.link_profiles[call.link(0, call.endpoints.0) as usize];
-    let round_trip = 2.0
-        * plan.settings[0].profiles[usize::from(profile)]
-            .latency
-            .mean()?;
+    let round_trip = 2.0 * plan.settings[0].profiles[usize::from(profile)].latency.mean()?;
     let callee_window = &recording.windows[usize::from(call.to)];
     let attempt_seconds = round_trip
         + (callee_window.slot_area + callee_window.queue_area) as f64

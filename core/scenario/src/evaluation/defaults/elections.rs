@@ -19,11 +19,7 @@ struct LeaderlessPeriods(Vec<(u32, Vec<VacantPeriod>)>);
 
 impl Derived for LeaderlessPeriods {
     fn of(facts: &Facts<'_>) -> Self {
-        Self(if facts.recording.sampled == 0 {
-            vacancies(facts)
-        } else {
-            Vec::new()
-        })
+        Self(if facts.recording.sampled == 0 { vacancies(facts) } else { Vec::new() })
     }
 }
 
@@ -31,12 +27,8 @@ impl Derived for LeaderlessPeriods {
 pub fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
     let extend = |end, period: &VacantPeriod| if period.from == end { period.to } else { end };
     let vacancies = facts.get::<LeaderlessPeriods>();
-    let ends = vacancies
-        .0
-        .iter()
-        .map(|(_, periods)| periods.iter().fold(Instant::ZERO, extend));
-    ends.max()
-        .filter(|end| Instant::ZERO < *end && *end < facts.window().1)
+    let ends = vacancies.0.iter().map(|(_, periods)| periods.iter().fold(Instant::ZERO, extend));
+    ends.max().filter(|end| Instant::ZERO < *end && *end < facts.window().1)
 }
 
 /// The leaderless time in the measurement window that has one of the given reasons, in seconds.
@@ -47,9 +39,7 @@ fn leaderless_seconds(
 ) -> f64 {
     let (from, to) = facts.window();
     let periods = periods.iter().filter(|period| has_reason(period.reason));
-    periods
-        .map(|period| period.to.min(to).since(period.from.max(from)).as_secs())
-        .sum()
+    periods.map(|period| period.to.min(to).since(period.from.max(from)).as_secs()).sum()
 }
 
 pub(super) fn first_election_finding(
@@ -57,27 +47,18 @@ pub(super) fn first_election_finding(
     symptom: &Symptom<'_>,
 ) -> Option<Finding> {
     let facts = context.facts;
-    let (path, elected_at) = (
-        context.path_if_unset("warm_up".to_owned())?,
-        first_election_end(facts)?,
-    );
-    if facts
-        .plan
-        .faults
-        .iter()
-        .any(|fault| fault.does_something() && fault.from < elected_at)
-    {
+    let (path, elected_at) =
+        (context.path_if_unset("warm_up".to_owned())?, first_election_end(facts)?);
+    if facts.plan.faults.iter().any(|fault| fault.does_something() && fault.from < elected_at) {
         return None;
     }
     let (ratio, harm) = match symptom.family {
-        MetricFamily::Failures => (
-            symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?,
-            "failed requests",
-        ),
-        MetricFamily::Latency => (
-            symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?,
-            "slow requests",
-        ),
+        MetricFamily::Failures => {
+            (symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?, "failed requests")
+        }
+        MetricFamily::Latency => {
+            (symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?, "slow requests")
+        }
         MetricFamily::Leaderless => {
             let vacancies = facts.get::<LeaderlessPeriods>();
             let max_leaderless_seconds = vacancies
@@ -109,10 +90,7 @@ pub(super) fn timer_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Opt
     let vacancies = context.facts.get::<LeaderlessPeriods>();
     vacancies.0.iter().find_map(|(store, periods)| {
         if symptom.family != MetricFamily::Leaderless {
-            let ranges: Vec<_> = periods
-                .iter()
-                .map(|period| (period.from, period.to))
-                .collect();
+            let ranges: Vec<_> = periods.iter().map(|period| (period.from, period.to)).collect();
             symptom.majority_ratio_during(&ranges)?;
         }
         store_timer_finding(context, *store, periods, symptom.is_violation)
@@ -132,10 +110,9 @@ fn store_timer_finding(
     let path = |key: &str| format!("nodes.{name}.{section}.{key}");
     let total_seconds = leaderless_seconds(facts, periods, &|_| true);
     let find = |reasons: &[Vacancy], min_ratio: f64, activity: &str, key: &str| {
-        let matching_seconds = Some(leaderless_seconds(facts, periods, &|reason| {
-            reasons.contains(&reason)
-        }))
-        .filter(|part| *part > min_ratio * total_seconds)?;
+        let matching_seconds =
+            Some(leaderless_seconds(facts, periods, &|reason| reasons.contains(&reason)))
+                .filter(|part| *part > min_ratio * total_seconds)?;
         let [part, total] = [matching_seconds, total_seconds].map(|time| Unit::Seconds.print(time));
         Some(Finding {
             evidence: format!(
@@ -158,27 +135,21 @@ fn store_timer_finding(
         (timeout > time("election_spread")?).then_some(finding)
     };
     let detection_finding = || {
-        find(
-            &[Vacancy::Unnoticed],
-            0.5,
-            "Waiting for an election",
-            "election_timeout",
+        find(&[Vacancy::Unnoticed], 0.5, "Waiting for an election", "election_timeout").or_else(
+            || {
+                find(&[Vacancy::Failover], 0.5, "Waiting for a failover", "timeout").filter(
+                    |finding| {
+                        // A much longer wait has another reason, such as the lack of a successor.
+                        let timeout = context
+                            .effective_value(&finding.path)
+                            .and_then(|value| Kind::Time.magnitude(&value));
+                        timeout.is_some_and(|timeout| {
+                            total_seconds < 2.0 * timeout * periods.len() as f64
+                        })
+                    },
+                )
+            },
         )
-        .or_else(|| {
-            find(
-                &[Vacancy::Failover],
-                0.5,
-                "Waiting for a failover",
-                "timeout",
-            )
-            .filter(|finding| {
-                // A much longer wait has another reason, such as the lack of a successor.
-                let timeout = context
-                    .effective_value(&finding.path)
-                    .and_then(|value| Kind::Time.magnitude(&value));
-                timeout.is_some_and(|timeout| total_seconds < 2.0 * timeout * periods.len() as f64)
-            })
-        })
     };
     find(
         &[Vacancy::SlowVotes],

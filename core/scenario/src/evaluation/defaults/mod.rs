@@ -103,9 +103,7 @@ fn candidates(
     };
     let policy = factor
         .and_then(|factor| calls::default_behind_factor(context, symptom, cause, factor, &clause));
-    let has_advice = policy
-        .as_ref()
-        .is_some_and(|finding| finding.suggested_value.is_some());
+    let has_advice = policy.as_ref().is_some_and(|finding| finding.suggested_value.is_some());
     // More threads would only wait for the same pool, permit or lock.
     let is_limited_elsewhere = matches!(factor, Some(Factor::HeldThreads(holder)) if matches!(holder.mechanism.delay(), Some(Delay::Connection | Delay::Admission | Delay::Lock)));
     vec![
@@ -130,9 +128,7 @@ const LONG_TAIL_FACTOR: f64 = 10.0;
 
 /// True if the latency is plain service and network time: no long tail, fault, other region, connection pool or default thread limit adds to it.
 fn has_plain_latency(facts: &Facts<'_>, summary: &Summary) -> bool {
-    let (plan, value) = (facts.plan, |id| {
-        summary.metric(id).and_then(|metric| metric.value)
-    });
+    let (plan, value) = (facts.plan, |id| summary.metric(id).and_then(|metric| metric.value));
     let queues_by_default = |node: &NodeSummary| {
         node.queue_max > 0
             && document_of(plan).is_some_and(|document| {
@@ -142,10 +138,7 @@ fn has_plain_latency(facts: &Facts<'_>, summary: &Summary) -> bool {
     !(value("p99") > value("p50").map(|median| LONG_TAIL_FACTOR * median)
         || plan.faults.iter().any(PlannedFault::does_something)
         || plan.shape.link_profiles.iter().any(|profile| {
-            matches!(
-                plan.shape.distances[usize::from(*profile)].1,
-                Distance::Wide(..)
-            )
+            matches!(plan.shape.distances[usize::from(*profile)].1, Distance::Wide(..))
         })
         || plan.settings[0].routes.iter().any(|route| route.has_pool)
         || summary.nodes.iter().any(queues_by_default))
@@ -175,12 +168,7 @@ pub fn default_notices(
     if let Some(document) = document_of(facts.plan)
         && let Ok(scenario) = &document.scenario()
     {
-        let context = Context {
-            facts,
-            document,
-            scenario,
-            replan,
-        };
+        let context = Context { facts, document, scenario, replan };
         let symptoms = Symptom::all(facts, summary);
         for symptom in &symptoms {
             for (finding, needs_trial) in candidates(&context, symptom, main_cause) {

@@ -32,48 +32,39 @@ impl CrossRegionRoute<'_> {
 
 fn cross_region_routes<'a>(context: &Context<'a>) -> impl Iterator<Item = CrossRegionRoute<'a>> {
     let (plan, recording) = (context.facts.plan, context.facts.recording);
-    let (shape, requests) = (
-        &plan.shape,
-        context.facts.measured().len().max(1) as u64 * recording.times(),
-    );
-    (0_u16..)
-        .zip(&shape.routes)
-        .filter_map(move |(index, route)| {
-            let window = recording.routes[usize::from(index)].window;
-            let calls_per_request = if shape.is_between_peers(index) {
-                1.0
+    let (shape, requests) =
+        (&plan.shape, context.facts.measured().len().max(1) as u64 * recording.times());
+    (0_u16..).zip(&shape.routes).filter_map(move |(index, route)| {
+        let window = recording.routes[usize::from(index)].window;
+        let calls_per_request = if shape.is_between_peers(index) {
+            1.0
+        } else {
+            window.originals as f64 / requests as f64
+        };
+        let mut crossing = CrossRegionRoute {
+            route_index: index,
+            route,
+            local_callees: Vec::new(),
+            remote_callees: Vec::new(),
+            round_trip: 0.0,
+            calls_per_request,
+        };
+        for callee in route.endpoints.0..route.endpoints.1 {
+            let link = route.link(0, callee);
+            let profile = usize::from(shape.link_profiles[link as usize]);
+            let target = (link, shape.topology.nodes[usize::from(route.to)].first + callee);
+            if matches!(shape.distances[profile].1, Distance::Wide(..)) {
+                crossing.remote_callees.push(target);
+                crossing.round_trip = crossing
+                    .round_trip
+                    .max(2.0 * plan.settings[0].profiles[profile].latency.mean()?);
             } else {
-                window.originals as f64 / requests as f64
-            };
-            let mut crossing = CrossRegionRoute {
-                route_index: index,
-                route,
-                local_callees: Vec::new(),
-                remote_callees: Vec::new(),
-                round_trip: 0.0,
-                calls_per_request,
-            };
-            for callee in route.endpoints.0..route.endpoints.1 {
-                let link = route.link(0, callee);
-                let profile = usize::from(shape.link_profiles[link as usize]);
-                let target = (
-                    link,
-                    shape.topology.nodes[usize::from(route.to)].first + callee,
-                );
-                if matches!(shape.distances[profile].1, Distance::Wide(..)) {
-                    crossing.remote_callees.push(target);
-                    crossing.round_trip = crossing
-                        .round_trip
-                        .max(2.0 * plan.settings[0].profiles[profile].latency.mean()?);
-                } else {
-                    crossing.local_callees.push(target);
-                }
+                crossing.local_callees.push(target);
             }
-            (window.attempts > 0
-                && !crossing.remote_callees.is_empty()
-                && !shape.is_in_process(index))
+        }
+        (window.attempts > 0 && !crossing.remote_callees.is_empty() && !shape.is_in_process(index))
             .then_some(crossing)
-        })
+    })
 }
 
 /// Finds the placement default behind a symptom whose main cause is `mechanism`.
@@ -112,9 +103,7 @@ fn zone_latency_finding(
 ) -> Option<Finding> {
     let plan = context.facts.plan;
     let processes = &plan.shape.topology.processes;
-    let has_one_zone = processes
-        .iter()
-        .all(|process| process.zone == processes[0].zone);
+    let has_one_zone = processes.iter().all(|process| process.zone == processes[0].zone);
     context.path_if_unset("network".to_owned())?;
     context.path_if_unset("global.latency".to_owned())?;
     (symptom.is_violation && has_one_zone && plan.faults.is_empty()).then(|| Finding {
@@ -132,23 +121,17 @@ fn unplaced_nodes_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Optio
     let is_unplaced = |node: u16| {
         let node_config = &context.document.value()["nodes"][context.node_name(node)];
         zone(node) == DEFAULT_ZONE
-            && [
-                &node_config["zone"],
-                &node_config["zones"],
-                &node_config["replicated"]["zones"],
-            ]
-            .iter()
-            .all(|value| value.is_null())
+            && [&node_config["zone"], &node_config["zones"], &node_config["replicated"]["zones"]]
+                .iter()
+                .all(|value| value.is_null())
     };
     let is_accidental = |crossing: &CrossRegionRoute<'_>| {
         crossing.local_callees.is_empty()
             && is_unplaced(crossing.route.from) != is_unplaced(crossing.route.to)
     };
     let accidental: Vec<_> = cross_region_routes(context).filter(is_accidental).collect();
-    let total_delay: f64 = accidental
-        .iter()
-        .map(|crossing| crossing.round_trip * crossing.calls_per_request)
-        .sum();
+    let total_delay: f64 =
+        accidental.iter().map(|crossing| crossing.round_trip * crossing.calls_per_request).sum();
     // The round trips may also hold the caller's threads, so that requests queue.
     let saturates = |crossing: &CrossRegionRoute<'_>| {
         let window = &context.facts.recording.windows[usize::from(crossing.route.from)];
@@ -176,11 +159,7 @@ fn unplaced_nodes_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Optio
         return None;
     }
     let RoutePlan { from, to, .. } = *crossing.route;
-    let (node, peer) = if is_unplaced(from) {
-        (from, to)
-    } else {
-        (to, from)
-    };
+    let (node, peer) = if is_unplaced(from) { (from, to) } else { (to, from) };
     let unplaced = (0..topology.nodes.len() as u16).filter(|node| is_unplaced(*node));
     Some(Finding {
         evidence: format!(

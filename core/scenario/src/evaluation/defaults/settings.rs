@@ -18,10 +18,7 @@ pub(super) fn of_cause(
         Place::Process(process) => (shape.processes[process as usize].node, ""),
         Place::Call(route) => {
             let index = usize::from(route);
-            (
-                shape.routes[index].to,
-                shape.topology.routes[index].name.as_str(),
-            )
+            (shape.routes[index].to, shape.topology.routes[index].name.as_str())
         }
     };
     // Every latency has a largest part, and weak consistency may be intended, so other harms need a failed SLO.
@@ -41,17 +38,13 @@ pub(super) fn of_cause(
             unset_paths.push(context.path_if_unset(path)?);
         }
     }
-    let path = unset_paths.into_iter().find(|path| {
-        context
-            .effective_value(path)
-            .is_some_and(|value| !value.is_null())
-    })?;
+    let path = unset_paths
+        .into_iter()
+        .find(|path| context.effective_value(path).is_some_and(|value| !value.is_null()))?;
     Some(Finding {
         evidence: capital(clause),
         // A key of an omitted object cannot be added alone.
-        path: context
-            .path_if_unset(path.rsplit_once('.')?.0.to_owned())
-            .unwrap_or(path),
+        path: context.path_if_unset(path.rsplit_once('.')?.0.to_owned()).unwrap_or(path),
         suggested_value: None,
     })
 }

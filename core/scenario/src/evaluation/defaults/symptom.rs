@@ -23,9 +23,8 @@ pub(super) enum MetricFamily {
 impl MetricFamily {
     fn of(id: &str) -> Self {
         let base = id.split(' ').next();
-        let entry = FAMILIES
-            .iter()
-            .find(|(_, ids, _)| ids.split(' ').any(|known| Some(known) == base));
+        let entry =
+            FAMILIES.iter().find(|(_, ids, _)| ids.split(' ').any(|known| Some(known) == base));
         entry.map_or(Self::Other, |(family, ..)| *family)
     }
 
@@ -76,13 +75,7 @@ impl<'a> Symptom<'a> {
         let value = |id: &str| summary.metric(id)?.value;
         let mut add = |family, id: &str, is_violation| {
             if symptoms.iter().all(|known| known.id != id) {
-                symptoms.push(Self::new(
-                    facts,
-                    family,
-                    id,
-                    value(id).unwrap_or(0.0),
-                    is_violation,
-                ));
+                symptoms.push(Self::new(facts, family, id, value(id).unwrap_or(0.0), is_violation));
             }
         };
         for ((_, goal), result) in facts.plan.goals.iter().zip(&summary.objectives) {
@@ -101,11 +94,7 @@ impl<'a> Symptom<'a> {
                 add(family, family.explaining_metric(id), false);
             }
         }
-        for verdict in summary
-            .verdicts
-            .iter()
-            .filter(|verdict| verdict.holds == Holds::No)
-        {
+        for verdict in summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No) {
             add(MetricFamily::Other, &verdict.id, false);
         }
         symptoms
@@ -129,20 +118,13 @@ impl<'a> Symptom<'a> {
         let timeouts = requests
             .iter()
             .filter(|request| matches!(request.outcome, None | Some(Outcome::Timeout)));
-        let (count, sum) = timeouts.fold((0, 0.0), |(count, sum), request| {
-            (count + 1, sum + seconds(request))
-        });
+        let (count, sum) =
+            timeouts.fold((0, 0.0), |(count, sum), request| (count + 1, sum + seconds(request)));
         let latency = match family {
             MetricFamily::Latency => Some(value),
             _ => (2 * count > requests.len()).then(|| sum / count as f64),
         };
-        Self {
-            id: id.to_owned(),
-            family,
-            is_violation,
-            harmed_requests: requests,
-            latency,
-        }
+        Self { id: id.to_owned(), family, is_violation, harmed_requests: requests, latency }
     }
 
     /// True if a delay of so many seconds is a large part of the latency. A delay far above it is off the requests' path, unless they time out.

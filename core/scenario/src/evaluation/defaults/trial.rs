@@ -38,17 +38,12 @@ pub(super) fn improvement(
     }
     let facts = Facts::new(&plan, &recording);
     // A line that only makes requests fail sooner lowers the latency, but fixes nothing.
-    let has_failures = symptoms
-        .iter()
-        .any(|symptom| symptom.family == MetricFamily::Failures);
+    let has_failures = symptoms.iter().any(|symptom| symptom.family == MetricFamily::Failures);
     let mut ids = vec!["availability"];
     ids.extend(symptoms.iter().map(|symptom| symptom.id.as_str()));
     let metrics = measure_only(&facts, Some(&ids));
     let compare = |id: &str| {
-        Some((
-            summary.metric(id)?,
-            metrics.iter().find(|metric| metric.id == id)?.value?,
-        ))
+        Some((summary.metric(id)?, metrics.iter().find(|metric| metric.id == id)?.value?))
     };
     let adds_failures =
         compare("availability").is_some_and(|(before, after)| Some(after) < before.value);

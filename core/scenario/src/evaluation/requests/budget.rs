@@ -62,11 +62,11 @@ pub(in crate::evaluation) const ERROR_BUDGET: Observer = Observer {
 /// The failure ratio that the strictest availability SLO allows, if it is above zero.
 pub(in crate::evaluation) fn allowed_failure_ratio(plan: &Plan) -> Option<f64> {
     let ratios = plan.goals.iter().filter_map(|(_, goal)| match goal {
-        Goal::Metric {
-            id,
-            comparison: Comparison::AtLeast,
-            bound,
-        } if id == "availability" && *bound < 1.0 => Some(1.0 - bound),
+        Goal::Metric { id, comparison: Comparison::AtLeast, bound }
+            if id == "availability" && *bound < 1.0 =>
+        {
+            Some(1.0 - bound)
+        }
         Goal::Metric { .. } | Goal::Verdict(_) => None,
     });
     ratios.reduce(f64::min)
@@ -88,10 +88,7 @@ fn budget_lines(facts: &Facts<'_>) -> Vec<Line> {
     let time_axis = Course::of(facts.recording);
     let failed: Vec<u64> = ends.failures().collect();
     let failure_ratios = time_axis.shares(&failed, &ends.completed);
-    let burn_rates = failure_ratios
-        .into_iter()
-        .map(|share| share / allowed)
-        .collect();
+    let burn_rates = failure_ratios.into_iter().map(|share| share / allowed).collect();
     let bins = failed.iter().zip(&ends.completed);
     let sums = bins.scan((0, 0), |sum, (failed, total)| {
         *sum = (sum.0 + failed, sum.1 + total);
@@ -100,8 +97,5 @@ fn budget_lines(facts: &Facts<'_>) -> Vec<Line> {
     let cumulative = std::iter::once((0, 0))
         .chain(sums)
         .map(|(failed, total)| ratio(failed as f64, total as f64) / allowed);
-    vec![
-        Line::new("burn rate", burn_rates),
-        Line::new("since the start", cumulative.collect()),
-    ]
+    vec![Line::new("burn rate", burn_rates), Line::new("since the start", cumulative.collect())]
 }

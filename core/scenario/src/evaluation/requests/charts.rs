@@ -35,13 +35,9 @@ pub(super) const CHARTS: [ChartDefinition; 7] = [
         unit: Unit::Share,
         applies: always,
         lines: |facts| {
-            let overall = Line::new(
-                "availability",
-                facts.get::<CompletionCounts>().availability(facts),
-            );
-            std::iter::once(overall)
-                .chain(of_types::availability_lines(facts))
-                .collect()
+            let overall =
+                Line::new("availability", facts.get::<CompletionCounts>().availability(facts));
+            std::iter::once(overall).chain(of_types::availability_lines(facts)).collect()
         },
     },
     ChartDefinition {
@@ -102,17 +98,11 @@ impl CompletionCounts {
     pub(super) fn new(types: &[TypeTotals]) -> Self {
         let bins = types.first().map_or(0, |totals| totals.ended.len());
         let (mut all, mut successes) = (vec![0; bins], vec![0; bins]);
-        for (bin, ended) in types
-            .iter()
-            .flat_map(|totals| totals.ended.iter().enumerate())
-        {
+        for (bin, ended) in types.iter().flat_map(|totals| totals.ended.iter().enumerate()) {
             all[bin] += ended.0;
             successes[bin] += ended.1;
         }
-        Self {
-            completed: all,
-            successes,
-        }
+        Self { completed: all, successes }
     }
 
     /// The number of failed requests in each bin.
@@ -173,14 +163,8 @@ fn thread_pool_lines(
                 *sum += area(bin);
             }
         }
-        let value_at = |moment| {
-            value(
-                index,
-                &capacity,
-                time_axis.sum(moment, |bin| areas[bin]),
-                moment,
-            )
-        };
+        let value_at =
+            |moment| value(index, &capacity, time_axis.sum(moment, |bin| areas[bin]), moment);
         Line::new(&*node.label, time_axis.moments().map(value_at).collect())
     };
     limited_nodes.map(line).collect()
@@ -213,16 +197,9 @@ fn route_rate_lines(facts: &Facts<'_>, between_replicas: bool) -> Vec<Line> {
         .filter(|(index, _)| is_between_replicas(facts.plan, *index) == between_replicas);
     let line = |(_, (route, series)): (
         usize,
-        (
-            &netsplit_base::topology::RouteShape,
-            &netsplit_engine::recording::RouteSeries,
-        ),
+        (&netsplit_base::topology::RouteShape, &netsplit_engine::recording::RouteSeries),
     )| {
-        let counts: Vec<_> = series
-            .attempts
-            .iter()
-            .map(|count| u64::from(*count))
-            .collect();
+        let counts: Vec<_> = series.attempts.iter().map(|count| u64::from(*count)).collect();
         Line::new(&*route.label, time_axis.rates(&counts))
     };
     selected_routes.map(line).collect()
@@ -248,9 +225,6 @@ fn attempt_lines(facts: &Facts<'_>) -> Vec<Line> {
     let peak_at = |moment| {
         totals::peak_attempt_rate_in(facts, time_axis.bins_before(moment)).unwrap_or(f64::NAN)
     };
-    lines.push(Line::new(
-        "peak",
-        time_axis.moments().map(peak_at).collect(),
-    ));
+    lines.push(Line::new("peak", time_axis.moments().map(peak_at).collect()));
     lines
 }

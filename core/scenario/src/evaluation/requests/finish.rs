@@ -15,11 +15,9 @@ pub(in crate::evaluation) fn has_finite_workload(plan: &Plan) -> bool {
 /// The total number of requests of a client's users, if it is finite.
 fn total_requests(node: &NodeSettings) -> Option<u64> {
     match &node.workload.as_ref()?.load {
-        Load::Closed {
-            users,
-            requests: Some(requests),
-            ..
-        } => Some(u64::from(*users) * u64::from(*requests)),
+        Load::Closed { users, requests: Some(requests), .. } => {
+            Some(u64::from(*users) * u64::from(*requests))
+        }
         Load::Closed { requests: None, .. } | Load::Open { .. } => None,
     }
 }

@@ -48,19 +48,11 @@ impl Derived for GracePeriods {
             return Self::default();
         }
         let usual_latency = facts.get::<UsualLatency>().0.scaled(TOLERANCE_FACTOR);
-        let mut faults = facts
-            .plan
-            .faults
-            .iter()
-            .filter(|fault| fault.does_something());
+        let mut faults = facts.plan.faults.iter().filter(|fault| fault.does_something());
         let has_late_fault =
             faults.any(|fault| fault.from < end && end - fault.from <= usual_latency);
         Self {
-            max_pending_age: if has_late_fault {
-                Span::ZERO
-            } else {
-                usual_latency
-            },
+            max_pending_age: if has_late_fault { Span::ZERO } else { usual_latency },
             max_success_age: usual_latency
                 .max(success_quantile(facts, 1.0).scaled(TOLERANCE_FACTOR)),
         }

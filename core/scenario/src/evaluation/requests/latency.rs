@@ -10,13 +10,8 @@ use netsplit_engine::recording::ClientRequest;
 use super::counts::MeasuredRequests;
 
 /// The id of each percentile, and the ratio of the requests that it covers.
-pub(in crate::evaluation) const PERCENTILES: [(&str, f64); 5] = [
-    ("p50", 0.5),
-    ("p90", 0.9),
-    ("p95", 0.95),
-    ("p99", 0.99),
-    ("p999", 0.999),
-];
+pub(in crate::evaluation) const PERCENTILES: [(&str, f64); 5] =
+    [("p50", 0.5), ("p90", 0.9), ("p95", 0.95), ("p99", 0.99), ("p999", 0.999)];
 
 /// The request latencies in the measurement window.
 #[non_exhaustive]
@@ -27,9 +22,7 @@ pub struct Latencies {
 
 impl Derived for Latencies {
     fn of(facts: &Facts<'_>) -> Self {
-        Self {
-            histogram: facts.get::<MeasuredRequests>().latencies.histogram(),
-        }
+        Self { histogram: facts.get::<MeasuredRequests>().latencies.histogram() }
     }
 }
 
@@ -46,9 +39,7 @@ impl LatencyStats {
     fn of(latencies: &LatencySet) -> Self {
         Self {
             mean: latencies.mean(),
-            quantiles: latencies
-                .clone()
-                .quantiles(PERCENTILES.map(|(_, ratio)| ratio)),
+            quantiles: latencies.clone().quantiles(PERCENTILES.map(|(_, ratio)| ratio)),
         }
     }
 
@@ -94,9 +85,7 @@ pub(super) fn failures_included_note(facts: &Facts<'_>) -> Option<String> {
 /// The note that a latency metric excludes failed requests.
 pub(super) fn failures_excluded_note(facts: &Facts<'_>) -> Option<String> {
     let percentage = facts.get::<MeasuredRequests>().notable_failure_ratio()?;
-    Some(format!(
-        "This latency excludes the {percentage} of requests that failed."
-    ))
+    Some(format!("This latency excludes the {percentage} of requests that failed."))
 }
 
 /// Latencies of successful requests, in the order of arrival.

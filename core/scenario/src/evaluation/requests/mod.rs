@@ -34,11 +34,8 @@ use netsplit_engine::observer::{Facts, MetricDefinition, Observer, Shown, always
 use super::totals;
 
 /// The observer (metric, check and chart definitions) for client requests.
-pub const REQUESTS: Observer = Observer {
-    metrics: &METRICS,
-    charts: &charts::CHARTS,
-    ..Observer::NONE
-};
+pub const REQUESTS: Observer =
+    Observer { metrics: &METRICS, charts: &charts::CHARTS, ..Observer::NONE };
 
 const P95: MetricDefinition = MetricDefinition {
     id: "p95",
@@ -208,12 +205,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "Median latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| {
-            facts
-                .get::<MeasuredRequests>()
-                .success_latency_stats()
-                .quantile(0)
-        },
+        measure: |facts| facts.get::<MeasuredRequests>().success_latency_stats().quantile(0),
         note: latency::failures_excluded_note,
     },
     MetricDefinition {
@@ -225,12 +217,7 @@ const METRICS: [MetricDefinition; 21] = [
         line: None,
         text: "99th percentile latency of successful requests in the measurement window.",
         applies: always,
-        measure: |facts| {
-            facts
-                .get::<MeasuredRequests>()
-                .success_latency_stats()
-                .quantile(3)
-        },
+        measure: |facts| facts.get::<MeasuredRequests>().success_latency_stats().quantile(3),
         note: latency::failures_excluded_note,
     },
     MetricDefinition {
@@ -318,18 +305,12 @@ pub(super) fn goodput(facts: &Facts<'_>) -> Option<f64> {
 fn worst_second_availability(facts: &Facts<'_>) -> Option<f64> {
     let totals = &facts.get::<Totals>().0;
     let mut seconds = totals.seconds.clone();
-    for request in totals
-        .types
-        .iter()
-        .flat_map(|request_type| &request_type.unfinished)
-    {
+    for request in totals.types.iter().flat_map(|request_type| &request_type.unfinished) {
         let age = facts.recording.end - request.arrived;
         if facts.get::<GracePeriods>().covers(age) {
             second_of(&mut seconds, request.arrived).requests -= 1;
         }
     }
-    let success_ratios = seconds
-        .iter()
-        .map(|second| share(second.successes, second.requests));
+    let success_ratios = seconds.iter().map(|second| share(second.successes, second.requests));
     success_ratios.flatten().reduce(f64::min)
 }

@@ -24,11 +24,7 @@ impl Derived for CountsByType {
     fn of(facts: &Facts<'_>) -> Self {
         let totals = facts.get::<Totals>();
         let types = totals.0.types[1..].chunks(1);
-        Self(
-            types
-                .map(|totals| Rc::new(MeasuredRequests::new(facts, totals)))
-                .collect(),
-        )
+        Self(types.map(|totals| Rc::new(MeasuredRequests::new(facts, totals))).collect())
     }
 }
 
@@ -50,12 +46,8 @@ pub fn metrics(facts: &Facts<'_>) -> Vec<Metric> {
     let mut metrics = Vec::new();
     let counts_by_type = facts.get::<CountsByType>();
     for (name, counts) in facts.plan.request_types.iter().zip(&counts_by_type.0) {
-        let latency = |index| {
-            (
-                counts.latency_stats().quantile(index),
-                counts.failures_included_note(),
-            )
-        };
+        let latency =
+            |index| (counts.latency_stats().quantile(index), counts.failures_included_note());
         let values = [
             (counts.availability(), counts.pending_excluded_note()),
             (counts.goodput(facts), None),
@@ -85,11 +77,5 @@ pub(super) fn availability_lines(facts: &Facts<'_>) -> Vec<Line> {
     let totals = facts.get::<Totals>();
     let types = totals.0.types[1..].chunks(1);
     let line = |(name, totals)| Line::new(name, CompletionCounts::new(totals).availability(facts));
-    facts
-        .plan
-        .request_types
-        .iter()
-        .zip(types)
-        .map(line)
-        .collect()
+    facts.plan.request_types.iter().zip(types).map(line).collect()
 }

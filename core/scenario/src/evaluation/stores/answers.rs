@@ -29,11 +29,7 @@ fn kind_of(recording: &Recording, request: u32) -> RequestKind {
 
 fn request_source(recording: &Recording, request: u32) -> RequestSource {
     let record = &recording.operations[request as usize];
-    (
-        record.client,
-        kind_of(recording, request),
-        record.kind.mutates(),
-    )
+    (record.client, kind_of(recording, request), record.kind.mutates())
 }
 
 fn data_path(facts: &Facts<'_>, (client, kind, writes): RequestSource) -> DataPath {
@@ -47,12 +43,9 @@ fn data_path(facts: &Facts<'_>, (client, kind, writes): RequestSource) -> DataPa
 pub(super) fn reads_have_values(facts: &Facts<'_>) -> bool {
     let requests = (0..).zip(&facts.recording.operations);
     let reads = requests.filter(|(_, record)| record.is_full() && !record.kind.mutates());
-    let sources: SortedSet<_> = reads
-        .map(|(request, _)| request_source(facts.recording, request))
-        .collect();
-    sources
-        .into_iter()
-        .all(|source| data_path(facts, source).has_values())
+    let sources: SortedSet<_> =
+        reads.map(|(request, _)| request_source(facts.recording, request)).collect();
+    sources.into_iter().all(|source| data_path(facts, source).has_values())
 }
 
 /// The requests of clients as calls to stores: one store for each distinct read path, which gets every write that concerns it.
@@ -62,9 +55,7 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
     let mut paths = SortedMap::new();
     for (request, _) in requests() {
         let source = request_source(recording, request);
-        paths
-            .entry(source)
-            .or_insert_with(|| data_path(facts, source));
+        paths.entry(source).or_insert_with(|| data_path(facts, source));
     }
     let mut read_paths: Vec<&DataPath> = Vec::new();
     for ((.., writes), path) in &paths {
@@ -76,11 +67,7 @@ fn as_store_calls(facts: &Facts<'_>) -> Vec<StoreCall> {
     let mut targets = SortedMap::new();
     for (source @ (.., writes), path) in &paths {
         let concerns = |store: &DataPath| {
-            if *writes {
-                !path.is_unrelated_to(store)
-            } else {
-                store == path
-            }
+            if *writes { !path.is_unrelated_to(store) } else { store == path }
         };
         let affected_stores = (0..).zip(&read_paths).filter(|(_, store)| concerns(store));
         let affected_stores: Vec<u16> = affected_stores.map(|(store, _)| store).collect();
@@ -106,11 +93,7 @@ fn store_call(store: u16, request: u32, record: &ClientRequest, has_values: bool
     let is_from_backend = record.value == 0 && !has_values;
     StoreCall {
         store,
-        value: if is_from_backend {
-            written_by(request)
-        } else {
-            record.value
-        },
+        value: if is_from_backend { written_by(request) } else { record.value },
         ..history::as_call(request, record)
     }
 }
@@ -174,12 +157,7 @@ impl Derived for ClientReads {
         };
         let reads = calls.iter().filter(|call| is_successful_read(call));
         let requests = reads.map(|read| read.request);
-        Self(
-            reads_with_load_times(&calls, load_time)
-                .into_iter()
-                .zip(requests)
-                .collect(),
-        )
+        Self(reads_with_load_times(&calls, load_time).into_iter().zip(requests).collect())
     }
 }
 
@@ -205,30 +183,21 @@ impl ClientReads {
     pub(super) fn stale_read_cost(&self, facts: &Facts<'_>) -> f64 {
         let stale = self.measured(facts).filter(|(read, _)| read.is_stale());
         // An empty sum of floats is a negative zero.
-        stale.fold(0.0, |sum, (_, request)| {
-            sum + stale_response_price(facts, *request)
-        })
+        stale.fold(0.0, |sum, (_, request)| sum + stale_response_price(facts, *request))
     }
 }
 
 /// The stale responses. A response that relays a store's stale read inherits the cause of that read.
 pub(in crate::evaluation) fn attribute_stale_responses(facts: &Facts<'_>) -> Vec<Part> {
-    let (answers, reads) = (
-        facts.get::<ClientReads>(),
-        super::stale_causes::attribute_stale_reads(facts),
-    );
-    let causes: SortedMap<_, _> = reads
-        .iter()
-        .map(|part| (part.witness.request, part.cause))
-        .collect();
+    let (answers, reads) =
+        (facts.get::<ClientReads>(), super::stale_causes::attribute_stale_reads(facts));
+    let causes: SortedMap<_, _> =
+        reads.iter().map(|part| (part.witness.request, part.cause)).collect();
     let stale = answers.measured(facts).filter(|(read, _)| read.is_stale());
     let parts = stale.map(|&(read, request)| {
         let client = usize::from(facts.recording.operations[request as usize].client);
         let unknown = Mechanism::Unknown.at(facts.plan.shape.topology.nodes[client].first);
-        causes
-            .get(&Some(request))
-            .unwrap_or(&unknown)
-            .hits(request, read.invoked)
+        causes.get(&Some(request)).unwrap_or(&unknown).hits(request, read.invoked)
     });
     divide_by_total(answers.measured(facts).count(), parts.collect())
 }
@@ -236,10 +205,7 @@ pub(in crate::evaluation) fn attribute_stale_responses(facts: &Facts<'_>) -> Vec
 /// The cost of a stale response to a request, in dollars.
 fn stale_response_price(facts: &Facts<'_>, request: u32) -> f64 {
     let index = usize::from(kind_of(facts.recording, request).0).checked_sub(1);
-    index
-        .and_then(|index| facts.plan.stale_costs.get(index))
-        .copied()
-        .unwrap_or_default()
+    index.and_then(|index| facts.plan.stale_costs.get(index)).copied().unwrap_or_default()
 }
 
 pub(in crate::evaluation) fn attribute_stale_cost(facts: &Facts<'_>) -> Vec<Part> {

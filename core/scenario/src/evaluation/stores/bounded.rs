@@ -51,17 +51,10 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let violation =
         bounds.find_map(|(store, bound, versions)| first_violation(facts, store, bound, versions));
     let message = "No read exceeded its store's staleness bound.";
-    let says = violation
-        .as_ref()
-        .map_or(message, |evidence| &evidence.says);
+    let says = violation.as_ref().map_or(message, |evidence| &evidence.says);
     let calls = self::staleness_bounds(facts.plan).flat_map(|(store, ..)| facts.calls_of(store));
     let reads = calls.filter(|call| is_successful_read(call)).count();
-    Judgement::checked(
-        reads,
-        "successful reads of a store",
-        says.to_owned(),
-        violation,
-    )
+    Judgement::checked(reads, "successful reads of a store", says.to_owned(), violation)
 }
 
 /// Evidence of reads beyond the staleness bound: the first one, and their number.
@@ -77,10 +70,7 @@ fn first_violation(
     let exceeds_bound = |(_, read): &(&StoreCall, &Read)| {
         read.outdated > bound || versions.is_some_and(|max_lag| read.behind > max_lag)
     };
-    let violations: Vec<_> = read_calls
-        .zip(&measured_reads)
-        .filter(exceeds_bound)
-        .collect();
+    let violations: Vec<_> = read_calls.zip(&measured_reads).filter(exceeds_bound).collect();
     let (call, read) = violations.first()?;
     let version_clause = versions.map(|max_lag| format!(" or a version lag of {max_lag}"));
     let version_clause = version_clause.unwrap_or_default();

@@ -31,9 +31,7 @@ impl Derived for Ages {
 
 impl Ages {
     pub fn new(reads: &[Read]) -> Self {
-        let ages = reads
-            .iter()
-            .filter_map(|read| Some((read.age?, read.is_stale())));
+        let ages = reads.iter().filter_map(|read| Some((read.age?, read.is_stale())));
         let mut ages: Vec<_> = ages.collect();
         ages.sort_unstable();
         let stale = reads.iter().filter(|read| read.is_stale());
@@ -49,11 +47,7 @@ impl Ages {
         let (mut stale, mut total) = (0_u32, 0_u32);
         let mut visible = None;
         // Scan from the highest age down, grouping reads of equal age.
-        for age_group in self
-            .0
-            .chunk_by(|(age, _), (next_age, _)| age == next_age)
-            .rev()
-        {
+        for age_group in self.0.chunk_by(|(age, _), (next_age, _)| age == next_age).rev() {
             total += age_group.len() as u32;
             stale += age_group.iter().filter(|(_, is_stale)| *is_stale).count() as u32;
             if f64::from(stale) <= MAX_STALE_RATIO * f64::from(total) {
@@ -108,11 +102,8 @@ fn freshness_point(group: &[(Span, bool)]) -> (f64, f64) {
 
 pub fn by_versions(reads: &[Read]) -> Vec<(f64, f64)> {
     // A read with no earlier acknowledged write cannot be stale.
-    let behind: Vec<_> = reads
-        .iter()
-        .filter(|read| read.age.is_some())
-        .map(|read| read.behind)
-        .collect();
+    let behind: Vec<_> =
+        reads.iter().filter(|read| read.age.is_some()).map(|read| read.behind).collect();
     let curve_point = |versions: &u32| {
         let count = behind.iter().filter(|behind| *behind < versions).count();
         (f64::from(*versions), count as f64 / behind.len() as f64)
@@ -120,7 +111,5 @@ pub fn by_versions(reads: &[Read]) -> Vec<(f64, f64)> {
     if behind.is_empty() {
         return Vec::new();
     }
-    (1..=CURVE_VERSIONS)
-        .map(|versions| curve_point(&versions))
-        .collect()
+    (1..=CURVE_VERSIONS).map(|versions| curve_point(&versions)).collect()
 }

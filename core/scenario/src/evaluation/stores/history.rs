@@ -60,10 +60,7 @@ fn keep_program_order(facts: &Facts<'_>, calls: &mut [StoreCall]) {
     if back_to_back.0.is_empty() {
         return;
     }
-    for call in calls
-        .iter_mut()
-        .filter(|call| call.invoked < call.completed)
-    {
+    for call in calls.iter_mut().filter(|call| call.invoked < call.completed) {
         call.invoked.0 += u64::from(back_to_back.0.contains(&(call.request, call.invoked)));
     }
     sort::by_key(calls, |call| call.invoked);
@@ -105,11 +102,7 @@ pub(super) fn as_call(request: u32, record: &ClientRequest) -> StoreCall {
         // The number of attempts is unknown, so no failure proves that a write had no effect.
         attempts: 0,
         request,
-        kind: if record.kind.mutates() {
-            Verb::Write
-        } else {
-            Verb::Read
-        },
+        kind: if record.kind.mutates() { Verb::Write } else { Verb::Read },
         key: record.key,
         value: record.value,
         expected: 0,
@@ -122,10 +115,7 @@ pub(super) fn as_call(request: u32, record: &ClientRequest) -> StoreCall {
 /// The requests of clients as operations on single keys, in the order of their invocations.
 pub(super) fn client_operations(facts: &Facts<'_>) -> Vec<StoreCall> {
     let superseded = facts.get::<SupersededValues>();
-    let earlier = superseded
-        .0
-        .values()
-        .filter_map(|value| Some((writer_of(*value)?, *value)));
+    let earlier = superseded.0.values().filter_map(|value| Some((writer_of(*value)?, *value)));
     let earlier: SortedMap<_, _> = earlier.collect();
     let mut calls = Vec::with_capacity(facts.recording.operations.len());
     for (request, operation) in (0..).zip(&facts.recording.operations) {
@@ -133,11 +123,7 @@ pub(super) fn client_operations(facts: &Facts<'_>) -> Vec<StoreCall> {
         call.value = *superseded.0.get(&request).unwrap_or(&call.value);
         // A superseded write that a client has read comes just before its request's final write.
         if let Some(&value) = earlier.get(&request) {
-            calls.push(StoreCall {
-                value,
-                completed: call.invoked,
-                ..call
-            });
+            calls.push(StoreCall { value, completed: call.invoked, ..call });
             call.invoked.0 += 1;
         }
         calls.push(call);
@@ -145,13 +131,7 @@ pub(super) fn client_operations(facts: &Facts<'_>) -> Vec<StoreCall> {
     if !earlier.is_empty() {
         sort::by_key(&mut calls, |call| call.invoked);
     }
-    if facts
-        .plan
-        .shape
-        .traits
-        .iter()
-        .any(|traits| traits.pairs_keys)
-    {
+    if facts.plan.shape.traits.iter().any(|traits| traits.pairs_keys) {
         return with_second_keys(
             &calls.iter().collect::<Vec<_>>(),
             facts.recording.observations.iter(),
@@ -167,9 +147,8 @@ pub fn users_of(recording: &Recording, calls: &[StoreCall]) -> Vec<u32> {
     let mut user_indices = SortedMap::new();
     let user_index = |call: &StoreCall| {
         let request = recording.operations.get(call.request as usize);
-        let user = request.map_or(u64::MAX, |request| {
-            u64::from(request.client) << 32 | u64::from(request.user)
-        });
+        let user = request
+            .map_or(u64::MAX, |request| u64::from(request.client) << 32 | u64::from(request.user));
         let next = user_indices.len() as u32;
         *user_indices.entry(user).or_insert(next)
     };
@@ -188,10 +167,9 @@ pub fn for_checker(calls: &[StoreCall], processes: impl IntoIterator<Item = u32>
         call: match call.kind {
             Verb::Read => Call::Read,
             Verb::Write | Verb::Event => Call::Write(value(call.value)),
-            Verb::CompareAndSet => Call::CompareAndSet {
-                expected: value(call.expected),
-                new: value(call.value),
-            },
+            Verb::CompareAndSet => {
+                Call::CompareAndSet { expected: value(call.expected), new: value(call.value) }
+            }
         },
         invoked: Moment::nanos(call.invoked.0),
         completed: (call.completed != Instant::NEVER).then_some(Moment::nanos(call.completed.0)),

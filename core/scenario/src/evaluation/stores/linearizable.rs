@@ -51,12 +51,9 @@ fn observes_value(call: &StoreCall) -> bool {
 
 fn check_store(facts: &Facts<'_>, store: usize, calls: &[StoreCall]) -> Judgement {
     let history = history::for_checker(calls, 0..);
-    let finding =
-        linearizability::check(&history, &Options::default()).unwrap_or_else(|issue| Finding {
-            holds: Holds::Undecided,
-            says: issue.to_string(),
-            violation: None,
-        });
+    let finding = linearizability::check(&history, &Options::default()).unwrap_or_else(|issue| {
+        Finding { holds: Holds::Undecided, says: issue.to_string(), violation: None }
+    });
     let mut verdict = linearizability::verdict(&history, &finding);
     let node = &facts.plan.shape.topology.nodes[store];
     if let Some(evidence) = &mut verdict.evidence {

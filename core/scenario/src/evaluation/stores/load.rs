@@ -11,9 +11,8 @@ use netsplit_engine::recording::StoreCall;
 pub(super) fn peak_concurrent_calls(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let traits = facts.plan.shape.traits.iter().enumerate();
-    let peaks = traits
-        .filter(|(_, traits)| traits.is_store && !traits.is_router)
-        .map(|(store, _)| {
+    let peaks =
+        traits.filter(|(_, traits)| traits.is_store && !traits.is_router).map(|(store, _)| {
             let calls = facts.calls_of(store).into_iter();
             let measured = calls.filter(|call| call.invoked < to && call.completed > from);
             at_once(measured)

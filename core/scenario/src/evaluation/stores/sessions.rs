@@ -117,17 +117,8 @@ struct CheckResults(Vec<(&'static str, Judgement)>);
 
 impl Derived for CheckResults {
     fn of(facts: &Facts<'_>) -> Self {
-        let checks: Vec<_> = CHECKS
-            .iter()
-            .filter(|check| check.applies(facts.plan))
-            .collect();
-        Self(
-            checks
-                .iter()
-                .map(|check| check.id)
-                .zip(run_checks(facts, &checks))
-                .collect(),
-        )
+        let checks: Vec<_> = CHECKS.iter().filter(|check| check.applies(facts.plan)).collect();
+        Self(checks.iter().map(|check| check.id).zip(run_checks(facts, &checks)).collect())
     }
 }
 
@@ -152,9 +143,7 @@ fn run_checks(facts: &Facts<'_>, checks: &[&GuaranteeCheck]) -> Vec<Judgement> {
     match guarantees::decide(&history::for_checker(&calls, users), &requested) {
         Ok(decisions) => {
             let results = checks.iter().zip(&decisions);
-            results
-                .map(|(check, decision)| check.judgement(decision, &calls))
-                .collect()
+            results.map(|(check, decision)| check.judgement(decision, &calls)).collect()
         }
         Err(issue) => inconclusive(&format!("the checker {}", issue.problem)),
     }
@@ -194,13 +183,7 @@ impl GuaranteeCheck {
     /// Builds a failed verdict with `calls` as evidence. The last call must be the read that violates the guarantee.
     fn violation(&self, calls: &[StoreCall]) -> Judgement {
         let (others, read) = calls.split_at(calls.len() - 1);
-        let StoreCall {
-            key,
-            request,
-            value,
-            invoked,
-            ..
-        } = read[0];
+        let StoreCall { key, request, value, invoked, .. } = read[0];
         let value = writer_of(value).map_or_else(
             || "the initial value".to_owned(),
             |writer| match ordinal_of(value) {
@@ -208,15 +191,9 @@ impl GuaranteeCheck {
                 _ => format!("a value that request #{writer} had already overwritten"),
             },
         );
-        let others: Vec<_> = others
-            .iter()
-            .map(|call| format!("#{}", call.request))
-            .collect();
-        let others = if others.is_empty() {
-            String::new()
-        } else {
-            format!(" (see {})", others.join(", "))
-        };
+        let others: Vec<_> = others.iter().map(|call| format!("#{}", call.request)).collect();
+        let others =
+            if others.is_empty() { String::new() } else { format!(" (see {})", others.join(", ")) };
         let (at, failed) = (invoked.as_secs(), self.failure_clause);
         let message = format!(
             "At {at:.3} s, a read of key {key} (request #{request}) returned {value}, which {failed}{others}."

@@ -21,18 +21,9 @@ pub(super) fn p99_propagation_time(facts: &Facts<'_>) -> Option<f64> {
     let spans = measured.map(|(request, record)| {
         let store_writes = written.range((request, 0)..=(request, u16::MAX));
         let (count, last) = store_writes
-            .fold((0, record.completed), |(count, last), (_, ended)| {
-                (count + 1, last.max(*ended))
-            });
-        let is_done = count
-            >= stores
-                .get(&request_kind(facts, request))
-                .map_or(0, SortedSet::len);
-        let until = if is_done && !is_pending(request) {
-            last
-        } else {
-            Instant::NEVER
-        };
+            .fold((0, record.completed), |(count, last), (_, ended)| (count + 1, last.max(*ended)));
+        let is_done = count >= stores.get(&request_kind(facts, request)).map_or(0, SortedSet::len);
+        let until = if is_done && !is_pending(request) { last } else { Instant::NEVER };
         until.min(end) - record.completed
     });
     let [p99] = quantiles(&mut spans.collect::<Vec<_>>(), [0.99]);
@@ -45,10 +36,7 @@ fn write_end_times(facts: &Facts<'_>) -> SortedMap<(u32, u16), Instant> {
     let calls = facts.recording.store_calls.iter();
     // A write reaches only one of a router's shards, so the router stands for them.
     let shape = &facts.plan.shape;
-    let to_shards = shape
-        .routes
-        .iter()
-        .filter(|route| shape.traits[route.from as usize].is_router);
+    let to_shards = shape.routes.iter().filter(|route| shape.traits[route.from as usize].is_router);
     let shards: Vec<_> = to_shards.map(|route| route.to).collect();
     let writes = calls.filter(|call| call.kind.mutates() && !shards.contains(&call.store));
     for call in writes.filter(|call| matches!(call.outcome, None | Some(Outcome::Success))) {

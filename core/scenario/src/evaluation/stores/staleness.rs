@@ -67,9 +67,8 @@ impl AcknowledgedWrites {
         let mut recent_writes = self.writes[self.writes.len() - count..].iter();
         let (_, mut earliest_ack) = *recent_writes.next()?;
         // A write that began after the earliest acknowledgement so far cannot have an earlier one.
-        while let Some((_, confirmed)) = recent_writes
-            .next()
-            .filter(|(began, _)| *began < earliest_ack)
+        while let Some((_, confirmed)) =
+            recent_writes.next().filter(|(began, _)| *began < earliest_ack)
         {
             earliest_ack = earliest_ack.min(*confirmed);
         }
@@ -138,10 +137,8 @@ pub(super) fn reads_with_load_times(
     loaded: impl Fn(&StoreCall) -> Option<Instant>,
 ) -> Vec<Read> {
     let acks = ack_times(calls);
-    let mut writes: Vec<&StoreCall> = calls
-        .iter()
-        .filter(|call| may_have_written(call) && is_success(call))
-        .collect();
+    let mut writes: Vec<&StoreCall> =
+        calls.iter().filter(|call| may_have_written(call) && is_success(call)).collect();
     // An idempotent replay creates no new version.
     writes.dedup_by_key(|call| (call.invoked, call.store, call.key, call.value));
     sort::by_key(&mut writes, |call| call.completed);
@@ -151,16 +148,13 @@ pub(super) fn reads_with_load_times(
     let reads = calls.iter().filter(|call| is_successful_read(call));
     let measured_reads = reads.map(|read| {
         while let Some(write) = writes.next_if(|write| write.completed < read.invoked) {
-            let key_writes = writes_by_key
-                .entry(store_scoped_id(write.store, write.key))
-                .or_default();
+            let key_writes =
+                writes_by_key.entry(store_scoped_id(write.store, write.key)).or_default();
             key_writes.add(write);
         }
         let value_acked_at = acks.get(read.store, read.value).or_else(|| loaded(read));
         let key_writes = writes_by_key.get(&store_scoped_id(read.store, read.key));
-        key_writes
-            .unwrap_or(&no_writes)
-            .measure_staleness(read, value_acked_at)
+        key_writes.unwrap_or(&no_writes).measure_staleness(read, value_acked_at)
     });
     measured_reads.collect()
 }
@@ -192,25 +186,18 @@ struct AckTimes(Vec<(u64, Instant)>);
 
 impl AckTimes {
     fn get(&self, store: u16, value: u32) -> Option<Instant> {
-        let position = self
-            .0
-            .binary_search_by_key(&store_scoped_id(store, value), |(id, _)| *id);
+        let position = self.0.binary_search_by_key(&store_scoped_id(store, value), |(id, _)| *id);
         position.ok().map(|index| self.0[index].1)
     }
 }
 
 fn ack_times(calls: &[StoreCall]) -> AckTimes {
     let ack_time = |call: &StoreCall| {
-        if is_success(call) {
-            call.completed
-        } else {
-            Instant::NEVER
-        }
+        if is_success(call) { call.completed } else { Instant::NEVER }
     };
     let written = calls.iter().filter(|call| may_have_written(call));
-    let mut acks: Vec<_> = written
-        .map(|call| (store_scoped_id(call.store, call.value), ack_time(call)))
-        .collect();
+    let mut acks: Vec<_> =
+        written.map(|call| (store_scoped_id(call.store, call.value), ack_time(call))).collect();
     // Sort the latest acknowledgement first, so that deduplication keeps it.
     sort::by_key(&mut acks, |(id, until)| (*id, std::cmp::Reverse(*until)));
     acks.dedup_by_key(|(id, _)| *id);

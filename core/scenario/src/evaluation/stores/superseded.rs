@@ -35,9 +35,7 @@ impl Derived for SupersededValues {
         }
         // The values that may be their request's final one.
         let final_writes = calls.iter().filter(|call| {
-            let last = last_writes
-                .get(&(call.store, call.request))
-                .unwrap_or(&Instant::ZERO);
+            let last = last_writes.get(&(call.store, call.request)).unwrap_or(&Instant::ZERO);
             call.kind.mutates() && (!is_acknowledged_write(call) || call.completed > *last)
         });
         let final_values: SortedSet<_> =

@@ -18,9 +18,7 @@ use super::{VERDICTS, has_guarantees};
 pub(super) const GUARANTEE_TIMELINE: TimelineDefinition = TimelineDefinition {
     applies: has_guarantees,
     find: |facts| {
-        let verdicts = VERDICTS
-            .iter()
-            .filter(|verdict| (verdict.applies)(facts.plan));
+        let verdicts = VERDICTS.iter().filter(|verdict| (verdict.applies)(facts.plan));
         vec![StateTimeline {
             id: "guarantees".to_owned(),
             title: "Consistency guarantees".to_owned(),
@@ -32,37 +30,19 @@ pub(super) const GUARANTEE_TIMELINE: TimelineDefinition = TimelineDefinition {
 
 fn row(facts: &Facts<'_>, verdict: &VerdictDefinition) -> StateTimelineRow {
     let end = facts.recording.end.as_secs();
-    StateTimelineRow {
-        label: verdict.name.to_owned(),
-        spans: spans(&(verdict.check)(facts), end),
-    }
+    StateTimelineRow { label: verdict.name.to_owned(), spans: spans(&(verdict.check)(facts), end) }
 }
 
 /// The time before the first violation, and the time after it.
 fn spans(judgement: &Judgement, end: f64) -> Vec<StateTimelineSpan> {
     let violated_at = match judgement.holds {
         Holds::Yes => end,
-        Holds::No => judgement
-            .evidence
-            .as_ref()
-            .map_or(0.0, |evidence| evidence.at),
+        Holds::No => judgement.evidence.as_ref().map_or(0.0, |evidence| evidence.at),
         Holds::Undecided => return Vec::new(),
     };
     let before_violation = (0.0, violated_at, "held".to_owned(), Tone::Good);
-    let after_violation = (
-        violated_at,
-        end,
-        format!("violated at {violated_at:.3} s"),
-        Tone::Bad,
-    );
-    let spans = [before_violation, after_violation]
-        .into_iter()
-        .filter(|(from, to, ..)| from < to);
-    let spans = spans.map(|(from, to, says, tone)| StateTimelineSpan {
-        from,
-        to,
-        says,
-        tone,
-    });
+    let after_violation = (violated_at, end, format!("violated at {violated_at:.3} s"), Tone::Bad);
+    let spans = [before_violation, after_violation].into_iter().filter(|(from, to, ..)| from < to);
+    let spans = spans.map(|(from, to, says, tone)| StateTimelineSpan { from, to, says, tone });
     spans.collect()
 }

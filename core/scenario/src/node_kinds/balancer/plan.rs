@@ -25,10 +25,7 @@ fn is_registry(site: Site<'_>, name: &str) -> bool {
 
 impl NodeKind for Balancer {
     fn traits(&self) -> Traits {
-        Traits {
-            forwards: true,
-            ..Traits::default()
-        }
+        Traits { forwards: true, ..Traits::default() }
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -67,15 +64,8 @@ impl NodeKind for Balancer {
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
-        let program = compile(
-            resolver,
-            self.forwarding_step(resolver.site).as_slice(),
-            false,
-        );
-        Ok(NodeSettings {
-            handlers: NodeSettings::handled_by(&program),
-            ..NodeSettings::default()
-        })
+        let program = compile(resolver, self.forwarding_step(resolver.site).as_slice(), false);
+        Ok(NodeSettings { handlers: NodeSettings::handled_by(&program), ..NodeSettings::default() })
     }
 }
 
@@ -84,10 +74,8 @@ impl Balancer {
         for (pool, Weight(weight)) in &self.to {
             site.check_calls(&[pool], &path.child(pool), issues);
             if !(0.0..=Weight::MAX).contains(weight) {
-                let problem = format!(
-                    "expected a weight from 0 to {}, found {weight}",
-                    Weight::MAX
-                );
+                let problem =
+                    format!("expected a weight from 0 to {}, found {weight}", Weight::MAX);
                 issues.add(&path.child(pool), problem);
             }
         }
@@ -103,9 +91,7 @@ impl Balancer {
     /// requests.
     fn forwarding_step(&self, site: Site<'_>) -> Option<Step> {
         if self.to.is_empty() {
-            return backends(site)
-                .next()
-                .map(|backend| Step::Call(backend.to_owned()));
+            return backends(site).next().map(|backend| Step::Call(backend.to_owned()));
         }
         let arm = |(pool, weight): (&String, &Weight)| Arm {
             weight: weight.0,

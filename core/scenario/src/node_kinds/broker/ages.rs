@@ -27,11 +27,7 @@ struct TopicRetention {
 impl TopicRetention {
     /// Removes and returns the oldest events for as long as `should_remove` is true.
     fn pop_oldest_while(&mut self, should_remove: impl Fn(&(Instant, u32)) -> bool) -> Vec<u32> {
-        let count = self
-            .events
-            .iter()
-            .take_while(|event| should_remove(event))
-            .count();
+        let count = self.events.iter().take_while(|event| should_remove(event)).count();
         self.events.drain(..count).map(|(_, event)| event).collect()
     }
 
@@ -47,11 +43,8 @@ impl RetentionTracker {
     pub(super) fn new(plans: &[SubscriptionPlan]) -> Self {
         let topics = plans.iter().filter_map(|plan| {
             let period = plan.retention?;
-            let topic = TopicRetention {
-                period,
-                events: VecDeque::new(),
-                is_check_scheduled: false,
-            };
+            let topic =
+                TopicRetention { period, events: VecDeque::new(), is_check_scheduled: false };
             Some((plan.topic, topic))
         });
         Self(topics.collect())

@@ -26,11 +26,7 @@ pub(super) enum LogRecord {
     /// A subscription has finished with an event.
     Committed { subscription: usize, event: u32 },
     /// A subscription has finished with an event, and its subscriber published new events in the same transaction.
-    Handled {
-        subscription: usize,
-        enclosed: TransactionalEvents,
-        since: Instant,
-    },
+    Handled { subscription: usize, enclosed: TransactionalEvents, since: Instant },
 }
 
 /// A published event and its origin.
@@ -86,17 +82,13 @@ impl LogRecord {
             Self::Committed { .. } => (None, None),
             Self::Handled { enclosed, .. } => (None, Some(enclosed.events())),
         };
-        direct_event
-            .into_iter()
-            .chain(transactional_events.into_iter().flatten())
+        direct_event.into_iter().chain(transactional_events.into_iter().flatten())
     }
 
     /// The arrival time of the record's events.
     pub(super) fn arrived_at(&self) -> Option<Instant> {
         match self {
-            Self::Published(PublishedEvent {
-                arrived_at: since, ..
-            })
+            Self::Published(PublishedEvent { arrived_at: since, .. })
             | Self::Handled { since, .. } => Some(*since),
             Self::Committed { .. } => None,
         }
@@ -114,24 +106,17 @@ impl LogRecord {
     pub(super) fn committed_delivery(&self) -> Option<(usize, u32)> {
         match self {
             Self::Published(_) => None,
-            Self::Committed {
-                subscription,
-                event,
-            } => Some((*subscription, *event)),
-            Self::Handled {
-                subscription,
-                enclosed,
-                ..
-            } => Some((*subscription, enclosed.consumed_event.event_id().number())),
+            Self::Committed { subscription, event } => Some((*subscription, *event)),
+            Self::Handled { subscription, enclosed, .. } => {
+                Some((*subscription, enclosed.consumed_event.event_id().number()))
+            }
         }
     }
 
     /// True if the record concerns an event for which `is_open` holds.
     fn is_needed(&self, is_open: impl Fn(u32) -> bool) -> bool {
         let committed = self.committed_delivery().map(|(_, event)| event);
-        let published = self
-            .published_events()
-            .map(|event| event.event_id().number());
+        let published = self.published_events().map(|event| event.event_id().number());
         committed.into_iter().chain(published).any(is_open)
     }
 }
@@ -166,11 +151,7 @@ impl DiskLog {
             return;
         }
         // An event may be removed only after its commit record is durable.
-        let unsynced_commits = self
-            .disk
-            .fresh()
-            .iter()
-            .filter_map(LogRecord::committed_delivery);
+        let unsynced_commits = self.disk.fresh().iter().filter_map(LogRecord::committed_delivery);
         let unsynced_events: SortedSet<_> = unsynced_commits.map(|(_, event)| event).collect();
         let is_open = |event| is_open(event) || unsynced_events.contains(&event);
         self.disk.compact(|record| record.is_needed(is_open));
@@ -186,10 +167,9 @@ impl Log {
                 let log = ReplicatedLog::new(replication, settings.idempotent, number);
                 Self::Replicated(Box::new(log))
             }
-            None if settings.durable => Self::Disk(DiskLog {
-                disk: Disk::default(),
-                compact_at: MIN_COMPACTION_RECORDS,
-            }),
+            None if settings.durable => {
+                Self::Disk(DiskLog { disk: Disk::default(), compact_at: MIN_COMPACTION_RECORDS })
+            }
             None => Self::Memory,
         }
     }
@@ -201,10 +181,7 @@ impl Log {
         event: u32,
         run: &mut dyn Runtime,
     ) {
-        let record = LogRecord::Committed {
-            subscription,
-            event,
-        };
+        let record = LogRecord::Committed { subscription, event };
         match self {
             Self::Memory => {}
             Self::Disk(log) => log.disk.append(record),

@@ -75,12 +75,8 @@ impl GroupMembership {
         for absent_member in plan.initial_members..members {
             session_detector.left::<Infallible>(absent_member.into(), &mut Vec::new());
         }
-        let consumer = Consumer {
-            restarts: Some(0),
-            awaits_expiry: false,
-            is_stalled: false,
-            in_flight: 0,
-        };
+        let consumer =
+            Consumer { restarts: Some(0), awaits_expiry: false, is_stalled: false, in_flight: 0 };
         Self {
             consumers: vec![consumer; usize::from(members)],
             in_flight: SortedMap::new(),
@@ -93,8 +89,7 @@ impl GroupMembership {
 
     pub(super) fn configure(&mut self, plan: GroupPlan) {
         self.plan = plan;
-        self.session_detector
-            .configure(Span::ZERO, plan.session_timeout);
+        self.session_detector.configure(Span::ZERO, plan.session_timeout);
     }
 
     /// The replica number of the consumer that owns a partition.
@@ -146,11 +141,7 @@ impl GroupMembership {
             Output::Wake { wake, min, .. } => Some((wake, min)),
             Output::Thinks { .. } | Output::Send { .. } => None,
         });
-        GroupOutputs {
-            session_timers: session_timers.collect(),
-            changes,
-            stalled_process,
-        }
+        GroupOutputs { session_timers: session_timers.collect(), changes, stalled_process }
     }
 
     /// Renews a member's session, and adds the member to the group unless it is stalled.
@@ -178,9 +169,7 @@ impl GroupMembership {
         restarts: u32,
         changes: &mut Vec<GroupChange>,
     ) {
-        let known_restarts = self.consumers[usize::from(member)]
-            .restarts
-            .get_or_insert(restarts);
+        let known_restarts = self.consumers[usize::from(member)].restarts.get_or_insert(restarts);
         if restarts <= *known_restarts {
             return;
         }
@@ -264,11 +253,7 @@ impl GroupMembership {
     pub(super) fn heartbeat_inputs(&self, process: u32) -> Vec<Input> {
         let member = self.member_index(process).into_iter();
         let partitions = member.flat_map(|member| self.group.partitions_of(member));
-        let input = if self.plan.short_polls {
-            Input::Asked
-        } else {
-            Input::Opened
-        };
+        let input = if self.plan.short_polls { Input::Asked } else { Input::Opened };
         let to_input = |partition: u16| input(partition.into());
         partitions.map(to_input).collect()
     }

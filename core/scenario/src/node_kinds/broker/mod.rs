@@ -31,10 +31,7 @@ pub(super) use observer::{EVENTS, GROUPS, REPLICAS, TRANSFORMS, pending_predicat
 /// True for a broker with a consumer group that has a maximum poll interval.
 pub(crate) fn limits_poll_interval(node: &netsplit_engine::plan::NodeSettings) -> bool {
     node.machine_as::<plan::Settings>().is_some_and(|broker| {
-        let mut groups = broker
-            .subscriptions
-            .iter()
-            .filter_map(|subscription| subscription.group);
+        let mut groups = broker.subscriptions.iter().filter_map(|subscription| subscription.group);
         groups.any(|group| group.max_poll_interval.is_some())
     })
 }
@@ -42,19 +39,12 @@ pub(crate) fn limits_poll_interval(node: &netsplit_engine::plan::NodeSettings) -
 /// True if a broker deletes old events.
 pub(crate) fn has_retention(node: &netsplit_engine::plan::NodeSettings) -> bool {
     let broker = node.machine_as::<plan::Settings>();
-    broker.is_some_and(|broker| {
-        broker
-            .subscriptions
-            .iter()
-            .any(|topic| topic.retention.is_some())
-    })
+    broker.is_some_and(|broker| broker.subscriptions.iter().any(|topic| topic.retention.is_some()))
 }
 
 /// True for a broker whose controlled shutdown may wait for the minimum ISR.
 pub(crate) fn guards_minimum_isr(node: &netsplit_engine::plan::NodeSettings) -> bool {
-    let replication = node
-        .machine_as::<plan::Settings>()
-        .and_then(|broker| broker.replication);
+    let replication = node.machine_as::<plan::Settings>().and_then(|broker| broker.replication);
     replication.is_some_and(|log| log.minimum > 1)
 }
 
@@ -73,10 +63,8 @@ pub(super) fn subscriber_routes(
     node: &netsplit_engine::plan::NodeSettings,
     topic: netsplit_engine::vocabulary::RequestKind,
 ) -> impl Iterator<Item = u16> {
-    let subscriptions = node
-        .machine_as::<plan::Settings>()
-        .into_iter()
-        .flat_map(|broker| &broker.subscriptions);
+    let subscriptions =
+        node.machine_as::<plan::Settings>().into_iter().flat_map(|broker| &broker.subscriptions);
     subscriptions
         .filter(move |subscription| subscription.topic == topic)
         .map(|subscription| subscription.route)

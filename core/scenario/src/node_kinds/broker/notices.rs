@@ -24,11 +24,7 @@ impl Broker {
                     describe_amplification(events),
                     cycle.join(" -> ")
                 );
-                Notice::new(
-                    &path,
-                    problem,
-                    "remove the `publish` step from one of the handlers",
-                )
+                Notice::new(&path, problem, "remove the `publish` step from one of the handlers")
             });
             let warnings = [
                 no_publisher_notice(site, name, &path),
@@ -48,14 +44,11 @@ impl Broker {
         while let Some((chain, events)) = chains.pop() {
             let last_name = &chain[chain.len() - 1];
             let last_topic = self.topics.get(last_name);
-            for (next_topic, fan_out) in last_topic
-                .into_iter()
-                .flat_map(|declared| caused_events(site, declared, last_name))
+            for (next_topic, fan_out) in
+                last_topic.into_iter().flat_map(|declared| caused_events(site, declared, last_name))
             {
-                let (extended_chain, events) = (
-                    [&chain[..], &[next_topic.to_owned()]].concat(),
-                    events * fan_out,
-                );
+                let (extended_chain, events) =
+                    ([&chain[..], &[next_topic.to_owned()]].concat(), events * fan_out);
                 if next_topic == topic && events >= ENDLESS_AMPLIFICATION {
                     return Some((extended_chain, events));
                 }
@@ -88,13 +81,9 @@ fn caused_events<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str,
             reach_probability.apply_step(step);
             let events = step.events().into_iter();
             for event in events.filter(|event| event.to == site.name) {
-                let (next_topic, probability) = (
-                    event.publish.as_str(),
-                    reach_probability.reached_ratio(topic),
-                );
-                match events_by_topic
-                    .iter_mut()
-                    .find(|(known_topic, _)| *known_topic == next_topic)
+                let (next_topic, probability) =
+                    (event.publish.as_str(), reach_probability.reached_ratio(topic));
+                match events_by_topic.iter_mut().find(|(known_topic, _)| *known_topic == next_topic)
                 {
                     Some((_, events)) => *events += probability,
                     None => events_by_topic.push((next_topic, probability)),
@@ -115,10 +104,7 @@ struct ReachProbability {
 
 impl Default for ReachProbability {
     fn default() -> Self {
-        Self {
-            not_failed: 1.0,
-            per_delivery: 1.0,
-        }
+        Self { not_failed: 1.0, per_delivery: 1.0 }
     }
 }
 
@@ -143,9 +129,8 @@ impl ReachProbability {
             Acknowledge::Before => Some(1),
             Acknowledge::After => topic.deliveries,
         };
-        let miss_probability = deliveries.map_or(0.0, |max| {
-            libm::pow(1.0 - self.per_delivery, f64::from(max))
-        });
+        let miss_probability =
+            deliveries.map_or(0.0, |max| libm::pow(1.0 - self.per_delivery, f64::from(max)));
         self.not_failed * (1.0 - miss_probability)
     }
 }
@@ -191,9 +176,5 @@ fn short_retention_notice(topic: &Topic, path: &Path) -> Option<Notice> {
     let problem = format!(
         "the retention period is {retention}, but {recovery} only after {delay}, so events expire first"
     );
-    Some(Notice::new(
-        &path.child("retention"),
-        problem,
-        "increase the retention period",
-    ))
+    Some(Notice::new(&path.child("retention"), problem, "increase the retention period"))
 }

@@ -111,10 +111,7 @@ impl Replicated {
 
     fn check(&self, keeps: Keeps, path: &Path, issues: &mut Issues) {
         if keeps == Keeps::Memory {
-            issues.add(
-                path,
-                "expected `keeps: disk` for a replicated log, found `keeps: memory`",
-            );
+            issues.add(path, "expected `keeps: disk` for a replicated log, found `keeps: memory`");
         }
         let (replicas, min_in_sync) = (self.replicas, self.minimum);
         if min_in_sync > replicas {
@@ -137,10 +134,8 @@ impl Replicated {
         can_lose_events.then(|| {
             let reason =
                 "a failover can lose acknowledged events, because the new leader may not have them";
-            let fix = [
-                ("replicated.acknowledge", json!("all")),
-                ("replicated.unclean", json!(false)),
-            ];
+            let fix =
+                [("replicated.acknowledge", json!("all")), ("replicated.unclean", json!(false))];
             Weakness::new(Promise::Kept, reason, &fix)
         })
     }
@@ -172,10 +167,7 @@ impl Broker {
                 route,
                 settings: topic.subscription_settings(),
                 retention: topic.retention,
-                group: topic
-                    .group
-                    .as_ref()
-                    .map(|group| group.plan(route, resolver)),
+                group: topic.group.as_ref().map(|group| group.plan(route, resolver)),
             };
             routes.map(plan).collect::<Vec<_>>()
         };
@@ -201,16 +193,8 @@ impl NodeKind for Broker {
         };
         Hosting {
             replicas: replication.replicas,
-            auxiliaries: Auxiliaries {
-                role: "controller".to_owned(),
-                count: 1,
-                take_calls: false,
-            },
-            zones: if replication.zones.is_empty() {
-                self.zones()
-            } else {
-                &replication.zones
-            },
+            auxiliaries: Auxiliaries { role: "controller".to_owned(), count: 1, take_calls: false },
+            zones: if replication.zones.is_empty() { self.zones() } else { &replication.zones },
             price: self.price,
         }
     }
@@ -254,11 +238,7 @@ impl NodeKind for Broker {
     }
 
     fn messages(&self) -> &'static [MessageKind] {
-        &[
-            MessageKind::Event,
-            MessageKind::Success,
-            MessageKind::Failure,
-        ]
+        &[MessageKind::Event, MessageKind::Success, MessageKind::Failure]
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
@@ -306,11 +286,7 @@ impl NodeKind for Broker {
             Weakness::new(Promise::Kept, reason, &[(&path, json!("after"))])
         });
         let replication_weakness = self.replicated.as_ref().and_then(Replicated::weakness);
-        memory_weakness
-            .into_iter()
-            .chain(topic_weaknesses)
-            .chain(replication_weakness)
-            .collect()
+        memory_weakness.into_iter().chain(topic_weaknesses).chain(replication_weakness).collect()
     }
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
@@ -352,23 +328,12 @@ fn check_topic_name(name: &str, topics: &[&str], path: &Path, issues: &mut Issue
 
 fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let nodes = &site.scenario.nodes;
-    let accepts_events = |name: &str| {
-        site.traits_of(name)
-            .is_some_and(|traits| traits.takes_events)
-    };
-    let valid_names = || {
-        listed(
-            nodes
-                .keys()
-                .map(String::as_str)
-                .filter(|name| accepts_events(name)),
-        )
-    };
+    let accepts_events =
+        |name: &str| site.traits_of(name).is_some_and(|traits| traits.takes_events);
+    let valid_names =
+        || listed(nodes.keys().map(String::as_str).filter(|name| accepts_events(name)));
     if names.is_empty() {
-        let problem = format!(
-            "expected at least one subscriber ({}), found none",
-            valid_names()
-        );
+        let problem = format!("expected at least one subscriber ({}), found none", valid_names());
         issues.add(path, problem);
     }
     for (index, name) in names.iter().enumerate() {
@@ -379,10 +344,7 @@ fn check_subscribers(site: Site<'_>, names: &[String], path: &Path, issues: &mut
                 unknown(
                     "node",
                     name,
-                    nodes
-                        .keys()
-                        .map(String::as_str)
-                        .filter(|name| accepts_events(name)),
+                    nodes.keys().map(String::as_str).filter(|name| accepts_events(name)),
                 ),
             );
         } else if !accepts_events(name) {
@@ -414,12 +376,7 @@ fn check_group(site: Site<'_>, topic: &Topic, path: &Path, issues: &mut Issues) 
             issues.add(path, problem);
         }
         let route = format!("{}->{name}", site.name);
-        if site
-            .scenario
-            .calls
-            .get(&route)
-            .is_some_and(picks_instance_or_retries)
-        {
+        if site.scenario.calls.get(&route).is_some_and(picks_instance_or_retries) {
             let path = Path::root().child("calls").child(&route);
             let problem = "`dns`, `hedge`, `outlier_detection`, `health_check`, `discovery` and `retry` are not supported on a call to a consumer group, because the broker redelivers each event to its partition's owner; remove them";
             issues.add(&path, problem);
@@ -444,9 +401,7 @@ impl MachineSettings for Settings {
 
     /// Expects two simulation events for the fsyncs, plus six for each follower.
     fn expected_events(&self) -> f64 {
-        let followers = self
-            .replication
-            .map_or(0, |replication| replication.replicas - 1);
+        let followers = self.replication.map_or(0, |replication| replication.replicas - 1);
         2.0 + 6.0 * f64::from(followers)
     }
 

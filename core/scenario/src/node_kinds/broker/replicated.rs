@@ -95,13 +95,7 @@ impl ReplicatedLog {
     /// Appends a record that needs no acknowledgement.
     pub(super) fn append(&mut self, record: LogRecord, run: &mut dyn Runtime) {
         let request = None;
-        self.replica.step(
-            Input::Append {
-                request,
-                what: record,
-            },
-            run,
-        );
+        self.replica.step(Input::Append { request, what: record }, run);
     }
 
     /// The changes since the last call.
@@ -125,11 +119,7 @@ impl ReplicatedLog {
             }
         }
         // Below the minimum ISR size, new events are neither acknowledged nor delivered (KIP-966).
-        let limit = if log.lacks_copies() {
-            self.acknowledged_index
-        } else {
-            u64::MAX
-        };
+        let limit = if log.lacks_copies() { self.acknowledged_index } else { u64::MAX };
         let confirmed_index = log.confirmed().unwrap_or(0).min(limit);
         if self.acknowledged_index < confirmed_index {
             let entries = log.entries(self.acknowledged_index, confirmed_index).iter();
@@ -143,9 +133,7 @@ impl ReplicatedLog {
         match self.delivered_index.replace(commit_index) {
             None => {
                 let entries = log.entries(0, commit_index).iter();
-                log_events.push(LogEvent::Recovered(
-                    entries.map(|entry| entry.what).collect(),
-                ));
+                log_events.push(LogEvent::Recovered(entries.map(|entry| entry.what).collect()));
             }
             Some(delivered_index) => {
                 let entries = log.entries(delivered_index, commit_index).iter();
@@ -237,24 +225,13 @@ impl LogProcess {
                     ..published
                 })
             }
-            LogRecord::Handled {
-                subscription,
-                enclosed,
-                ..
-            } => {
+            LogRecord::Handled { subscription, enclosed, .. } => {
                 let numbering = (self.next_event_number(), self.settings.replicas);
-                let enclosed = TransactionalEvents {
-                    numbering,
-                    ..enclosed
-                };
+                let enclosed = TransactionalEvents { numbering, ..enclosed };
                 let last_output = enclosed.events().last();
                 self.last_event_number =
                     last_output.map_or(self.last_event_number, |event| event.event_id().number());
-                LogRecord::Handled {
-                    subscription,
-                    enclosed,
-                    since: arrived_at,
-                }
+                LogRecord::Handled { subscription, enclosed, since: arrived_at }
             }
             LogRecord::Committed { .. } => record,
         }
@@ -272,9 +249,7 @@ impl LogProcess {
         let term = log.election().term;
         if known_calls.term != term {
             let entries = log.entries(0, log.length()).iter();
-            let calls = entries
-                .filter_map(|entry| entry.what.publish_call())
-                .collect();
+            let calls = entries.filter_map(|entry| entry.what.publish_call()).collect();
             *known_calls = PublishedCalls { term, calls };
         }
         known_calls.calls.contains(&call)
@@ -297,9 +272,7 @@ impl LogProcess {
     ) {
         let call = published.call;
         if self.is_duplicate(call) {
-            return self
-                .machine
-                .step(now, Input::Confirm { request: task }, outputs);
+            return self.machine.step(now, Input::Confirm { request: task }, outputs);
         }
         let old_length = self.length();
         let input = Input::Append {
@@ -335,20 +308,12 @@ impl Protocol for LogProcess {
 
     fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
         match input {
-            Input::Append {
-                request: Some(task),
-                what: LogRecord::Published(published),
-            } => self.publish(now, task, published, outputs),
+            Input::Append { request: Some(task), what: LogRecord::Published(published) } => {
+                self.publish(now, task, published, outputs)
+            }
             Input::Append { request, what } => {
                 let record = self.assign_event_numbers(what, now);
-                self.machine.step(
-                    now,
-                    Input::Append {
-                        request,
-                        what: record,
-                    },
-                    outputs,
-                );
+                self.machine.step(now, Input::Append { request, what: record }, outputs);
             }
             input => self.machine.step(now, input, outputs),
         }
@@ -389,9 +354,7 @@ impl Protocol for LogProcess {
 
     fn expired(&mut self, key: TimerKey) -> Option<Self::Input> {
         let timer = self.timers.expired(key)?;
-        Some(Input::Timer(
-            [Timer::Ask, Timer::Repeat, Timer::Check][timer],
-        ))
+        Some(Input::Timer([Timer::Ask, Timer::Repeat, Timer::Check][timer]))
     }
 
     fn kind(message: &Self::Message) -> MessageKind {

@@ -10,12 +10,7 @@ use super::plan::Settings;
 pub fn is_transactional_consumer(plan: &Plan, process: u32) -> bool {
     let node = plan.shape.processes[process as usize].node;
     let handlers = &plan.settings[0].nodes[usize::from(node)].handlers;
-    let mut inbound = plan
-        .shape
-        .routes
-        .iter()
-        .enumerate()
-        .filter(|(_, route)| route.to == node);
+    let mut inbound = plan.shape.routes.iter().enumerate().filter(|(_, route)| route.to == node);
     inbound.all(|(route, _)| {
         let mut subscriptions = plan
             .nodes_with::<Settings>()

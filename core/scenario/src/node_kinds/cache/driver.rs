@@ -72,9 +72,7 @@ impl CacheDriver {
     /// Fills a warm cache with initial values. The most popular key is inserted last, so that it is evicted last.
     fn preload(&mut self, run: &dyn Runtime) {
         let keys_by_instance = Arc::clone(&self.settings.warm);
-        let keys = keys_by_instance
-            .get(self.instance_number as usize)
-            .or(keys_by_instance.first());
+        let keys = keys_by_instance.get(self.instance_number as usize).or(keys_by_instance.first());
         for key in keys.into_iter().flatten().rev() {
             let age = self.draw_uniform(run);
             self.cache.preload(run.local_now(), *key, 0, age);
@@ -85,22 +83,13 @@ impl CacheDriver {
         self.timer_generation += 1;
         let generation = self.timer_generation;
         self.timers.insert(generation, purpose);
-        run.wake_after(
-            delay,
-            TimerKey {
-                timer: 0,
-                setting: generation,
-            },
-        );
+        run.wake_after(delay, TimerKey { timer: 0, setting: generation });
     }
 
     /// Responds with a hit or a miss. A coalesced request gets its response later.
     fn handle_lookup(&mut self, task: TaskId, key: u32, run: &mut dyn Runtime) {
         let sample = self.draw_uniform(run);
-        let buffered_value = self
-            .buffered_writes
-            .get(&key)
-            .map(|write| write.request.written());
+        let buffered_value = self.buffered_writes.get(&key).map(|write| write.request.written());
         let lookup = match (buffered_value, self.settings.hit_ratio) {
             (Some(value), _) => Lookup::Hit(value),
             (None, Some(ratio)) if sample >= ratio => Lookup::Load,
@@ -138,9 +127,7 @@ impl CacheDriver {
     fn invalidate(&mut self, request: &Request, run: &mut dyn Runtime) {
         let key = request.key;
         let waiters = match self.settings.hit_ratio {
-            Some(_) => self
-                .cache
-                .replace(run.local_now(), key, written_by(request.request), 0.0),
+            Some(_) => self.cache.replace(run.local_now(), key, written_by(request.request), 0.0),
             None => self.cache.drop(key),
         };
         self.repeat_lookups(key, waiters, run);
@@ -163,10 +150,7 @@ impl CacheDriver {
     /// Buffers a write and schedules its flush.
     fn write_behind(&mut self, request: &Request, delay: Span, run: &mut dyn Runtime) {
         self.store_value(request, run);
-        let write = BufferedWrite {
-            request: *request,
-            is_flushing: false,
-        };
+        let write = BufferedWrite { request: *request, is_flushing: false };
         let previous_write = self.buffered_writes.insert(request.key, write);
         // A flush that is already scheduled will send the new value.
         if previous_write.is_none_or(|previous| previous.is_flushing) {

@@ -38,16 +38,10 @@ pub(in crate::node_kinds) const CACHES: Observer = Observer {
                 let matching_lookups = all_lookups(facts).filter(|(_, hit)| *hit || !only_hits);
                 time_axis.count(matching_lookups.map(|(observation, _)| observation.at))
             };
-            vec![Line::new(
-                "hits",
-                time_axis.shares(&count(true), &count(false)),
-            )]
+            vec![Line::new("hits", time_axis.shares(&count(true), &count(false)))]
         },
     }],
-    losses: &[LossDefinition {
-        applies: writes_behind,
-        find: losses,
-    }],
+    losses: &[LossDefinition { applies: writes_behind, find: losses }],
     ..Observer::NONE
 };
 
@@ -73,9 +67,8 @@ fn hit_ratio(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let measured_lookups =
         all_lookups(facts).filter(|(observation, _)| (from..to).contains(&observation.at));
-    let (hits, lookups) = measured_lookups.fold((0, 0), |(hits, lookups), (_, hit)| {
-        (hits + u64::from(hit), lookups + 1)
-    });
+    let (hits, lookups) = measured_lookups
+        .fold((0, 0), |(hits, lookups), (_, hit)| (hits + u64::from(hit), lookups + 1));
     share(hits, lookups)
 }
 
@@ -109,12 +102,9 @@ fn losses(facts: &Facts<'_>) -> Vec<Loss> {
     let caches = facts.plan.nodes_with::<Settings>();
     let observations = caches.flat_map(|(node, _)| facts.observations_of(node));
     let loss = |observation: &Observation| match observation.what {
-        Observed::Lost { key, value } => Some(Loss {
-            at: observation.at,
-            process: observation.process,
-            key,
-            value,
-        }),
+        Observed::Lost { key, value } => {
+            Some(Loss { at: observation.at, process: observation.process, key, value })
+        }
         _ => None,
     };
     observations.filter_map(loss).collect()

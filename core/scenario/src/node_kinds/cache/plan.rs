@@ -44,14 +44,9 @@ impl Cache {
 
     fn machine_settings(&self, resolver: &mut Resolver<'_>) -> Settings {
         let warm_entry = resolver.tables.warm_keys.entry(resolver.node);
-        let hit_ratio = NodeKeys::of(resolver.scenario, resolver.name)
-            .cache
-            .hit_ratio;
-        let unlimited_cache = hit_ratio.map(|_| Self {
-            capacity: MAX_KEYS,
-            ttl: None,
-            ..defaults()
-        });
+        let hit_ratio = NodeKeys::of(resolver.scenario, resolver.name).cache.hit_ratio;
+        let unlimited_cache =
+            hit_ratio.map(|_| Self { capacity: MAX_KEYS, ttl: None, ..defaults() });
         let params = unlimited_cache.as_ref().unwrap_or(self);
         let warm_keys = warm_entry.or_insert_with(|| params.warm_keys(resolver.site).into());
         Settings {
@@ -79,13 +74,7 @@ impl Cache {
         let call_store = || Op::Calls(vec![store]);
         let (lookup, fill) = (Op::Consult(Deed::Recall), Op::Consult(Deed::Keep));
         // A miss skips the jump and continues at the load.
-        let read = Program::of(vec![
-            work(),
-            lookup,
-            Op::Jump(5),
-            call_store(),
-            fill.clone(),
-        ]);
+        let read = Program::of(vec![work(), lookup, Op::Jump(5), call_store(), fill.clone()]);
         let write = match self.write {
             WriteMode::Through => vec![work(), call_store(), fill],
             WriteMode::Around => vec![work(), call_store(), Op::Consult(Deed::Drop)],
@@ -107,11 +96,7 @@ impl NodeKind for Cache {
     }
 
     fn hosting(&self) -> Hosting<'_> {
-        let price = if self.in_process {
-            Money(0.0)
-        } else {
-            self.price
-        };
+        let price = if self.in_process { Money(0.0) } else { self.price };
         Hosting::of(self.replicas, self.zones(), price)
     }
 

@@ -40,10 +40,7 @@ impl Cache {
 fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
     let (mut callers, mut to_visit) = (SortedSet::new(), vec![site.name]);
     while let Some(callee) = to_visit.pop() {
-        to_visit.extend(
-            site.callers_of(callee)
-                .filter(|caller| callers.insert(*caller)),
-        );
+        to_visit.extend(site.callers_of(callee).filter(|caller| callers.insert(*caller)));
     }
     let workloads = site.scenario.workload.iter();
     let mut ranges = Vec::new();

@@ -33,10 +33,7 @@ impl NodeKind for Client {
 
     fn callees(&self, site: Site<'_>) -> Vec<String> {
         let workload = site.scenario.workload.get(site.name);
-        workload
-            .map(|workload| workload.target().to_owned())
-            .into_iter()
-            .collect()
+        workload.map(|workload| workload.target().to_owned()).into_iter().collect()
     }
 
     fn check(&self, site: Site<'_>, _: &Path, issues: &mut Issues) {
@@ -93,15 +90,9 @@ fn check_types(type_names: &[String], site: Site<'_>, path: &Path, issues: &mut 
     }
     let used_types = type_names.iter().filter_map(|name| types.get(name));
     if !type_names.is_empty()
-        && used_types
-            .map(|request_type| request_type.share)
-            .sum::<f64>()
-            == 0.0
+        && used_types.map(|request_type| request_type.share).sum::<f64>() == 0.0
     {
-        issues.add(
-            &path,
-            "expected at least one request type with a `weight` above 0, found none",
-        );
+        issues.add(&path, "expected at least one request type with a `weight` above 0, found none");
     }
 }
 
@@ -115,9 +106,7 @@ fn resolve_mix(mix: &Mix, resolver: &mut Resolver<'_>) -> Result<MixSettings, St
     }
     let types = &resolver.scenario.requests;
     let used_types = || types.iter().filter(|(name, _)| mix.requests.contains(name));
-    let total_weight: f64 = used_types()
-        .map(|(_, request_type)| request_type.share)
-        .sum();
+    let total_weight: f64 = used_types().map(|(_, request_type)| request_type.share).sum();
     let mut cumulative_share = 0.0;
     let mut settings = Vec::new();
     for (name, request_type) in used_types() {

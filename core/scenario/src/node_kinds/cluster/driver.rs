@@ -81,8 +81,7 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
         self.step_count += 1;
         let draw = run.draw(Purpose::Probe, DrawKey::ordinal(self.step_count));
         let mut outputs = Vec::new();
-        self.detector
-            .step(run.monotonic_now(), input, draw, &mut outputs);
+        self.detector.step(run.monotonic_now(), input, draw, &mut outputs);
         for output in outputs {
             match output {
                 Output::Send { to, message } => {
@@ -125,10 +124,7 @@ impl<D: ConfigurableDetector> ClusterDriver<D> {
 
     fn observe_opinion(&self, member: u32, opinion: Opinion, run: &mut dyn Runtime) {
         let process = self.first_process + member;
-        run.observe(Observed::Thinks {
-            of: process,
-            opinion,
-        });
+        run.observe(Observed::Thinks { of: process, opinion });
     }
 }
 
@@ -158,10 +154,7 @@ impl<D: ConfigurableDetector> Driver for ClusterDriver<D> {
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         // Ignore timers from before a crash.
         if key.timer >> PURPOSE_BITS == self.life {
-            let wake = Wake {
-                reason: key.timer & ((1 << PURPOSE_BITS) - 1),
-                setting: key.setting,
-            };
+            let wake = Wake { reason: key.timer & ((1 << PURPOSE_BITS) - 1), setting: key.setting };
             self.step(Input::Woken(wake), run);
         }
     }

@@ -66,11 +66,7 @@ impl NodeKind for Cluster {
         match self.detector {
             Detector::Timeout(_) | Detector::Phi(_) => &[MessageKind::Heartbeat],
             Detector::Probe(_) => &[MessageKind::Ping, MessageKind::Pong],
-            Detector::Swim(_) => &[
-                MessageKind::Ping,
-                MessageKind::Pong,
-                MessageKind::PingRequest,
-            ],
+            Detector::Swim(_) => &[MessageKind::Ping, MessageKind::Pong, MessageKind::PingRequest],
         }
     }
 
@@ -106,11 +102,7 @@ impl Cluster {
     fn detector_settings(&self, first_process: u32) -> Settings {
         Settings {
             first_process,
-            timing: Pace {
-                interval: self.interval,
-                grace: self.grace,
-                together: self.together,
-            },
+            timing: Pace { interval: self.interval, grace: self.grace, together: self.together },
             detector: match &self.detector {
                 Detector::Timeout(detector) => DetectorSettings::Timeout(detector.timeout),
                 Detector::Phi(detector) => DetectorSettings::Phi(PhiSettings {
@@ -168,11 +160,7 @@ impl ConfigurableDetector for Swim {
 
 impl MachineSettings for Settings {
     fn driver(&self, number: u32, size: u32) -> Box<dyn Driver> {
-        let Self {
-            first_process: first,
-            timing: pace,
-            detector: by,
-        } = *self;
+        let Self { first_process: first, timing: pace, detector: by } = *self;
         match by {
             DetectorSettings::Timeout(settings) => {
                 let detector = Heartbeats::<FixedTimeout>::new(pace, settings, number, size);

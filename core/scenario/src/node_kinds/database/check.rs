@@ -13,12 +13,7 @@ pub(super) fn check(database: &Database, path: &Path, issues: &mut Issues) {
     check_replication(database, path, issues);
     check_columns(database, &path.child("values"), issues);
     let transactions_path = path.child("transactions");
-    check_length(
-        database.transactions.len(),
-        "transactions",
-        &transactions_path,
-        issues,
-    );
+    check_length(database.transactions.len(), "transactions", &transactions_path, issues);
     for (name, statements) in &database.transactions {
         let path = transactions_path.child(name);
         check_length(statements.len(), "statements", &path, issues);
@@ -61,10 +56,7 @@ fn check_replication(database: &Database, path: &Path, issues: &mut Issues) {
 
 fn check_length(count: usize, noun: &str, path: &Path, issues: &mut Issues) {
     if count > MAX_ITEMS {
-        issues.add(
-            path,
-            format!("expected at most {MAX_ITEMS} {noun}, found {count}"),
-        );
+        issues.add(path, format!("expected at most {MAX_ITEMS} {noun}, found {count}"));
     }
 }
 
@@ -86,10 +78,7 @@ fn check_conditions(
 fn check_columns(database: &Database, path: &Path, issues: &mut Issues) {
     let column_count = database.values.len();
     if column_count > MAX_ITEMS || column_count == 0 && !database.transactions.is_empty() {
-        issues.add(
-            path,
-            format!("expected 1 to {MAX_ITEMS} columns, found {column_count}"),
-        );
+        issues.add(path, format!("expected 1 to {MAX_ITEMS} columns, found {column_count}"));
     }
     for name in database.values.keys() {
         // A column name is valid if it parses as an expression of only that name.
@@ -122,14 +111,9 @@ fn check_statement(database: &Database, statement: &Statement, path: &Path, issu
 }
 
 fn check_names(database: &Database, names: &[String], path: &Path, issues: &mut Issues) {
-    let undeclared = names
-        .iter()
-        .filter(|name| !database.values.contains_key(*name));
+    let undeclared = names.iter().filter(|name| !database.values.contains_key(*name));
     for name in undeclared {
-        issues.add(
-            path,
-            unknown("column", name, database.values.keys().map(String::as_str)),
-        );
+        issues.add(path, unknown("column", name, database.values.keys().map(String::as_str)));
     }
 }
 

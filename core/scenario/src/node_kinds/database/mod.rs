@@ -45,16 +45,13 @@ pub(crate) fn locks_rows(node: &NodeSettings) -> bool {
 
 /// True if two transactions of a database leave the same row in either order, as increments do.
 pub(super) fn transactions_commute(node: &NodeSettings, first: u32, second: u32) -> bool {
-    node.machine_as::<settings::Settings>()
-        .is_none_or(|database| {
-            database.dry_run(&[first, second]).0 == database.dry_run(&[second, first]).0
-        })
+    node.machine_as::<settings::Settings>().is_none_or(|database| {
+        database.dry_run(&[first, second]).0 == database.dry_run(&[second, first]).0
+    })
 }
 
 /// True for a database whose outbox uses change data capture.
 pub(crate) fn has_cdc(node: &NodeSettings) -> bool {
-    let outbox = node
-        .machine_as::<settings::Settings>()
-        .and_then(|database| database.outbox);
+    let outbox = node.machine_as::<settings::Settings>().and_then(|database| database.outbox);
     outbox.is_some_and(|outbox| outbox.events_per_checkpoint.is_some())
 }

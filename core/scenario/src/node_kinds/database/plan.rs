@@ -37,10 +37,7 @@ impl Database {
     }
 
     fn store_settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
-        Ok(NodeSettings {
-            pool: self.pool(),
-            ..self.equivalent_store().settings(resolver)?
-        })
+        Ok(NodeSettings { pool: self.pool(), ..self.equivalent_store().settings(resolver)? })
     }
 
     /// The first option in use that needs a write-ahead log.
@@ -50,10 +47,7 @@ impl Database {
             ("idempotency", self.idempotency.is_some()),
             ("outbox", self.outbox.is_some()),
         ];
-        options
-            .iter()
-            .find(|(_, is_set)| *is_set)
-            .map(|&(option, _)| option)
+        options.iter().find(|(_, is_set)| *is_set).map(|&(option, _)| option)
     }
 
     /// The idempotency key settings, which may be given on the database or in replication mode `single`.
@@ -88,9 +82,7 @@ impl Database {
         let mut settings = self.store_settings(resolver)?;
         if !self.transactions.is_empty() {
             // Only the driver can tell a transaction from a plain request.
-            settings.handlers = settings
-                .handlers
-                .with_all_verbs(&Program::of(vec![Op::Act]));
+            settings.handlers = settings.handlers.with_all_verbs(&Program::of(vec![Op::Act]));
         }
         let publish = self.outbox.iter().filter_map(|outbox| {
             let publish = Op::Publish {
@@ -122,9 +114,7 @@ impl NodeKind for Database {
     /// An unreplicated database that only runs transactions gets isolation checks instead of key-value store checks.
     fn traits_in(&self, site: Site<'_>) -> Traits {
         let has_plain_callers = || {
-            let mut callers = site
-                .callers_of(site.name)
-                .filter_map(|name| site.kind_of(name));
+            let mut callers = site.callers_of(site.name).filter_map(|name| site.kind_of(name));
             let (_, plain_steps) = site.steps_calling();
             plain_steps > 0
                 || callers

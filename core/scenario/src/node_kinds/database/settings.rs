@@ -247,16 +247,10 @@ impl MachineSettings for Settings {
     /// One event per statement, plus the fsync or replication. Observed rows add an outbox poll and an fsync.
     fn expected_events(&self) -> f64 {
         let max_statements = self.transactions.iter().map(Vec::len).max();
-        let log_events = self
-            .embedded()
-            .map_or(1.0, MachineSettings::expected_events);
+        let log_events = self.embedded().map_or(1.0, MachineSettings::expected_events);
         max_statements.unwrap_or_default() as f64
             + log_events
-            + if self.observes_rows {
-                log_events + 1.0
-            } else {
-                0.0
-            }
+            + if self.observes_rows { log_events + 1.0 } else { 0.0 }
     }
 
     fn decode_write(&self, value: u32) -> Payload {
@@ -270,12 +264,8 @@ impl MachineSettings for Settings {
 
     fn column_changes(&self, transaction: u32) -> Vec<(u32, i64)> {
         let (row, written_columns) = self.dry_run(&[transaction]);
-        let change = |column: usize| {
-            (
-                column as u32,
-                row[column].wrapping_sub(self.initial_row[column]),
-            )
-        };
+        let change =
+            |column: usize| (column as u32, row[column].wrapping_sub(self.initial_row[column]));
         written_columns.into_iter().map(change).collect()
     }
 
@@ -289,9 +279,7 @@ impl MachineSettings for Settings {
         };
         let statements = self.transactions.get(command.transaction as usize);
         statements.is_some_and(|statements| {
-            statements
-                .iter()
-                .any(|step| matches!(step.statement, Statement::Write(_)))
+            statements.iter().any(|step| matches!(step.statement, Statement::Write(_)))
         })
     }
 
@@ -304,9 +292,7 @@ impl MachineSettings for Settings {
     }
 
     fn read_promise(&self) -> ReadPromise {
-        self.embedded()
-            .map(MachineSettings::read_promise)
-            .unwrap_or_default()
+        self.embedded().map(MachineSettings::read_promise).unwrap_or_default()
     }
 
     fn term(&self) -> &'static str {

@@ -149,12 +149,7 @@ impl EventStoreDriver {
         let balance = self.machine.apply(event, count).balance;
         let EntityEvent { entity, id, amount } = event;
         self.reported_balances.insert(entity, balance);
-        run.observe(Observed::Source(SourceChange::Appended {
-            entity,
-            id,
-            amount,
-            balance,
-        }));
+        run.observe(Observed::Source(SourceChange::Appended { entity, id, amount, balance }));
     }
 
     /// Starts a snapshot if one is due. It blocks other disk writes.
@@ -176,13 +171,7 @@ impl EventStoreDriver {
         self.stage = stage;
         self.timer_generation += 1;
         let generation = self.timer_generation;
-        run.wake_after(
-            duration,
-            TimerKey {
-                timer: 0,
-                setting: generation,
-            },
-        );
+        run.wake_after(duration, TimerKey { timer: 0, setting: generation });
     }
 
     /// Observes the balances that a restart has changed.
@@ -224,14 +213,7 @@ impl Driver for EventStoreDriver {
             let duration = self.settings.snapshot_entity_time * loaded_entities as u64
                 + self.settings.replay_event_time * replayed_events as u64;
             let events = replayed_events as u32;
-            self.enter_stage(
-                Stage::Replaying {
-                    events,
-                    took: duration,
-                },
-                duration,
-                run,
-            );
+            self.enter_stage(Stage::Replaying { events, took: duration }, duration, run);
         }
         self.report_state(run);
     }
@@ -247,11 +229,7 @@ impl Driver for EventStoreDriver {
         match request.verb {
             Verb::Read => {
                 let entity = self.machine.entity(request.key);
-                run.reply(
-                    task,
-                    Outcome::Success,
-                    entity.map_or(0, |entity| entity.newest),
-                );
+                run.reply(task, Outcome::Success, entity.map_or(0, |entity| entity.newest));
             }
             Verb::Write | Verb::Event => self.append(task, request, Expected::Any, run),
             Verb::CompareAndSet => {
@@ -270,24 +248,13 @@ impl Driver for EventStoreDriver {
         let unread_events = log.get(poll_request.offset as usize..).unwrap_or_default();
         let batch = Batch {
             offset: poll_request.offset,
-            events: unread_events[..unread_events
-                .len()
-                .min(poll_request.max_batch_size as usize)]
+            events: unread_events[..unread_events.len().min(poll_request.max_batch_size as usize)]
                 .to_vec(),
             log_length: log.len() as u32,
         };
-        let address = Way {
-            route: run.route_of(packet),
-            back: true,
-            caller: from,
-        };
+        let address = Way { route: run.route_of(packet), back: true, caller: from };
         let response = run.letters().post(batch);
-        run.converse(
-            poll_request.trace_id,
-            address,
-            MessageKind::Entries,
-            response,
-        );
+        run.converse(poll_request.trace_id, address, MessageKind::Entries, response);
     }
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
@@ -301,10 +268,7 @@ impl Driver for EventStoreDriver {
                 run.observe(Observed::Source(SourceChange::Snapshot { events }));
             }
             Stage::Replaying { events, took } => {
-                run.observe(Observed::Source(SourceChange::Replayed {
-                    events,
-                    took: took.into(),
-                }));
+                run.observe(Observed::Source(SourceChange::Replayed { events, took: took.into() }));
                 self.observe_restored(run);
             }
         }

@@ -130,9 +130,7 @@ impl ProjectionDriver {
             self.readiness = Readiness::Ready;
             self.rebuild_started_at = None;
             let duration = run.now() - started_at;
-            run.observe(Observed::Source(SourceChange::Rebuilt {
-                took: duration.into(),
-            }));
+            run.observe(Observed::Source(SourceChange::Rebuilt { took: duration.into() }));
         }
     }
 
@@ -148,11 +146,7 @@ impl ProjectionDriver {
             offset,
             max_batch_size: self.settings.batch_size,
         });
-        let address = Way {
-            route: self.settings.route,
-            back: false,
-            caller: self.replica_number,
-        };
+        let address = Way { route: self.settings.route, back: false, caller: self.replica_number };
         run.converse(conversation, address, MessageKind::Digest, payload);
         self.wake_after(self.settings.timeout, run);
     }
@@ -167,13 +161,7 @@ impl ProjectionDriver {
     fn wake_after(&mut self, delay: Span, run: &mut dyn Runtime) {
         self.timer_generation += 1;
         let generation = self.timer_generation;
-        run.wake_after(
-            delay,
-            TimerKey {
-                timer: 0,
-                setting: generation,
-            },
-        );
+        run.wake_after(delay, TimerKey { timer: 0, setting: generation });
     }
 
     fn apply_time(&self, run: &dyn Runtime) -> Span {
@@ -301,18 +289,14 @@ impl Driver for ProjectionDriver {
 
     fn records(&self) -> u64 {
         let saved_state = self.checkpoint.as_ref();
-        let checkpoint_records = saved_state.map_or(0, |checkpoint| {
-            checkpoint.newest_events.len() + checkpoint.applied_ids.len()
-        });
+        let checkpoint_records = saved_state
+            .map_or(0, |checkpoint| checkpoint.newest_events.len() + checkpoint.applied_ids.len());
         (self.newest_events.len() + self.applied_ids.len() + checkpoint_records) as u64
     }
 
     fn stored_events(&self) -> Vec<(u16, u32)> {
         let route = self.settings.route;
-        self.applied_ids
-            .iter()
-            .map(|event| (route, *event))
-            .collect()
+        self.applied_ids.iter().map(|event| (route, *event)).collect()
     }
 
     fn configure(&mut self, settings: &dyn MachineSettings) {

@@ -95,11 +95,7 @@ impl NodeKind for EventStore {
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: Handlers::each(|verb| {
-                program(if verb.mutates() {
-                    &self.write
-                } else {
-                    &self.read
-                })
+                program(if verb.mutates() { &self.write } else { &self.read })
             }),
             machine: Some(Arc::new(Settings {
                 events_per_snapshot: self.snapshots,

@@ -74,13 +74,10 @@ impl LedgerDriver {
         let Some(event_type) = topics.position(|topic| *topic == event.topic()) else {
             return Vec::new();
         };
-        let sequence_number = run
-            .sequences()
-            .number(settings.node, request.request, event.0);
+        let sequence_number = run.sequences().number(settings.node, request.request, event.0);
         let event = (event_type as Meaning, sequence_number);
         let (rule, transitions) = (settings.rule, &settings.transitions);
-        self.ledger
-            .hear(request.request, event, accepts_order, rule, transitions)
+        self.ledger.hear(request.request, event, accepts_order, rule, transitions)
     }
 
     /// The outgoing events for these changes.
@@ -90,10 +87,7 @@ impl LedgerDriver {
         let programs: Vec<_> = changes.iter().filter_map(program).collect();
         let to_outgoing = |program: usize| {
             self.outgoing_count += 1;
-            let event = Outgoing {
-                program: program as u16,
-                request: *request,
-            };
+            let event = Outgoing { program: program as u16, request: *request };
             (self.outgoing_count, event)
         };
         programs.into_iter().map(to_outgoing).collect()
@@ -136,19 +130,12 @@ impl Driver for LedgerDriver {
             run.sequences().follow(self.settings.node, topic.0);
         }
         for record in self.disk.durable().to_vec() {
-            if let Record::Consumed {
-                request,
-                willing,
-                settings,
-                ..
-            } = record
-            {
+            if let Record::Consumed { request, willing, settings, .. } = record {
                 self.consume_event(&request, willing, &settings, run);
             }
         }
         for (number, event) in self.unrelayed_events() {
-            self.relay
-                .add(number, event, self.settings.poll_interval, run);
+            self.relay.add(number, event, self.settings.poll_interval, run);
         }
         self.report_state(run);
     }
@@ -164,9 +151,7 @@ impl Driver for LedgerDriver {
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         let key = DrawKey::ordinal(u64::from(request.request));
-        let accepts_order = !run
-            .draw(Purpose::Refusal, key)
-            .chance(self.settings.reject_ratio);
+        let accepts_order = !run.draw(Purpose::Refusal, key).chance(self.settings.reject_ratio);
         let settings = Arc::clone(&self.settings);
         let changes = self.consume_event(request, accepts_order, &settings, run);
         let outgoing = self.outgoing_events(request, &changes);
@@ -197,8 +182,7 @@ impl Driver for LedgerDriver {
         run: &mut dyn Runtime,
     ) {
         let published_event =
-            self.relay
-                .attempt_ended(request, outcome, self.settings.poll_interval, run);
+            self.relay.attempt_ended(request, outcome, self.settings.poll_interval, run);
         self.mark_relayed(published_event, run);
     }
 
@@ -216,8 +200,7 @@ impl Driver for LedgerDriver {
                 run.observe(Observed::Order { order, change });
             }
             for (number, event) in reply.outgoing_events {
-                self.relay
-                    .add(number, event, self.settings.poll_interval, run);
+                self.relay.add(number, event, self.settings.poll_interval, run);
             }
             run.reply(reply.task, Outcome::Success, 0);
         }

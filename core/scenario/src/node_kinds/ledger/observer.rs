@@ -125,9 +125,7 @@ struct Order(Vec<OrderState>);
 
 impl Order {
     fn is_consistent(&self) -> bool {
-        self.0
-            .iter()
-            .all(|order_state| order_state.reserved_units == self.0[0].reserved_units)
+        self.0.iter().all(|order_state| order_state.reserved_units == self.0[0].reserved_units)
     }
 
     fn is_refused(&self) -> bool {
@@ -135,11 +133,7 @@ impl Order {
     }
 
     fn has_leaked_reservation(&self) -> bool {
-        self.is_refused()
-            && self
-                .0
-                .iter()
-                .any(|order_state| order_state.reserved_units > 0)
+        self.is_refused() && self.0.iter().any(|order_state| order_state.reserved_units > 0)
     }
 
     fn has_released_reservation(&self) -> bool {
@@ -159,8 +153,7 @@ impl Orders {
     /// The orders placed after the warm-up. Metrics use only these orders, whereas verdicts use all orders.
     fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = (&u32, &Order)> {
         let (operations, (from, _)) = (&facts.recording.operations, facts.window());
-        self.0
-            .range(operations.partition_point(|operation| operation.arrived < from) as u32..)
+        self.0.range(operations.partition_point(|operation| operation.arrived < from) as u32..)
     }
 }
 
@@ -175,9 +168,7 @@ impl Derived for Orders {
             let Observed::Order { order, change } = observation.what else {
                 continue;
             };
-            let index = ledgers
-                .iter()
-                .position(|process| *process == observation.process);
+            let index = ledgers.iter().position(|process| *process == observation.process);
             let Some(index) = index.filter(|_| is_checked(order)) else {
                 continue;
             };
@@ -187,10 +178,7 @@ impl Derived for Orders {
         }
         // Ignore orders that changed state without a reservation, a release or a rejection.
         orders.retain(|_, order| {
-            order
-                .0
-                .iter()
-                .any(|order_state| *order_state != OrderState::default())
+            order.0.iter().any(|order_state| *order_state != OrderState::default())
         });
         let (is_pending, total) = (pending_predicate(facts), orders.len());
         orders.retain(|number, order| order.is_consistent() || !is_pending(*number));
@@ -215,20 +203,13 @@ pub(crate) fn leaked_reservations(facts: &Facts<'_>) -> Vec<Part> {
 
 pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
     let part = |(number, order): (&u32, &Order)| {
-        let (ledger, order_state) = ledgers(facts.plan)
-            .zip(&order.0)
-            .find(|(_, order_state)| order_state.is_refused)?;
-        order.has_released_reservation().then(|| {
-            Mechanism::Vetoed
-                .at(ledger.first)
-                .hits(*number, order_state.changed_at)
-        })
+        let (ledger, order_state) =
+            ledgers(facts.plan).zip(&order.0).find(|(_, order_state)| order_state.is_refused)?;
+        order
+            .has_released_reservation()
+            .then(|| Mechanism::Vetoed.at(ledger.first).hits(*number, order_state.changed_at))
     };
-    facts
-        .get::<Orders>()
-        .measured(facts)
-        .filter_map(part)
-        .collect()
+    facts.get::<Orders>().measured(facts).filter_map(part).collect()
 }
 
 fn attribute_orders(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
@@ -247,25 +228,15 @@ fn attribute_orders(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<P
                 .hits(*number, latest_state.changed_at),
         )
     };
-    orders
-        .measured(facts)
-        .filter(|(_, order)| is_affected(order))
-        .filter_map(part)
-        .collect()
+    orders.measured(facts).filter(|(_, order)| is_affected(order)).filter_map(part).collect()
 }
 
 fn p99_settle_time(facts: &Facts<'_>) -> Option<f64> {
     let operations = &facts.recording.operations;
     let orders = facts.get::<Orders>();
-    let consistent_orders = orders
-        .measured(facts)
-        .filter(|(_, order)| order.is_consistent());
+    let consistent_orders = orders.measured(facts).filter(|(_, order)| order.is_consistent());
     let settle_time = |(number, order): (&u32, &Order)| {
-        let settled_at = order
-            .0
-            .iter()
-            .map(|order_state| order_state.changed_at)
-            .max();
+        let settled_at = order.0.iter().map(|order_state| order_state.changed_at).max();
         Some(settled_at? - operations[*number as usize].arrived)
     };
     let mut durations: Vec<_> = consistent_orders.filter_map(settle_time).collect();
@@ -286,10 +257,9 @@ fn check(facts: &Facts<'_>) -> Judgement {
             orders.0.len(),
             completed_orders.count()
         ),
-        count => format!(
-            "The ledgers disagree (inconsistent orders: {count} of {}).",
-            orders.0.len()
-        ),
+        count => {
+            format!("The ledgers disagree (inconsistent orders: {count} of {}).", orders.0.len())
+        }
     };
     let evidence = inconsistencies.first().map(|(number, order)| {
         let ledgers: Vec<_> = ledgers(facts.plan).collect();
@@ -298,23 +268,12 @@ fn check(facts: &Facts<'_>) -> Judgement {
             let states = describe_state_history(facts, node.first, ledger, **number);
             format!("{} {} ({states})", node.label, describe_order(order_state))
         });
-        let last_change = order
-            .0
-            .iter()
-            .map(|order_state| order_state.changed_at)
-            .max();
+        let last_change = order.0.iter().map(|order_state| order_state.changed_at).max();
         Evidence {
             at: last_change.unwrap_or_default().as_secs(),
-            requests: inconsistencies
-                .iter()
-                .take(20)
-                .map(|(order, _)| **order)
-                .collect(),
+            requests: inconsistencies.iter().take(20).map(|(order, _)| **order).collect(),
             processes: ledgers.iter().map(|node| node.first).collect(),
-            says: format!(
-                "Order {number}: {}.",
-                descriptions.collect::<Vec<_>>().join(", ")
-            ),
+            says: format!("Order {number}: {}.", descriptions.collect::<Vec<_>>().join(", ")),
         }
     });
     Judgement::checked(orders.0.len(), "orders", summary, evidence)
@@ -331,10 +290,11 @@ fn describe_state_history(
 ) -> String {
     let observations = facts.recording.observations.iter();
     let entered_states = observations.filter_map(|observation| match observation.what {
-        Observed::Order {
-            order,
-            change: Change::Entered(state),
-        } if order == number && observation.process == process => Some(state),
+        Observed::Order { order, change: Change::Entered(state) }
+            if order == number && observation.process == process =>
+        {
+            Some(state)
+        }
         _ => None,
     });
     let states = std::iter::once(0).chain(entered_states);
@@ -344,11 +304,7 @@ fn describe_state_history(
 /// Summarises the state of an order at a ledger.
 fn describe_order(order_state: &OrderState) -> String {
     let at = order_state.changed_at.as_secs();
-    match (
-        order_state.reserved_units,
-        order_state.is_refused,
-        order_state.was_taken,
-    ) {
+    match (order_state.reserved_units, order_state.is_refused, order_state.was_taken) {
         (0, true, _) => format!("rejected it at {at:.3} s"),
         (0, false, true) => format!("released its reservation at {at:.3} s"),
         (0, false, false) => "has no reservation".to_owned(),

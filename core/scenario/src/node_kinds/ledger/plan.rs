@@ -183,19 +183,12 @@ impl NodeKind for Ledger {
             }
         }
         let states = StateMachine::of(self);
-        let subscribed_topics = states
-            .topics
-            .iter()
-            .filter(|topic| resolver.site.hears_of(topic));
+        let subscribed_topics = states.topics.iter().filter(|topic| resolver.site.hears_of(topic));
         Ok(NodeSettings {
             pool: self.pool(),
             handlers,
             machine: Some(Arc::new(Settings {
-                topics: states
-                    .topics
-                    .iter()
-                    .map(|topic| shape.topic(topic))
-                    .collect(),
+                topics: states.topics.iter().map(|topic| shape.topic(topic)).collect(),
                 subscribed_topics: subscribed_topics.map(|topic| shape.topic(topic)).collect(),
                 node: resolver.node,
                 state_names: states.state_names.into_iter().map(str::to_owned).collect(),

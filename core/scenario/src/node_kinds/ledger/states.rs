@@ -63,11 +63,8 @@ impl<'a> StateMachine<'a> {
             }
             None => self.add_transition(reserve_topic, &[new], created, Effect::Take),
         }
-        let source_states = if discards_events {
-            &DEFAULT_STATES[..]
-        } else {
-            &DEFAULT_STATES[1..]
-        };
+        let source_states =
+            if discards_events { &DEFAULT_STATES[..] } else { &DEFAULT_STATES[1..] };
         for release_topic in &ledger.returns {
             self.add_transition(release_topic, source_states, cancelled, Effect::Return);
         }
@@ -79,9 +76,7 @@ impl<'a> StateMachine<'a> {
         }
         self.transitions.push(events::Transition {
             on: index_of(&self.topics, topic),
-            from: from
-                .iter()
-                .fold(0, |mask, state| mask | self.state_bit(state)),
+            from: from.iter().fold(0, |mask, state| mask | self.state_bit(state)),
             into: index_of(&self.state_names, into),
             does: match effect {
                 Effect::Nothing => None,
@@ -130,10 +125,7 @@ fn str_slices(strings: &[String]) -> Vec<&str> {
 }
 
 fn index_of(names: &[&str], name: &str) -> u8 {
-    names
-        .iter()
-        .take_while(|candidate| **candidate != name)
-        .count() as u8
+    names.iter().take_while(|candidate| **candidate != name).count() as u8
 }
 
 /// Reports a name that is not in `valid_names`.
@@ -191,12 +183,7 @@ impl Ledger {
     fn check_lists(&self, path: &Path, issues: &mut Issues) {
         let (states, transitions) = (path.child("states"), path.child("transitions"));
         check_length(self.states.len(), MAX_STATES, &states, issues);
-        check_length(
-            self.transitions.len(),
-            MAX_TRANSITIONS,
-            &transitions,
-            issues,
-        );
+        check_length(self.transitions.len(), MAX_TRANSITIONS, &transitions, issues);
         for (index, name) in self.states.iter().enumerate().take(MAX_STATES) {
             if self.states[..index].contains(name) {
                 let duplicate = shorten(name);

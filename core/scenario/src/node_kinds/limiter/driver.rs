@@ -45,13 +45,7 @@ impl LimiterDriver {
         let generation = self.timer_generation;
         self.delayed_requests.insert(generation, task);
         run.park(task);
-        run.wake_after(
-            wait,
-            TimerKey {
-                timer: 0,
-                setting: generation,
-            },
-        );
+        run.wake_after(wait, TimerKey { timer: 0, setting: generation });
     }
 }
 

@@ -57,10 +57,7 @@ impl NodeKind for Limiter {
     fn settings(&self, _: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let program = Program::of(vec![Op::Work(self.work.sampler()), Op::Act]);
         let limit = limiter::by_rate(&self.limit);
-        let settings = limit.map(|limit| Settings {
-            limit,
-            per_key: self.per_key,
-        });
+        let settings = limit.map(|limit| Settings { limit, per_key: self.per_key });
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),

@@ -19,16 +19,12 @@ struct Grant<'a> {
 fn lease_changes<'a>(
     facts: &Facts<'a>,
 ) -> impl Iterator<Item = (&'a Observation, u32, LeaseChange)> + Clone + use<'a> {
-    facts
-        .recording
-        .observations
-        .iter()
-        .filter_map(|observation| {
-            let Observed::Lease { request, change } = observation.what else {
-                return None;
-            };
-            Some((observation, request, change))
-        })
+    facts.recording.observations.iter().filter_map(|observation| {
+        let Observed::Lease { request, change } = observation.what else {
+            return None;
+        };
+        Some((observation, request, change))
+    })
 }
 
 fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
@@ -40,16 +36,10 @@ fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
                 .take()
                 .and_then(|(at, grant)| (at == observation.at).then_some(grant));
             grant_by_request.insert(request, grants.len());
-            grants.push(Grant {
-                observation,
-                request,
-                wait_time: waited,
-                predecessor,
-            });
+            grants.push(Grant { observation, request, wait_time: waited, predecessor });
         } else {
-            last_lease_end = grant_by_request
-                .get(&request)
-                .map(|index| (observation.at, (*index, change)));
+            last_lease_end =
+                grant_by_request.get(&request).map(|index| (observation.at, (*index, change)));
         }
     }
     grants
@@ -58,13 +48,9 @@ fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
 /// The 99th-percentile lock wait, split among the holders that the request queued behind.
 pub(crate) fn p99_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
     let (grants, (from, to), mut parts) = (grants(facts), facts.window(), Vec::new());
-    let mut measured_grants = grants
-        .iter()
-        .filter(|grant| (from..to).contains(&grant.observation.at));
-    let mut waits: Vec<_> = measured_grants
-        .clone()
-        .map(|grant| grant.wait_time)
-        .collect();
+    let mut measured_grants =
+        grants.iter().filter(|grant| (from..to).contains(&grant.observation.at));
+    let mut waits: Vec<_> = measured_grants.clone().map(|grant| grant.wait_time).collect();
     let [p99] = quantiles(&mut waits, [0.99]);
     let Some(p99_grant) = measured_grants.find(|grant| Some(grant.wait_time) == p99) else {
         return parts;
@@ -75,23 +61,13 @@ pub(crate) fn p99_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
             Some((index, end)) => {
                 let time = remaining_wait.min(grant.observation.at - grants[index].observation.at);
                 grant = &grants[index];
-                (
-                    if end == LeaseChange::Expired {
-                        Delay::LeaseExpiry
-                    } else {
-                        Delay::Lock
-                    },
-                    time,
-                )
+                (if end == LeaseChange::Expired { Delay::LeaseExpiry } else { Delay::Lock }, time)
             }
             None => (Delay::Unknown, remaining_wait),
         };
         let cause = Mechanism::Spent(delay).at(p99_grant.observation.process);
-        parts.push(
-            cause
-                .hits(p99_grant.request, p99_grant.observation.at)
-                .weighing(time.as_secs()),
-        );
+        parts
+            .push(cause.hits(p99_grant.request, p99_grant.observation.at).weighing(time.as_secs()));
         remaining_wait = Span(remaining_wait.0 - time.0);
     }
     parts
@@ -102,13 +78,9 @@ pub(crate) fn expired_leases(facts: &Facts<'_>) -> Vec<Part> {
     let lease_ends = lease_changes(facts).filter(|(observation, _, change)| {
         (from..to).contains(&observation.at) && !matches!(change, LeaseChange::Granted { .. })
     });
-    let expiries = lease_ends
-        .clone()
-        .filter(|(.., change)| *change == LeaseChange::Expired);
+    let expiries = lease_ends.clone().filter(|(.., change)| *change == LeaseChange::Expired);
     let parts = expiries.map(|(observation, request, _)| {
-        Mechanism::Unknown
-            .at(observation.process)
-            .hits(request, observation.at)
+        Mechanism::Unknown.at(observation.process).hits(request, observation.at)
     });
     divide_by_total(lease_ends.count(), parts.collect())
 }

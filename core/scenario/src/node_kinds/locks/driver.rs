@@ -71,11 +71,7 @@ struct LockRequest {
 
 impl LockRequest {
     fn lease(self, key: u32) -> Lease {
-        Lease {
-            attempt: self.attempt,
-            key,
-            request: self.request,
-        }
+        Lease { attempt: self.attempt, key, request: self.request }
     }
 }
 
@@ -102,17 +98,8 @@ impl LocksDriver {
 
     /// Starts a timer for one lease duration.
     fn start_timer(&self, timer: u32, generation: u32, run: &mut dyn Runtime) {
-        let Settings {
-            lease_duration: lease,
-        } = self.settings;
-        run.set_timer(
-            TimerKey {
-                timer,
-                setting: generation,
-            },
-            lease,
-            lease,
-        );
+        let Settings { lease_duration: lease } = self.settings;
+        run.set_timer(TimerKey { timer, setting: generation }, lease, lease);
     }
 
     /// Grants a lock: at once, or when a majority has logged the grant.
@@ -181,10 +168,8 @@ impl LocksDriver {
 
     /// Follows changes of leadership, and starts the leases whose grants are committed.
     fn follow_log(&mut self, run: &mut dyn Runtime) {
-        while let Some(role_change) = self
-            .log
-            .as_mut()
-            .and_then(|log| log.turn_from(&mut self.cursor))
+        while let Some(role_change) =
+            self.log.as_mut().and_then(|log| log.turn_from(&mut self.cursor))
         {
             match role_change {
                 Turn::Serves(_, entries) => self.take_over(&entries, run),
@@ -215,10 +200,7 @@ impl LocksDriver {
             }
         }
         self.active_leases.clone_from(leases);
-        let held_locks = self
-            .active_leases
-            .iter()
-            .map(|(token, lease)| (lease.key, *token));
+        let held_locks = self.active_leases.iter().map(|(token, lease)| (lease.key, *token));
         self.leases = Leases::restored(*last_token, held_locks);
         for token in self.active_leases.keys() {
             self.start_timer(LEASE_TIMER, *token, run);
@@ -227,10 +209,7 @@ impl LocksDriver {
 
     /// Fails the pending requests after losing leadership. Their outcome is unknown, because an uncommitted grant may still commit.
     fn step_down(&mut self, run: &mut dyn Runtime) {
-        for (task, _) in std::mem::take(&mut self.pending_requests)
-            .into_values()
-            .flatten()
-        {
+        for (task, _) in std::mem::take(&mut self.pending_requests).into_values().flatten() {
             run.reply(task, Outcome::Deposed, 0);
         }
         self.leases = Leases::default();
@@ -247,10 +226,7 @@ impl LocksDriver {
 }
 
 fn observe_lease(lease: Lease, change: LeaseChange, run: &mut dyn Runtime) {
-    run.observe(Observed::Lease {
-        request: lease.request,
-        change,
-    });
+    run.observe(Observed::Lease { request: lease.request, change });
 }
 
 impl Driver for LocksDriver {
@@ -295,13 +271,8 @@ impl Driver for LocksDriver {
 
     /// Removes a cancelled waiter from the queue. If the lock was granted before the cancellation arrived, releases the lock.
     fn cancelled(&mut self, call: CallId, attempt: u16, run: &mut dyn Runtime) {
-        for (task, key) in self
-            .pending_requests
-            .remove(&(call, attempt))
-            .unwrap_or_default()
-        {
-            self.leases
-                .cancel(key, |lock_request| lock_request.task == task);
+        for (task, key) in self.pending_requests.remove(&(call, attempt)).unwrap_or_default() {
+            self.leases.cancel(key, |lock_request| lock_request.task == task);
             run.reply(task, Outcome::Timeout, 0);
         }
         if let Some(&token) = self.tokens.get(&(call, attempt)) {

@@ -99,10 +99,7 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
     let (mut overlaps, mut stale_writes) = (Vec::new(), Vec::new());
     for observation in &facts.recording.observations {
         match observation.what {
-            Observed::Lease {
-                change: LeaseChange::Granted { .. },
-                ..
-            } => grant_count += 1,
+            Observed::Lease { change: LeaseChange::Granted { .. }, .. } => grant_count += 1,
             Observed::Outdated { refused: true, .. } => fenced_writes += 1,
             Observed::Outdated { request, newer, .. } if is_at_service(facts, observation) => {
                 overlaps.push((observation, request, newer));
@@ -129,11 +126,7 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
             format_count(count)
         ),
     };
-    let action = if stale_writes.is_empty() {
-        "was still in its locked step"
-    } else {
-        "wrote"
-    };
+    let action = if stale_writes.is_empty() { "was still in its locked step" } else { "wrote" };
     let first_violation = stale_writes.first().or(overlaps.first());
     let evidence = first_violation.map(|&(observation, request, newer_request)| Evidence {
         at: observation.at.as_secs(),
@@ -150,19 +143,14 @@ fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
 
 fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
-        Observed::Lease {
-            request,
-            change: LeaseChange::Expired,
-        } => Some((format!("expires the lease of request {request}"), true)),
+        Observed::Lease { request, change: LeaseChange::Expired } => {
+            Some((format!("expires the lease of request {request}"), true))
+        }
         Observed::Outdated { request, newer, .. } if is_at_service(facts, observation) => Some((
             format!("still runs request {request}, whose lock has passed to request {newer}"),
             true,
         )),
-        Observed::Outdated {
-            request,
-            refused: false,
-            ..
-        } => Some((
+        Observed::Outdated { request, refused: false, .. } => Some((
             format!("accepts a write from request {request}, which no longer holds the lock"),
             true,
         )),

@@ -57,9 +57,7 @@ impl NodeKind for Locks {
         Ok(NodeSettings {
             pool: self.pool(),
             handlers: NodeSettings::handled_by(&program),
-            machine: Some(Arc::new(Settings {
-                lease_duration: self.lease,
-            })),
+            machine: Some(Arc::new(Settings { lease_duration: self.lease })),
             fsync: (self.replicas > 1).then(|| self.fsync.sampler()),
             ..NodeSettings::default()
         })

@@ -32,30 +32,21 @@ const PURPOSE_BITS: u32 = 16;
 impl RegistryDriver {
     pub(super) fn new(settings: &Settings) -> Self {
         let services = settings.services.clone();
-        let processes: Vec<_> = services
-            .iter()
-            .flat_map(|(_, processes)| processes.clone())
-            .collect();
+        let processes: Vec<_> =
+            services.iter().flat_map(|(_, processes)| processes.clone()).collect();
         let mut heartbeat_monitor = Listener::new(Span::ZERO, settings.ttl, processes.len() as u32);
         for process in &settings.initially_absent {
             if let Ok(index) = processes.binary_search(process) {
                 heartbeat_monitor.left::<Infallible>(index as u32, &mut Vec::new());
             }
         }
-        Self {
-            heartbeat_monitor,
-            services,
-            processes,
-            life: 0,
-        }
+        Self { heartbeat_monitor, services, processes, life: 0 }
     }
 
     /// The registered instances of a service, by replica number.
     fn registered_instances(&self, service: u32) -> InstanceSet {
         let entry = self.services.iter().find(|&&(node, _)| node == service);
-        let instances = entry
-            .map_or(0..0, |(_, processes)| processes.clone())
-            .zip(0..);
+        let instances = entry.map_or(0..0, |(_, processes)| processes.clone()).zip(0..);
         let listed_instances = instances.filter(|(process, _)| self.is_listed(*process));
         listed_instances.map(|(_, index)| index).collect()
     }
@@ -77,10 +68,7 @@ impl RegistryDriver {
                 }
                 Output::Thinks { of, opinion } => {
                     let process = self.processes[of as usize];
-                    run.observe(Observed::Thinks {
-                        of: process,
-                        opinion,
-                    });
+                    run.observe(Observed::Thinks { of: process, opinion });
                     self.report_listed_count(run);
                 }
                 Output::Send { message, .. } => match message {},
@@ -89,10 +77,7 @@ impl RegistryDriver {
     }
 
     fn report_listed_count(&self, run: &mut dyn Runtime) {
-        let listed_processes = self
-            .processes
-            .iter()
-            .filter(|process| self.is_listed(**process));
+        let listed_processes = self.processes.iter().filter(|process| self.is_listed(**process));
         run.report(&[(ReportName::Listed, listed_processes.count() as u64)]);
     }
 }
@@ -103,8 +88,7 @@ impl Driver for RegistryDriver {
         self.life = incarnation;
         let mut outputs = Vec::new();
         let indices = 0..self.processes.len() as u32;
-        self.heartbeat_monitor
-            .go_on(run.monotonic_now(), indices, &mut outputs);
+        self.heartbeat_monitor.go_on(run.monotonic_now(), indices, &mut outputs);
         self.execute_outputs(outputs, run);
         self.report_listed_count(run);
     }
@@ -121,8 +105,7 @@ impl Driver for RegistryDriver {
             if request.payload() == Payload::Leave {
                 self.heartbeat_monitor.left(index as u32, &mut outputs);
             } else {
-                self.heartbeat_monitor
-                    .heard(run.monotonic_now(), index as u32, &mut outputs);
+                self.heartbeat_monitor.heard(run.monotonic_now(), index as u32, &mut outputs);
             }
             self.execute_outputs(outputs, run);
         }
@@ -133,13 +116,9 @@ impl Driver for RegistryDriver {
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         // Ignore timers from before a crash.
         if key.timer >> PURPOSE_BITS == self.life {
-            let wake = Wake {
-                reason: key.timer & ((1 << PURPOSE_BITS) - 1),
-                setting: key.setting,
-            };
+            let wake = Wake { reason: key.timer & ((1 << PURPOSE_BITS) - 1), setting: key.setting };
             let mut outputs = Vec::new();
-            self.heartbeat_monitor
-                .woken(run.monotonic_now(), wake, &mut outputs);
+            self.heartbeat_monitor.woken(run.monotonic_now(), wake, &mut outputs);
             self.execute_outputs(outputs, run);
         }
     }

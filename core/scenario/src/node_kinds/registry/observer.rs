@@ -18,10 +18,7 @@ use super::plan::Settings;
 /// The observer of service registries.
 pub(in crate::node_kinds) const REGISTRIES: Observer = Observer {
     metrics: &METRICS,
-    timelines: &[TimelineDefinition {
-        applies: has_registries,
-        find: timelines,
-    }],
+    timelines: &[TimelineDefinition { applies: has_registries, find: timelines }],
     tells: &[log_line],
     ..Observer::NONE
 };
@@ -37,10 +34,7 @@ const METRICS: [MetricDefinition; 4] = [
         text: "Number of attempts in the measurement window that went to a crashed instance because the caller's list of instances was stale.",
         applies: has_registries,
         measure: |facts| {
-            Some(count_in_window(
-                facts,
-                &facts.get::<RegistrationHistory>().misdirected_call_times,
-            ))
+            Some(count_in_window(facts, &facts.get::<RegistrationHistory>().misdirected_call_times))
         },
         note: no_note,
     },
@@ -78,10 +72,7 @@ const METRICS: [MetricDefinition; 4] = [
         text: "The number of times in the measurement window that a registry removed a running instance because its TTL expired before its next heartbeat.",
         applies: has_registries,
         measure: |facts| {
-            Some(count_in_window(
-                facts,
-                &facts.get::<RegistrationHistory>().false_removals,
-            ))
+            Some(count_in_window(facts, &facts.get::<RegistrationHistory>().false_removals))
         },
         note: no_note,
     },
@@ -126,9 +117,7 @@ impl Derived for RegistrationHistory {
         let registries = facts.plan.nodes_with::<Settings>();
         let services = registries.flat_map(|(_, registry)| &registry.services);
         let processes = services.flat_map(|(_, processes)| processes.clone());
-        let mut instances = processes
-            .map(|process| (process, Instance::default()))
-            .collect();
+        let mut instances = processes.map(|process| (process, Instance::default())).collect();
         let mut history = Self::default();
         for observation in &facts.recording.observations {
             history.observe(observation, &mut instances);
@@ -172,9 +161,8 @@ impl RegistrationHistory {
             }
             Observed::Misdirected { callee } => {
                 self.misdirected_call_times.push(observation.at);
-                if let Some(crash) = instances
-                    .get(&callee)
-                    .and_then(|instance| instance.crash_index)
+                if let Some(crash) =
+                    instances.get(&callee).and_then(|instance| instance.crash_index)
                 {
                     self.crashes[crash].last_call = observation.at;
                 }
@@ -251,30 +239,18 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
                 .collect(),
         }
     };
-    facts
-        .plan
-        .nodes_with::<Settings>()
-        .map(registry_timeline)
-        .collect()
+    facts.plan.nodes_with::<Settings>().map(registry_timeline).collect()
 }
 
 fn row(facts: &Facts<'_>, history: &RegistrationHistory, process: u32) -> StateTimelineRow {
-    let changes = history
-        .state_changes
-        .get(&process)
-        .into_iter()
-        .flatten()
-        .copied();
+    let changes = history.state_changes.get(&process).into_iter().flatten().copied();
     let end = (facts.recording.end, InstanceState::default());
     let mut last_change = (Instant::ZERO, InstanceState::default());
     let spans = changes.chain([end]).filter_map(|change| {
         let previous_change = std::mem::replace(&mut last_change, change);
         timeline_span(previous_change, change.0)
     });
-    StateTimelineRow {
-        label: facts.plan.process_label(process).to_owned(),
-        spans: spans.collect(),
-    }
+    StateTimelineRow { label: facts.plan.process_label(process).to_owned(), spans: spans.collect() }
 }
 
 fn timeline_span(
@@ -300,8 +276,5 @@ fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, boo
         return None;
     };
     let name = facts.plan.process_label(callee);
-    Some((
-        format!("calls {name}, which is down but still in its endpoint list"),
-        true,
-    ))
+    Some((format!("calls {name}, which is down but still in its endpoint list"), true))
 }

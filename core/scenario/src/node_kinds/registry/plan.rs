@@ -62,9 +62,7 @@ impl NodeKind for Registry {
             machine: Some(Arc::new(Settings {
                 ttl: self.ttl,
                 initially_absent: absent_processes.collect(),
-                services: services
-                    .map(|(index, node)| (index, node.processes()))
-                    .collect(),
+                services: services.map(|(index, node)| (index, node.processes())).collect(),
             })),
             ..NodeSettings::default()
         })

@@ -131,12 +131,7 @@ impl RouterDriver {
                 self.start_scatter_gather(request, shard, run);
             }
             (Asked::At(shard), KeyOperation::Request(request)) => {
-                self.call_shard(
-                    shard,
-                    CallPurpose::Forward(request),
-                    request.outbound_call(),
-                    run,
-                );
+                self.call_shard(shard, CallPurpose::Forward(request), request.outbound_call(), run);
             }
             (Asked::At(shard), KeyOperation::Part(part, call)) => {
                 self.call_shard(shard, CallPurpose::Part(part, call), call, run);
@@ -158,12 +153,8 @@ impl RouterDriver {
     ) {
         let task = request.task;
         let shards: Vec<_> = self.directory.shards().collect();
-        let query = ScatterGather {
-            request,
-            pending_shards: shards.len() as u32,
-            failure: None,
-            value: 0,
-        };
+        let query =
+            ScatterGather { request, pending_shards: shards.len() as u32, failure: None, value: 0 };
         self.queries.insert(task, query);
         for shard in shards {
             let has_key = shard == owner;
@@ -225,12 +216,7 @@ impl RouterDriver {
             query.value = value;
         }
         if query.pending_shards == 0 {
-            let ScatterGather {
-                request,
-                failure,
-                value,
-                ..
-            } = *query;
+            let ScatterGather { request, failure, value, .. } = *query;
             self.queries.remove(&task);
             run.reply(task, failure.unwrap_or(Outcome::Success), value);
             self.release_lock(request, run);
@@ -261,15 +247,7 @@ impl RouterDriver {
         if verb.mutates() {
             run.observe(Observed::Copied { key, to: shard });
         }
-        let call = Errand {
-            number: 0,
-            route: 0,
-            task: None,
-            writer: None,
-            verb,
-            key,
-            value,
-        };
+        let call = Errand { number: 0, route: 0, task: None, writer: None, verb, key, value };
         self.call_shard(shard, purpose, call, run);
     }
 
@@ -370,11 +348,7 @@ impl RouterDriver {
 
 /// Maps a shard's outcome to the router's response: any shard failure becomes an error.
 fn forwarded_outcome(outcome: Outcome) -> Outcome {
-    if outcome.is_success() || outcome.is_of_asker() {
-        outcome
-    } else {
-        Outcome::Error
-    }
+    if outcome.is_success() || outcome.is_of_asker() { outcome } else { Outcome::Error }
 }
 
 impl Driver for RouterDriver {
@@ -395,11 +369,7 @@ impl Driver for RouterDriver {
     }
 
     fn pass_on(&mut self, task: TaskId, reach: Reach, request: &Request, run: &mut dyn Runtime) {
-        self.admit(
-            ForwardedRequest::new(task, request, reach),
-            request.request,
-            run,
-        );
+        self.admit(ForwardedRequest::new(task, request, reach), request.request, run);
     }
 
     fn called(&mut self, number: u32, outcome: Outcome, value: u32, run: &mut dyn Runtime) {
@@ -425,8 +395,7 @@ impl Driver for RouterDriver {
                 self.abort_migration(next.key, run);
             }
             CallPurpose::Read(migration) if self.settings.key_transfer_time > Span::ZERO => {
-                self.transfers
-                    .enqueue((migration, value), self.settings.key_transfer_time, run);
+                self.transfers.enqueue((migration, value), self.settings.key_transfer_time, run);
             }
             CallPurpose::Read(migration) => self.write_to_target(migration, value, run),
             CallPurpose::ReadTarget(migration, new_value) => {
@@ -445,8 +414,7 @@ impl Driver for RouterDriver {
     /// Handles the timers of migrations, handovers and write retries.
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         if let Some((migration, value)) =
-            self.transfers
-                .take_completed(key, self.settings.key_transfer_time, run)
+            self.transfers.take_completed(key, self.settings.key_transfer_time, run)
         {
             return self.write_to_target(migration, value, run);
         }

@@ -104,9 +104,8 @@ fn shard_node(plan: &Plan, router: &RouterSettings, index: u16) -> usize {
 /// Nodes that are shards of some router, each once.
 fn shards(plan: &Plan) -> Vec<usize> {
     let routes = routers(plan).flat_map(|(_, router)| &router.routes);
-    let mut shards: Vec<_> = routes
-        .map(|route| plan.shape.routes[*route as usize].to as usize)
-        .collect();
+    let mut shards: Vec<_> =
+        routes.map(|route| plan.shape.routes[*route as usize].to as usize).collect();
     sort::ascending(&mut shards);
     shards.dedup();
     shards
@@ -137,10 +136,7 @@ fn client_calls<'a>(facts: &Facts<'a>, shard: usize) -> impl Iterator<Item = &'a
     let calls = facts.calls_of(shard).into_iter();
     calls.filter(move |call| {
         let is_write = call.kind != Verb::Read;
-        !is_write
-            || !migration_writes
-                .0
-                .contains(&(call.invoked, call.key, shard))
+        !is_write || !migration_writes.0.contains(&(call.invoked, call.key, shard))
     })
 }
 
@@ -191,12 +187,10 @@ fn final_active_shards(plan: &Plan, router: &NodeShape) -> f64 {
 fn moved_key_ratio(facts: &Facts<'_>) -> Option<f64> {
     let (mut moved_keys, mut total) = (0, 0);
     for (node, router) in routers(facts.plan) {
-        let moves = facts
-            .observations_of(node)
-            .filter_map(|observation| match observation.what {
-                Observed::Moved { key, .. } => Some(key),
-                _ => None,
-            });
+        let moves = facts.observations_of(node).filter_map(|observation| match observation.what {
+            Observed::Moved { key, .. } => Some(key),
+            _ => None,
+        });
         let mut keys: Vec<_> = moves.collect();
         sort::ascending(&mut keys);
         keys.dedup();
@@ -242,9 +236,8 @@ fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, boo
     let is_end = observation.what == Observed::Settled && observation.at > Instant::ZERO;
     let observations = &facts.recording.observations;
     let migration_count = || {
-        let router_observations = observations
-            .iter()
-            .filter(|other| other.process == observation.process);
+        let router_observations =
+            observations.iter().filter(|other| other.process == observation.process);
         let earlier = router_observations.take_while(|other| other.at <= observation.at);
         let moves = earlier.filter(|other| matches!(other.what, Observed::Moved { .. }));
         moves.count()

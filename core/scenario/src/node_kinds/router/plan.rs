@@ -41,11 +41,7 @@ impl NodeKind for Router {
             Division::Region => "regional ring",
         };
         // The number of shards in use can change during the run.
-        let prefix = if self.active_shard_count() < self.shards.len() {
-            "up to "
-        } else {
-            ""
-        };
+        let prefix = if self.active_shard_count() < self.shards.len() { "up to " } else { "" };
         format!(
             "{processes}{prefix}{}, {strategy}",
             counted(self.shards.len() as u32, "shard", "shards")
@@ -53,11 +49,7 @@ impl NodeKind for Router {
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {
-        &[
-            MessageKind::Prepare,
-            MessageKind::Acknowledge,
-            MessageKind::Commit,
-        ]
+        &[MessageKind::Prepare, MessageKind::Acknowledge, MessageKind::Commit]
     }
 
     fn callees(&self, _: Site<'_>) -> Vec<String> {
@@ -73,10 +65,7 @@ impl NodeKind for Router {
         self.check_shards(site, &path.child("shards"), issues);
         self.check_ranges(path, issues);
         self.check_replicas(path, issues);
-        for (field, types) in [
-            ("everywhere", &self.everywhere),
-            ("neighbours", &self.neighbours),
-        ] {
+        for (field, types) in [("everywhere", &self.everywhere), ("neighbours", &self.neighbours)] {
             check_types(site, types, &path.child(field), issues);
             check_read_only(site, types, &path.child(field), issues);
             self.check_not_transactional(field, types, &path.child("pairs"), issues);
@@ -102,11 +91,7 @@ impl NodeKind for Router {
             Program::of(vec![Op::Pass { routes, reach }])
         };
         let scatter_gathers = self.everywhere.iter().map(|name| (name, Reach::All));
-        let scan_reach = if self.by == Division::Range {
-            Reach::One
-        } else {
-            Reach::All
-        };
+        let scan_reach = if self.by == Division::Range { Reach::One } else { Reach::All };
         let range_scans = self.neighbours.iter().map(|name| (name, scan_reach));
         let transactions = self.pairs.iter().map(|name| (name, Reach::Two));
         let types = scatter_gathers.chain(range_scans).chain(transactions);
@@ -163,10 +148,7 @@ impl Router {
     fn check_shards(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         let shard_count = self.shards.len();
         if shard_count == 0 || shard_count > MAX_SHARDS {
-            issues.add(
-                path,
-                format!("expected 1 to {MAX_SHARDS} stores, found {shard_count}"),
-            );
+            issues.add(path, format!("expected 1 to {MAX_SHARDS} stores, found {shard_count}"));
         }
         let names: Vec<_> = self.shards.iter().map(String::as_str).collect();
         site.check_calls(&names, path, issues);
@@ -181,10 +163,8 @@ impl Router {
                 );
             }
             if names[..index].contains(name) {
-                issues.add(
-                    &path,
-                    format!("expected each shard once, found {} twice", shorten(name)),
-                );
+                issues
+                    .add(&path, format!("expected each shard once, found {} twice", shorten(name)));
             }
         }
     }
@@ -252,10 +232,7 @@ impl Router {
 
     fn check_supports_cas(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
         for (index, name) in self.shards.iter().enumerate() {
-            if site
-                .traits_of(name)
-                .is_some_and(|traits| traits.cannot_compare.is_some())
-            {
+            if site.traits_of(name).is_some_and(|traits| traits.cannot_compare.is_some()) {
                 let problem = format!(
                     "expected a store that supports compare-and-set, which `cross_shard_transactions` need, found {}; use mode `single` or `raft`",
                     shorten(name)
@@ -279,10 +256,7 @@ impl Router {
 fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     for name in names.iter().filter(|name| !types.contains_key(*name)) {
-        issues.add(
-            path,
-            unknown("request type", name, types.keys().map(String::as_str)),
-        );
+        issues.add(path, unknown("request type", name, types.keys().map(String::as_str)));
     }
 }
 
@@ -290,9 +264,7 @@ fn check_types(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issue
 fn check_read_only(site: Site<'_>, names: &[String], path: &Path, issues: &mut Issues) {
     let types = &site.scenario.requests;
     let is_write = |name: &&String| {
-        types
-            .get(*name)
-            .is_some_and(|request_type| request_type.does != Deed::Read)
+        types.get(*name).is_some_and(|request_type| request_type.does != Deed::Read)
     };
     for name in names.iter().filter(is_write) {
         let type_name = shorten(name);

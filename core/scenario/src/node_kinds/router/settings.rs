@@ -38,9 +38,7 @@ impl RouterSettings {
     /// Resolves the settings of the router at `node_index`.
     pub fn new(shape: &Shape, node_index: u16, node: &Router) -> Self {
         let shards = node.shards.iter();
-        let routes: Vec<_> = shards
-            .filter_map(|shard| shape.route(node_index, shard))
-            .collect();
+        let routes: Vec<_> = shards.filter_map(|shard| shape.route(node_index, shard)).collect();
         let (allows_any_region, Rate(migration_rate)) = (node.by != Division::Region, node.pace);
         let transfer_time = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
         let gets_keys = |route: &u16| allows_any_region || is_within_region(shape, *route);
@@ -78,11 +76,9 @@ impl RouterSettings {
         let placement = match self.by {
             Division::Modulo => Placement::Modulo,
             Division::Range => Placement::Ranges(self.split_points.clone()),
-            Division::Ring | Division::Region => Placement::Ring {
-                points: self.points,
-                bound: self.load_bound,
-                salt,
-            },
+            Division::Ring | Division::Region => {
+                Placement::Ring { points: self.points, bound: self.load_bound, salt }
+            }
         };
         placement.places(self.keys, &self.in_use)
     }

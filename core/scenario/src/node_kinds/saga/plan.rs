@@ -42,11 +42,7 @@ impl NodeKind for Orchestrator {
     }
 
     fn peer_messages(&self) -> &'static [MessageKind] {
-        if self.replica_count() > 1 {
-            replicated_log::MESSAGES
-        } else {
-            &[]
-        }
+        if self.replica_count() > 1 { replicated_log::MESSAGES } else { &[] }
     }
 
     fn concurrency(&self) -> Option<u32> {
@@ -76,10 +72,7 @@ impl NodeKind for Orchestrator {
     }
 
     fn endpoint_calls(&self) -> Vec<(&String, &String)> {
-        self.steps
-            .iter()
-            .flat_map(SagaStep::endpoint_calls)
-            .collect()
+        self.steps.iter().flat_map(SagaStep::endpoint_calls).collect()
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
@@ -94,10 +87,7 @@ impl NodeKind for Orchestrator {
             }
         }
         self.check_shards(site, &path.child("shards"), issues);
-        let names: SortedSet<&str> = self
-            .participants()
-            .chain(self.routed_shards(site))
-            .collect();
+        let names: SortedSet<&str> = self.participants().chain(self.routed_shards(site)).collect();
         for participant in names {
             let kind = site.scenario.nodes.get(participant).map(|node| &node.kind);
             let takes_commands = matches!(kind, Some(Kind::Participant(_)));
@@ -190,21 +180,18 @@ impl NodeKind for Participant {
         let store = self.store.as_ref();
         let store = store.and_then(|name| resolver.shape.route(resolver.node, name));
         Ok(NodeSettings {
-            machine: Some(
-                match (commit_coordinator, store.zip(coordinators.first())) {
-                    (None, None) => Arc::new(settings::participant_settings(self)),
-                    (None, Some((route, (_, orchestrator)))) => Arc::new(
-                        settings::participant_settings(self)
-                            .with_store(route, orchestrator.timeout),
-                    ),
-                    (Some((_, coordinator)), _) => Arc::new(two_phase::ParticipantSettings::new(
-                        resolver,
-                        self,
-                        coordinator,
-                        &coordinators,
-                    )),
-                },
-            ),
+            machine: Some(match (commit_coordinator, store.zip(coordinators.first())) {
+                (None, None) => Arc::new(settings::participant_settings(self)),
+                (None, Some((route, (_, orchestrator)))) => Arc::new(
+                    settings::participant_settings(self).with_store(route, orchestrator.timeout),
+                ),
+                (Some((_, coordinator)), _) => Arc::new(two_phase::ParticipantSettings::new(
+                    resolver,
+                    self,
+                    coordinator,
+                    &coordinators,
+                )),
+            }),
             fsync: Some(self.fsync.sampler()),
             ..NodeSettings::default()
         })
@@ -220,10 +207,7 @@ impl Orchestrator {
 
     /// The shards behind the routers that 2PC steps name. A saga has none, because its calls go through the router.
     fn routed_shards<'a>(&'a self, site: Site<'a>) -> impl Iterator<Item = &'a str> {
-        let steps = self
-            .steps
-            .iter()
-            .filter(|_| self.protocol != Protocol::Saga);
+        let steps = self.steps.iter().filter(|_| self.protocol != Protocol::Saga);
         let kinds = steps.filter_map(move |step| site.kind_of(step.participant()));
         kinds.flat_map(NodeKind::shards).map(String::as_str)
     }
@@ -232,10 +216,7 @@ impl Orchestrator {
         let steps = &self.steps;
         if steps.is_empty() || steps.len() > MAX_STEPS {
             let step_count = steps.len();
-            issues.add(
-                path,
-                format!("expected 2 to {MAX_STEPS} steps, found {step_count}"),
-            );
+            issues.add(path, format!("expected 2 to {MAX_STEPS} steps, found {step_count}"));
             return;
         }
         for (index, step) in steps.iter().enumerate() {
@@ -302,18 +283,11 @@ impl Orchestrator {
             if !names.insert(name.as_str()) {
                 issues.add(
                     &path,
-                    format!(
-                        "expected each shard only once, found {} twice",
-                        shorten(name)
-                    ),
+                    format!("expected each shard only once, found {} twice", shorten(name)),
                 );
             }
         }
-        if !self
-            .steps
-            .iter()
-            .any(|step| names.contains(step.participant()))
-        {
+        if !self.steps.iter().any(|step| names.contains(step.participant())) {
             issues.add(
                 path,
                 "expected a transaction step that uses one of the nodes in `shards`, found none; add such a step or remove `shards`",
@@ -326,11 +300,8 @@ impl Orchestrator {
         let others = orchestrators(site.scenario, participant);
         let mut others = others.filter(|(_, other)| other.protocol != self.protocol);
         if let Some((other_name, _)) = others.next() {
-            let (protocol, participant, other) = (
-                self.protocol.word(),
-                shorten(participant),
-                shorten(other_name),
-            );
+            let (protocol, participant, other) =
+                (self.protocol.word(), shorten(participant), shorten(other_name));
             let problem = format!(
                 "expected the same protocol as the orchestrator {other}, because both use the participant {participant}; found {protocol}"
             );
@@ -376,13 +347,10 @@ fn orchestrators<'a>(
     scenario: &'a Scenario,
     participant: &'a str,
 ) -> impl Iterator<Item = (&'a str, &'a Orchestrator)> {
-    let all_orchestrators = scenario
-        .nodes
-        .iter()
-        .filter_map(|(name, node)| match &node.kind {
-            Kind::Orchestrator(orchestrator) => Some((name.as_str(), orchestrator)),
-            _ => None,
-        });
+    let all_orchestrators = scenario.nodes.iter().filter_map(|(name, node)| match &node.kind {
+        Kind::Orchestrator(orchestrator) => Some((name.as_str(), orchestrator)),
+        _ => None,
+    });
     all_orchestrators.filter(move |(_, orchestrator)| {
         orchestrator.participants().any(|name| name == participant)
     })
@@ -397,17 +365,12 @@ pub(super) fn check_kind(
     issues: &mut Issues,
 ) {
     let nodes = scenario.nodes.iter();
-    let valid_names: Vec<_> = nodes
-        .filter(|(_, node)| node.kind.word() == kind)
-        .map(|(name, _)| name.as_str())
-        .collect();
+    let valid_names: Vec<_> =
+        nodes.filter(|(_, node)| node.kind.word() == kind).map(|(name, _)| name.as_str()).collect();
     let expectation = if valid_names.is_empty() {
         format!("expected a {kind} (the scenario has none)")
     } else {
-        format!(
-            "expected a {kind} ({})",
-            listed(valid_names.iter().copied())
-        )
+        format!("expected a {kind} ({})", listed(valid_names.iter().copied()))
     };
     let node_name = shorten(name);
     match scenario.nodes.get(name) {

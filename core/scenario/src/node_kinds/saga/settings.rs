@@ -22,15 +22,9 @@ pub(super) fn orchestrator_settings(
         },
         limit: node.limit,
         at_once: node.at_once,
-        steps: steps
-            .filter_map(|step| command_plan(resolver, step))
-            .collect(),
+        steps: steps.filter_map(|step| command_plan(resolver, step)).collect(),
         amount: node.amount,
-        calls: node
-            .steps
-            .iter()
-            .map(|step| step.resolve_calls(resolver))
-            .collect(),
+        calls: node.steps.iter().map(|step| step.resolve_calls(resolver)).collect(),
         replicas: node.replica_count(),
     }
 }

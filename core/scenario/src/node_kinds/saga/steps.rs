@@ -40,9 +40,7 @@ impl SagaStep {
         let calls = match self {
             Self::Call(step) => [
                 Some(&step.call).zip(step.endpoint.as_ref()),
-                step.compensate
-                    .as_ref()
-                    .zip(step.compensate_endpoint.as_ref()),
+                step.compensate.as_ref().zip(step.compensate_endpoint.as_ref()),
             ],
             Self::Debit(_) | Self::Credit(_) | Self::Action(_) | Self::Transaction(_) => [None; 2],
         };
@@ -93,10 +91,8 @@ impl SagaStep {
                         format!("`transaction` needs protocol saga or two-phase; found {protocol}");
                     issues.add(path, problem);
                 }
-                let saga_only_fields = [
-                    ("compensate", step.compensate.is_some()),
-                    ("idempotent", !step.idempotent),
-                ];
+                let saga_only_fields =
+                    [("compensate", step.compensate.is_some()), ("idempotent", !step.idempotent)];
                 for (name, is_set) in saga_only_fields {
                     if is_set && node.protocol != Protocol::Saga {
                         let problem = format!("`{name}` needs protocol saga; found {protocol}");
@@ -150,10 +146,7 @@ impl Orchestrator {
         let mut steps = self.steps.iter().enumerate();
         let (index, (database, column)) = steps.find_map(|(index, step)| {
             let mut columns = written_columns(site, step)?.into_iter();
-            Some((
-                index,
-                columns.find(|column| !locked_columns.insert(*column))?,
-            ))
+            Some((index, columns.find(|column| !locked_columns.insert(*column))?))
         })?;
         let (database, column) = (shorten(database), shorten(column));
         let problem = format!(
@@ -233,15 +226,9 @@ fn call_target(
     let name = format!("{}->{callee}", resolver.name);
     Some(CallTarget {
         route: resolver.shape.route(resolver.node, callee)?,
-        endpoint: endpoint
-            .and_then(|name| resolver.shape.endpoint(name))
-            .unwrap_or(0),
+        endpoint: endpoint.and_then(|name| resolver.shape.endpoint(name)).unwrap_or(0),
         transaction: None,
-        limit: resolver
-            .scenario
-            .calls
-            .get(&name)
-            .and_then(max_call_duration),
+        limit: resolver.scenario.calls.get(&name).and_then(max_call_duration),
     })
 }
 

@@ -13,11 +13,7 @@ pub(super) fn forged_events_notice(
     site: Site<'_>,
     path: &Path,
 ) -> Option<Notice> {
-    let has_forgeries = site
-        .scenario
-        .requests
-        .values()
-        .any(|request_type| request_type.forged);
+    let has_forgeries = site.scenario.requests.values().any(|request_type| request_type.forged);
     if service.authenticate.is_none() || !has_forgeries {
         return None;
     }

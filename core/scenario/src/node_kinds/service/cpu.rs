@@ -137,10 +137,7 @@ fn ratio_lines(facts: &Facts<'_>, ratio_of: RatioExtractor) -> Vec<Line> {
         let bin = |index: usize| series.bins.get(index).map_or((0, 0), ratio_of);
         let values = time_axis.moments().map(|moment| {
             let denominator = time_axis.sum(moment, |index| bin(index).1);
-            ratio(
-                time_axis.sum(moment, |index| bin(index).0).min(denominator),
-                denominator,
-            )
+            ratio(time_axis.sum(moment, |index| bin(index).0).min(denominator), denominator)
         });
         let label = &facts.plan.shape.topology.nodes[*node as usize].label;
         Line::new(label, values.collect::<Vec<_>>())

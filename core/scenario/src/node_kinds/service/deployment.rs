@@ -196,11 +196,7 @@ impl RolloutPolicy {
             RolloutStrategy::Canary => traffic::Strategy::Canary(self.canary.unwrap_or(1)),
         });
         (settings.max_surge, settings.max_unavailable) = (self.max_surge, self.max_unavailable);
-        let NodeKeys {
-            rollout,
-            percentages,
-            ..
-        } = NodeKeys::of(scenario, service);
+        let NodeKeys { rollout, percentages, .. } = NodeKeys::of(scenario, service);
         settings.waits_for_exit = rollout.wait_for_exit;
         for (ratio, percentage) in [
             (&mut settings.surge_ratio, percentages.max_surge),
@@ -225,9 +221,7 @@ impl RolloutPolicy {
         let count = |ratio: Option<Share>| ratio.map(|ratio| u32::from(ratio.0 > 0.0));
         let counts = Self {
             max_surge: self.max_surge.or(count(keys.percentages.max_surge)),
-            max_unavailable: self
-                .max_unavailable
-                .or(count(keys.percentages.max_unavailable)),
+            max_unavailable: self.max_unavailable.or(count(keys.percentages.max_unavailable)),
             canary: self.canary.or(count(keys.percentages.canary)),
             ..self.clone()
         };
@@ -243,18 +237,8 @@ impl RolloutPolicy {
         let is_canary = self.strategy == RolloutStrategy::Canary;
         let is_incremental = is_canary || self.strategy == RolloutStrategy::Rolling;
         for (field, value, is_used, required_strategy) in [
-            (
-                "max_surge",
-                self.max_surge,
-                is_incremental,
-                "rolling or canary",
-            ),
-            (
-                "max_unavailable",
-                self.max_unavailable,
-                is_incremental,
-                "rolling or canary",
-            ),
+            ("max_surge", self.max_surge, is_incremental, "rolling or canary"),
+            ("max_unavailable", self.max_unavailable, is_incremental, "rolling or canary"),
             ("canary", self.canary, is_canary, "canary"),
         ] {
             if value.is_some() && !is_used {

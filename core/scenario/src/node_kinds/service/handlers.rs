@@ -70,9 +70,8 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
             issues.add(&path, problem);
         }
         let all_steps = steps.iter().flat_map(Step::with_descendants);
-        let nesting_steps = all_steps
-            .clone()
-            .filter(|step| is_fork(step) || matches!(step, Step::Branch(_)));
+        let nesting_steps =
+            all_steps.clone().filter(|step| is_fork(step) || matches!(step, Step::Branch(_)));
         check_length(all_steps.count(), "steps", &path, issues);
         check_length(
             nesting_steps.map(|step| step.bodies().len()).sum(),
@@ -88,10 +87,8 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
 /// Reports handlers that no request can reach.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
     // Both lists are computed lazily, because finding the endpoints walks every step of the scenario.
-    let (called_endpoints, topics) = (
-        LazyCell::new(|| endpoints::names(site.scenario)),
-        LazyCell::new(|| site.topics()),
-    );
+    let (called_endpoints, topics) =
+        (LazyCell::new(|| endpoints::names(site.scenario)), LazyCell::new(|| site.topics()));
     let unused_handlers = service.handlers.keys().filter(|name| {
         !(OPERATIONS.contains(&name.as_str())
             || topics.contains(&name.as_str())
@@ -116,13 +113,10 @@ fn check_transactional(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let events = steps
-        .iter()
-        .flat_map(Step::with_descendants)
-        .filter_map(|step| match step {
-            Step::Publish(publish) if publish.transactional => Some(publish),
-            _ => None,
-        });
+    let events = steps.iter().flat_map(Step::with_descendants).filter_map(|step| match step {
+        Step::Publish(publish) if publish.transactional => Some(publish),
+        _ => None,
+    });
     let events: Vec<_> = events.collect();
     if events.len() > MAX_TRANSACTIONAL_PUBLISHES {
         let count = events.len();
@@ -145,10 +139,7 @@ fn check_transactional(
 
 fn check_length(count: usize, noun: &str, path: &Path, issues: &mut Issues) {
     if count > MAX_STEPS {
-        issues.add(
-            path,
-            format!("expected at most {MAX_STEPS} {noun}, found {count}"),
-        );
+        issues.add(path, format!("expected at most {MAX_STEPS} {noun}, found {count}"));
     }
 }
 
@@ -165,16 +156,8 @@ fn check_steps<'a>(
         for (field, steps) in step.bodies() {
             // Fallbacks and forks do not directly follow the previous step.
             let is_detached = field == "else" || is_fork(step);
-            let path = field
-                .split('.')
-                .fold(path.clone(), |path, part| path.child(part));
-            check_steps(
-                site,
-                steps,
-                previous_step.filter(|_| !is_detached),
-                &path,
-                issues,
-            );
+            let path = field.split('.').fold(path.clone(), |path, part| path.child(part));
+            check_steps(site, steps, previous_step.filter(|_| !is_detached), &path, issues);
         }
         check_step(site, step, previous_step, &path, issues);
         let keeps_value = matches!(
@@ -264,10 +247,7 @@ fn check_step(
 }
 
 fn is_fork(step: &Step) -> bool {
-    matches!(
-        step,
-        Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_)
-    )
+    matches!(step, Step::Repeat(_) | Step::ParallelSteps(_) | Step::AsyncSteps(_))
 }
 
 /// The maximum number of steps that one request executes. In a loop, each call of a step counts.
@@ -278,15 +258,14 @@ fn max_executed_steps(steps: &[Step], is_repeated: bool) -> u64 {
         let body_step_counts =
             bodies.map(|(_, steps)| max_executed_steps(steps, is_in_loop).max(1));
         match step {
-            Step::Repeat(repeat) => body_step_counts
-                .sum::<u64>()
-                .saturating_mul(repeat.repeat.into())
-                .max(1),
+            Step::Repeat(repeat) => {
+                body_step_counts.sum::<u64>().saturating_mul(repeat.repeat.into()).max(1)
+            }
             Step::Branch(_) => body_step_counts.max().unwrap_or(1),
             Step::FanOut(fan_out) if is_repeated => fan_out.calls.into(),
-            _ if is_repeated => body_step_counts
-                .fold(step.own_callees().len() as u64, u64::saturating_add)
-                .max(1),
+            _ if is_repeated => {
+                body_step_counts.fold(step.own_callees().len() as u64, u64::saturating_add).max(1)
+            }
             _ => body_step_counts.fold(0, u64::saturating_add).max(1),
         }
     });
@@ -310,10 +289,7 @@ fn check_failure_rates(rates: &BTreeMap<String, Share>, path: &Path, issues: &mu
     if total > 1.0 {
         issues.add(
             path,
-            format!(
-                "expected failure rates that add up to at most 100%, found {}",
-                Share(total)
-            ),
+            format!("expected failure rates that add up to at most 100%, found {}", Share(total)),
         );
     }
 }
@@ -349,10 +325,7 @@ fn check_store(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     if let Some(node) = site.scenario.nodes.get(name)
         && !site.traits_of(name).is_some_and(|traits| traits.is_store)
     {
-        issues.add(
-            path,
-            format!("expected a store, found {name} (kind {})", node.kind.word()),
-        );
+        issues.add(path, format!("expected a store, found {name} (kind {})", node.kind.word()));
     }
 }
 

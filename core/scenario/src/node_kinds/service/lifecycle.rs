@@ -21,10 +21,8 @@ pub(crate) fn resolve(
     let caller_is_broker =
         routes.map(|route| matches!(scenario.nodes[name(route.from)].kind, Kind::Broker(_)));
     // A consumer fetches its events itself, so it has no endpoint to remove.
-    let (only_consumes, consumes) = (
-        caller_is_broker.clone().min() == Some(true),
-        caller_is_broker.max() == Some(true),
-    );
+    let (only_consumes, consumes) =
+        (caller_is_broker.clone().min() == Some(true), caller_is_broker.max() == Some(true));
     let path = Path::root().child("nodes").child(name(node));
     let delay = keys.endpoints.endpoint_delay;
     if only_consumes && ![Span::ZERO, LifecycleSettings::ENDPOINT_DELAY].contains(&delay) {
@@ -38,11 +36,7 @@ pub(crate) fn resolve(
         let problem = "expected a startup probe for `delay`, `period` and `failures`, found `probe: false`; remove those keys, or remove `probe`";
         issues.add(&path.child("startup").child("probe"), problem);
     }
-    if let Some(autoscale) = service
-        .autoscale
-        .as_ref()
-        .filter(|_| keys.autoscale.lag.is_some())
-    {
+    if let Some(autoscale) = service.autoscale.as_ref().filter(|_| keys.autoscale.lag.is_some()) {
         let path = path.child("autoscale").child("lag");
         if !consumes {
             let problem = format!(
@@ -74,34 +68,20 @@ pub(super) fn slow_boot_notice(service: &Service, site: Site<'_>, path: &Path) -
         ("startup", startup.delay, startup.period, startup.failures)
     } else {
         let liveness = service.liveness.as_ref()?;
-        (
-            "liveness",
-            liveness.delay,
-            liveness.period,
-            liveness.failures,
-        )
+        ("liveness", liveness.delay, liveness.period, liveness.failures)
     };
-    let (boot_time, limit) = (
-        Span::from_secs(startup.takes.mean()?),
-        delay + period * u64::from(failures),
-    );
+    let (boot_time, limit) =
+        (Span::from_secs(startup.takes.mean()?), delay + period * u64::from(failures));
     // A real kubelet starts probing at an arbitrary offset, so a replica may get up to one period less.
     let (relation, result) = if boot_time > limit {
         ("exceeds", "new replicas are killed while they boot")
     } else if boot_time + period > limit {
-        (
-            "is within one `period` of",
-            "a real kubelet may kill replicas that start here",
-        )
+        ("is within one `period` of", "a real kubelet may kill replicas that start here")
     } else {
         return None;
     };
     let problem = format!(
         "the mean boot time {relation} the {limit} that the {probe} probe allows (`delay` + `period` × `failures`), so {result}"
     );
-    Some(Notice::new(
-        &path.child("takes"),
-        problem,
-        "raise the probe's `failures`",
-    ))
+    Some(Notice::new(&path.child("takes"), problem, "raise the probe's `failures`"))
 }

@@ -228,10 +228,8 @@ fn check_crash_loops(facts: &Facts<'_>) -> Judgement {
         ),
     });
     let completed_starts = starts.all.iter().filter(|start| start.ready.is_some());
-    let unfinished_starts = starts
-        .all
-        .iter()
-        .filter(|start| start.ready.is_none() && !start.is_broken_off);
+    let unfinished_starts =
+        starts.all.iter().filter(|start| start.ready.is_none() && !start.is_broken_off);
     // If replicas can be killed, the check is conclusive even when no replica started during the run.
     let cases = completed_starts.count() + usize::from(is_killable);
     Judgement::checked(cases, "completed replica startups", summary, evidence)
@@ -241,10 +239,7 @@ fn check_crash_loops(facts: &Facts<'_>) -> Judgement {
 /// The cause of the kill that an observation records, if any.
 fn kill_cause(observation: &Observation) -> Option<&'static str> {
     match observation.what {
-        Observed::Health {
-            change: HealthChange::Killed,
-            ..
-        } => Some("failed its liveness probe"),
+        Observed::Health { change: HealthChange::Killed, .. } => Some("failed its liveness probe"),
         Observed::Killed(CrashCause::OutOfMemory) => Some("ran out of memory"),
         Observed::Killed(CrashCause::Poison) => Some("crashed on a poison message"),
         _ => None,

@@ -59,9 +59,7 @@ impl Service {
     /// The handler of an operation, or else the handler `any`.
     fn handler_steps(&self, operation: &str) -> &[Step] {
         let handler = self.handlers.get(operation);
-        handler
-            .or_else(|| self.handlers.get("any"))
-            .map_or(&[], Vec::as_slice)
+        handler.or_else(|| self.handlers.get("any")).map_or(&[], Vec::as_slice)
     }
 
     /// The steps for a request: authentication, if the service has it, then `steps`.
@@ -96,10 +94,7 @@ fn startup_settings(params: &Startup) -> StartupSettings {
 
 impl NodeKind for Service {
     fn traits(&self) -> Traits {
-        Traits {
-            takes_events: true,
-            ..Traits::default()
-        }
+        Traits { takes_events: true, ..Traits::default() }
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -121,10 +116,7 @@ impl NodeKind for Service {
     fn callees(&self, _: Site<'_>) -> Vec<String> {
         let steps = self.handlers.values().flatten();
         let callees = steps.flat_map(Step::callees);
-        callees
-            .chain(self.registers_at())
-            .map(str::to_owned)
-            .collect()
+        callees.chain(self.registers_at()).map(str::to_owned).collect()
     }
 
     fn handlers(&self) -> Option<&BTreeMap<String, Vec<Step>>> {
@@ -158,9 +150,7 @@ impl NodeKind for Service {
     }
 
     fn registers_at(&self) -> Option<&str> {
-        self.registers
-            .as_ref()
-            .map(|registers| registers.at.as_str())
+        self.registers.as_ref().map(|registers| registers.at.as_str())
     }
 
     fn writes_to(&self, site: Site<'_>, callee: &str) -> bool {
@@ -168,13 +158,8 @@ impl NodeKind for Service {
         let mut all_steps = top_level_steps.flat_map(Step::with_descendants);
         // An endpoint runs for reads and writes alike.
         let endpoint_names = endpoints::names(site.scenario);
-        let endpoint_handlers = endpoint_names
-            .iter()
-            .filter_map(|name| self.handlers.get(name));
-        let write_steps = self
-            .handler_steps("write")
-            .iter()
-            .chain(endpoint_handlers.flatten());
+        let endpoint_handlers = endpoint_names.iter().filter_map(|name| self.handlers.get(name));
+        let write_steps = self.handler_steps("write").iter().chain(endpoint_handlers.flatten());
         let mut write_steps = write_steps.flat_map(Step::with_descendants);
         write_steps
             .any(|step| !matches!(step, Step::Read(_)) && handlers::calls_directly(step, callee))
@@ -187,11 +172,7 @@ impl NodeKind for Service {
 
     fn settings(&self, resolver: &mut Resolver<'_>) -> Result<NodeSettings, Issues> {
         let program = |operation: &str, writes: bool| {
-            compile(
-                resolver,
-                &self.with_authentication(self.handler_steps(operation)),
-                writes,
-            )
+            compile(resolver, &self.with_authentication(self.handler_steps(operation)), writes)
         };
         let (read, write) = (program("read", false), program("write", true));
         let program_for = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();

@@ -32,10 +32,7 @@ struct Registration {
 
 /// Reports a target that is neither a registry nor a broker with consumer groups.
 pub(super) fn check(params: &Registers, site: Site<'_>, path: &Path, issues: &mut Issues) {
-    if !site
-        .traits_of(&params.at)
-        .is_some_and(|traits| traits.is_registry || traits.has_groups)
-    {
+    if !site.traits_of(&params.at).is_some_and(|traits| traits.is_registry || traits.has_groups) {
         let target = shorten(&params.at);
         let problem =
             format!("expected a registry or a broker with a consumer group, found \"{target}\"");
@@ -59,10 +56,7 @@ pub(super) fn session_expiry_notice(
     let problem = format!(
         "the heartbeat interval ({interval}) is not below the consumer group's session timeout ({session}), so healthy consumers are removed from the group"
     );
-    let (path, fix) = (
-        path.child("registers").child("every"),
-        "lower `every`, or raise `session`",
-    );
+    let (path, fix) = (path.child("registers").child("every"), "lower `every`, or raise `session`");
     (interval >= session).then(|| Notice::new(&path, problem, fix))
 }
 
@@ -95,10 +89,7 @@ struct HeartbeatDriver {
 impl HeartbeatDriver {
     /// Schedules the next heartbeat between `min` and `max` from now.
     fn schedule_heartbeat(&self, min: Span, max: Span, run: &mut dyn Runtime) {
-        let key = TimerKey {
-            timer: self.life,
-            setting: self.heartbeat_count,
-        };
+        let key = TimerKey { timer: self.life, setting: self.heartbeat_count };
         run.set_timer(key, min, max);
     }
 
@@ -120,10 +111,7 @@ impl HeartbeatDriver {
     /// Records the process's actual state, so that observers can compare it with the registry's view.
     fn observe_own_state(&self, opinion: Opinion, run: &mut dyn Runtime) {
         let process = self.process;
-        run.observe(Observed::Thinks {
-            of: process,
-            opinion,
-        });
+        run.observe(Observed::Thinks { of: process, opinion });
     }
 }
 

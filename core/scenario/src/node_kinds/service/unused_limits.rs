@@ -48,9 +48,7 @@ fn memory_notice(service: &Service, path: &Path) -> Option<Notice> {
 fn canary_notice(service: &Service, path: &Path) -> Option<Notice> {
     let canaries = service.rollout.as_ref()?.canary?;
     let autoscale = service.autoscale.as_ref();
-    let max = autoscale
-        .map_or(0, |autoscale| autoscale.max)
-        .max(service.replicas);
+    let max = autoscale.map_or(0, |autoscale| autoscale.max).max(service.replicas);
     let problem = format!(
         "the canary count ({canaries}) exceeds the replica count ({max}), so all replicas are replaced before the canary analysis"
     );
@@ -59,16 +57,12 @@ fn canary_notice(service: &Service, path: &Path) -> Option<Notice> {
 }
 
 fn backoff_notice(service: &Service, path: &Path) -> Option<Notice> {
-    let Startup {
-        back_off, longest, ..
-    } = service.startup.as_ref()?;
+    let Startup { back_off, longest, .. } = service.startup.as_ref()?;
     let problem = format!(
         "the maximum restart backoff (`max_backoff`, {longest}) is below the initial backoff ({back_off}), so the initial backoff never applies"
     );
-    let (path, fix) = (
-        path.child("startup").child("back_off"),
-        "lower `backoff`, or raise `max_backoff`",
-    );
+    let (path, fix) =
+        (path.child("startup").child("back_off"), "lower `backoff`, or raise `max_backoff`");
     let is_set = *back_off != defaults::<Startup>().back_off;
     (is_set && longest < back_off).then(|| Notice::new(&path, problem, fix))
 }

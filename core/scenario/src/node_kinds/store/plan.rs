@@ -29,11 +29,7 @@ impl Store {
         let mut handlers = Handlers::each(|verb| match work {
             ReplicaWork::Serve => Program::of(vec![Op::Act]),
             ReplicaWork::None | ReplicaWork::Apply => {
-                let time = if verb.mutates() {
-                    &self.write
-                } else {
-                    &self.read
-                };
+                let time = if verb.mutates() { &self.write } else { &self.read };
                 Program::of(vec![Op::Work(time.sampler()), Op::Act])
             }
         });

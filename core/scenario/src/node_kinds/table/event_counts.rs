@@ -40,10 +40,8 @@ impl Derived for EventCounts {
         let outboxes: Vec<_> = outboxes(facts.plan).collect();
         let mut counts: SortedMap<(u32, RequestKind), TopicCounts> = SortedMap::new();
         for observation in &facts.recording.observations {
-            if let Observed::Event {
-                event,
-                change: EventChange::Published { request },
-            } = observation.what
+            if let Observed::Event { event, change: EventChange::Published { request } } =
+                observation.what
             {
                 counts.entry((request, event.topic())).or_default().events += 1;
             } else if let Some((request, delta)) = change_in_writes(observation.what)
@@ -99,24 +97,17 @@ impl EventCounts {
                     unconditional_topics(program).any(|candidate| candidate == topic)
                 })
         };
-        calling_handlers()
-            .take(1)
-            .flat_map(unconditional_topics)
-            .any(is_lacking)
+        calling_handlers().take(1).flat_map(unconditional_topics).any(is_lacking)
     }
 }
 
 /// The topics to which a program publishes before any branch, fallback or cache lookup.
 fn unconditional_topics(program: &Program) -> impl Iterator<Item = RequestKind> {
     let is_unconditional = |op: &&Op| !matches!(op, Op::Jump(_) | Op::Branch(_));
-    program
-        .ops()
-        .iter()
-        .take_while(is_unconditional)
-        .filter_map(|op| match op {
-            Op::Publish { topic, .. } => Some(*topic),
-            _ => None,
-        })
+    program.ops().iter().take_while(is_unconditional).filter_map(|op| match op {
+        Op::Publish { topic, .. } => Some(*topic),
+        _ => None,
+    })
 }
 
 /// If the observation changes a request's write count, returns the request and the change.
@@ -124,10 +115,9 @@ fn change_in_writes(observed: Observed) -> Option<(u32, i64)> {
     match observed {
         Observed::Stored { value, .. } => Some((writer_of(value)?, 1)),
         Observed::Repeated { request }
-        | Observed::Transaction {
-            request,
-            change: TransactionChange::Lost { .. },
-        } => Some((request, -1)),
+        | Observed::Transaction { request, change: TransactionChange::Lost { .. } } => {
+            Some((request, -1))
+        }
         _ => None,
     }
 }

@@ -49,11 +49,7 @@ pub(in crate::node_kinds) const DUAL_WRITES: Observer = Observer {
             text: "Number of write requests in the measurement window that published an event but never committed the matching database row.",
             applies: has_rows_and_topics,
             measure: |facts| {
-                Some(
-                    facts
-                        .get::<DualWrites>()
-                        .count_measured(DualWrite::is_phantom) as f64,
-                )
+                Some(facts.get::<DualWrites>().count_measured(DualWrite::is_phantom) as f64)
             },
             note: no_note,
         },
@@ -67,11 +63,7 @@ pub(in crate::node_kinds) const DUAL_WRITES: Observer = Observer {
             text: "Number of requests in the measurement window whose event was published to a broker more than once.",
             applies: has_rows_and_topics,
             measure: |facts| {
-                Some(
-                    facts
-                        .get::<DualWrites>()
-                        .count_measured(|write| write.is_repeated) as f64,
-                )
+                Some(facts.get::<DualWrites>().count_measured(|write| write.is_repeated) as f64)
             },
             note: no_note,
         },
@@ -122,10 +114,7 @@ struct DualWrites(SortedMap<u32, DualWrite>, usize);
 
 impl DualWrites {
     fn count_measured(&self, predicate: impl Fn(&DualWrite) -> bool) -> usize {
-        self.0
-            .values()
-            .filter(|write| !write.is_in_warm_up && predicate(write))
-            .count()
+        self.0.values().filter(|write| !write.is_in_warm_up && predicate(write)).count()
     }
 }
 
@@ -141,15 +130,12 @@ impl Derived for DualWrites {
         let may_have_row = |request: u32, known_writes: &SortedMap<u32, DualWrite>| {
             operations[request as usize].kind.mutates() || known_writes.contains_key(&request)
         };
-        let tables: Vec<_> = nodes_with_rows(facts.plan)
-            .map(NodeShape::processes)
-            .collect();
+        let tables: Vec<_> = nodes_with_rows(facts.plan).map(NodeShape::processes).collect();
         let counts = facts.get::<EventCounts>();
         let mut writes: SortedMap<_, DualWrite> = SortedMap::new();
         for observation in &facts.recording.observations {
-            let is_at_table = tables
-                .iter()
-                .any(|processes| processes.contains(&observation.process));
+            let is_at_table =
+                tables.iter().any(|processes| processes.contains(&observation.process));
             match observation.what {
                 Observed::Stored { value, .. } if is_at_table => {
                     let Some(request) = writer_of(value) else {
@@ -163,20 +149,18 @@ impl Derived for DualWrites {
                         write.lacks_topic |= counts.lacks_topic(facts, request, table);
                     }
                 }
-                Observed::Transaction {
-                    request,
-                    change: TransactionChange::Lost { .. },
-                } if is_at_table => {
+                Observed::Transaction { request, change: TransactionChange::Lost { .. } }
+                    if is_at_table =>
+                {
                     if let Some(write) = writes.get_mut(&request) {
                         write.surviving_commits = write.surviving_commits.saturating_sub(1);
                         write.committed_at =
                             write.committed_at.filter(|_| write.surviving_commits > 0);
                     }
                 }
-                Observed::Event {
-                    change: EventChange::Published { request },
-                    ..
-                } if is_checked(request) && may_have_row(request, &writes) => {
+                Observed::Event { change: EventChange::Published { request }, .. }
+                    if is_checked(request) && may_have_row(request, &writes) =>
+                {
                     let write = writes.entry(request).or_default();
                     write.published_at.get_or_insert(observation.at);
                     write.is_repeated = counts.duplicated_requests.contains(&request);
@@ -198,13 +182,11 @@ impl DualWrites {
         writes.retain(|request, write| {
             write.is_in_warm_up = operations[*request as usize].arrived < from;
             // A row in another database does not make up for a lost one.
-            write.committed_at = write
-                .committed_at
-                .filter(|_| !counts.phantom_requests.contains(request));
+            write.committed_at =
+                write.committed_at.filter(|_| !counts.phantom_requests.contains(request));
             // An event in another topic does not make up for a missing event.
-            write.published_at = write
-                .published_at
-                .filter(|_| write.committed_at.is_none() || !write.lacks_topic);
+            write.published_at =
+                write.published_at.filter(|_| write.committed_at.is_none() || !write.lacks_topic);
             let is_complete = write.committed_at.is_some() && write.published_at.is_some();
             is_complete && !counts.unpublished_requests.contains(request)
                 || !unfinished.has(*request)
@@ -223,14 +205,9 @@ pub(crate) fn phantom_events(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 fn attribute_writes(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> Vec<Part> {
-    let (writes, table) = (
-        facts.get::<DualWrites>(),
-        nodes_with_rows(facts.plan).next(),
-    );
-    let affected_writes = writes
-        .0
-        .iter()
-        .filter(|(_, write)| !write.is_in_warm_up && is_affected(write));
+    let (writes, table) = (facts.get::<DualWrites>(), nodes_with_rows(facts.plan).next());
+    let affected_writes =
+        writes.0.iter().filter(|(_, write)| !write.is_in_warm_up && is_affected(write));
     affected_writes
         .filter_map(|(request, write)| {
             Some(
@@ -248,13 +225,9 @@ pub fn torn_writes(facts: &Facts<'_>) -> Vec<(u32, bool)> {
         return Vec::new();
     }
     let writes = facts.get::<DualWrites>();
-    let anomalies = writes
-        .0
-        .iter()
-        .filter(|(_, write)| write.is_unpublished() || write.is_phantom());
-    anomalies
-        .map(|(request, write)| (*request, write.is_unpublished()))
-        .collect()
+    let anomalies =
+        writes.0.iter().filter(|(_, write)| write.is_unpublished() || write.is_phantom());
+    anomalies.map(|(request, write)| (*request, write.is_unpublished())).collect()
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
@@ -286,10 +259,9 @@ fn check(facts: &Facts<'_>) -> Judgement {
             says: description,
         }
     });
-    if let (None, Some(request)) = (
-        &evidence,
-        facts.get::<EventCounts>().ambiguous_requests.first(),
-    ) {
+    if let (None, Some(request)) =
+        (&evidence, facts.get::<EventCounts>().ambiguous_requests.first())
+    {
         return Judgement::inconclusive(format!(
             "A failover lost one of the commits of request {request}, which has more events than surviving commits. The extra event is a phantom or a duplicate."
         ));

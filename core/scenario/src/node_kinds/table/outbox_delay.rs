@@ -31,13 +31,10 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
 fn p99(facts: &Facts<'_>) -> Option<f64> {
     let ((from, to), end) = (facts.window(), censoring_time(facts));
     let periods = facts.get::<OutboxPeriods>();
-    let measured_periods = periods
-        .0
-        .iter()
-        .filter(|&&(entered_at, _)| (from..to).contains(&entered_at));
-    let mut delays: Vec<Span> = measured_periods
-        .map(|&(entered_at, left_at)| left_at.min(end) - entered_at)
-        .collect();
+    let measured_periods =
+        periods.0.iter().filter(|&&(entered_at, _)| (from..to).contains(&entered_at));
+    let mut delays: Vec<Span> =
+        measured_periods.map(|&(entered_at, left_at)| left_at.min(end) - entered_at).collect();
     let [delay] = quantiles(&mut delays, [0.99]);
     delay.map(Span::as_secs)
 }
@@ -46,9 +43,7 @@ fn p99(facts: &Facts<'_>) -> Option<f64> {
 pub(in crate::node_kinds) fn excluded_delay_note(facts: &Facts<'_>) -> Option<String> {
     outboxes(facts.plan).next()?;
     let delay = Unit::Seconds.print(p99(facts)?);
-    Some(format!(
-        "This excludes the time in the outbox, which is {delay} at p99 (`outbox_p99`)."
-    ))
+    Some(format!("This excludes the time in the outbox, which is {delay} at p99 (`outbox_p99`)."))
 }
 
 /// The time by which all events that were in an outbox at time `at` had been published, or `None` if some event never was.
@@ -103,10 +98,9 @@ fn outbox_periods(
                 };
                 commits.entry(request).or_insert((observation.at, None));
             }
-            Observed::Event {
-                event,
-                change: EventChange::Published { request },
-            } if event.topic() == topic => {
+            Observed::Event { event, change: EventChange::Published { request } }
+                if event.topic() == topic =>
+            {
                 if let Some((_, published_at)) = commits.get_mut(&request) {
                     published_at.get_or_insert(observation.at);
                 }

@@ -10,12 +10,7 @@ use crate::scenario::defaults;
 
 impl NodeKind for Table {
     fn traits(&self) -> Traits {
-        Traits {
-            keeps_writes: true,
-            returns_values: true,
-            calls_later: true,
-            ..Traits::default()
-        }
+        Traits { keeps_writes: true, returns_values: true, calls_later: true, ..Traits::default() }
     }
 
     fn hosting(&self) -> Hosting<'_> {
@@ -58,9 +53,6 @@ impl NodeKind for Table {
             fsync: self.fsync.clone(),
             ..defaults()
         };
-        Ok(NodeSettings {
-            pool: self.pool(),
-            ..database.settings_with_wal(resolver, true)?
-        })
+        Ok(NodeSettings { pool: self.pool(), ..database.settings_with_wal(resolver, true)? })
     }
 }

@@ -35,9 +35,7 @@ impl Coordinators {
 
     /// The timeouts with which a branch asks a coordinator for its decision.
     pub(in crate::node_kinds) fn timeouts(&self, coordinator: Sender) -> Option<Patience> {
-        self.0
-            .get(&coordinator.route)
-            .map(|(_, timeouts)| *timeouts)
+        self.0.get(&coordinator.route).map(|(_, timeouts)| *timeouts)
     }
 
     /// Responds to the process that sent a command. A request for the decision goes to all replicas of the coordinator, because the
@@ -54,10 +52,7 @@ impl Coordinators {
             Answer::Done(_) | Answer::Ready(_) => MessageKind::Acknowledge,
             Answer::Ask(_) => MessageKind::Inquiry,
         };
-        let replicas = self
-            .0
-            .get(&to.route)
-            .filter(|_| kind == MessageKind::Inquiry);
+        let replicas = self.0.get(&to.route).filter(|_| kind == MessageKind::Inquiry);
         for process in replicas.map_or(to.process..to.process + 1, |(count, _)| 0..*count) {
             Sender { process, ..to }.reply(answer.key().transaction, kind, answer, run);
         }
@@ -69,11 +64,7 @@ pub(in crate::node_kinds) fn state_observation(branch: Key, turn: Turn) -> Obser
     let (incarnation, part) = (branch.life as u16, branch.part as u16);
     Observed::Commitment {
         transaction: branch.transaction,
-        change: CommitmentChange::Part {
-            life: incarnation,
-            part,
-            turn,
-        },
+        change: CommitmentChange::Part { life: incarnation, part, turn },
     }
 }
 
@@ -82,9 +73,6 @@ pub(in crate::node_kinds) fn loss_observation(branch: Key) -> Observed {
     let (incarnation, part) = (branch.life as u16, branch.part as u16);
     Observed::Commitment {
         transaction: branch.transaction,
-        change: CommitmentChange::Lost {
-            life: incarnation,
-            part,
-        },
+        change: CommitmentChange::Lost { life: incarnation, part },
     }
 }

@@ -47,30 +47,16 @@ fn observe_routes(transaction: u64, parts: &[(u32, Command)], run: &mut dyn Runt
     for (part, (route, _)) in (0..).zip(parts) {
         let route = *route as u16;
         let change = CommitmentChange::Routed { part, route };
-        run.observe(Observed::Commitment {
-            transaction,
-            change,
-        });
+        run.observe(Observed::Commitment { transaction, change });
     }
 }
 
 /// Converts a command for a database participant. The account of a database step is the key of the client's request.
 fn database_command(order: Order<Command>, transaction: u32) -> Order<PreparedTransaction> {
     match order {
-        Order::Prepare {
-            key,
-            command,
-            peers,
-        } => {
-            let command = PreparedTransaction {
-                transaction,
-                key: command.change().0,
-            };
-            Order::Prepare {
-                key,
-                command,
-                peers,
-            }
+        Order::Prepare { key, command, peers } => {
+            let command = PreparedTransaction { transaction, key: command.change().0 };
+            Order::Prepare { key, command, peers }
         }
         Order::Commit(key) => Order::Commit(key),
         Order::Abort(key) => Order::Abort(key),
@@ -112,13 +98,8 @@ impl CoordinatorDriver {
             && let Some(records) = self.archive.get(transaction)
         {
             // A transaction that has ended only repeats its decision.
-            Coordinator::recover(
-                self.settings.timeouts,
-                self.incarnation,
-                &records,
-                &mut outputs,
-            )
-            .step(input, &mut outputs);
+            Coordinator::recover(self.settings.timeouts, self.incarnation, &records, &mut outputs)
+                .step(input, &mut outputs);
             return self.execute_outputs(outputs, None, run);
         }
         self.machine.configure(self.settings.timeouts);
@@ -127,9 +108,7 @@ impl CoordinatorDriver {
         let changed_phase = new_phase.filter(|_| old_phase != new_phase);
         let mut observation =
             changed_phase.and_then(|phase| self.phase_observation(transaction, phase, run));
-        if !outputs
-            .iter()
-            .any(|output| matches!(output, Output::Persist(_)))
+        if !outputs.iter().any(|output| matches!(output, Output::Persist(_)))
             && let Some(phase_change) = observation.take()
         {
             run.observe(phase_change);
@@ -146,24 +125,18 @@ impl CoordinatorDriver {
     ) -> Option<Observed> {
         self.track_in_flight(transaction, phase);
         let change = match phase {
-            Phase::Voting => CommitmentChange::Begun {
-                life: incarnation as u16,
-            },
+            Phase::Voting => CommitmentChange::Begun { life: incarnation as u16 },
             Phase::Committing => CommitmentChange::Decided(Decision::Committed),
             Phase::Ended(Decision::Aborted) => CommitmentChange::Decided(Decision::Aborted),
             Phase::Ended(Decision::Committed) => {
-                let message_counts = run
-                    .conversation(transaction)
-                    .map(|conversation| conversation.letters);
+                let message_counts =
+                    run.conversation(transaction).map(|conversation| conversation.letters);
                 let messages = message_counts.map_or(0, |counts| counts.iter().sum());
                 CommitmentChange::Ended { messages }
             }
             Phase::PreCommitting | Phase::Asking => return None,
         };
-        Some(Observed::Commitment {
-            transaction,
-            change,
-        })
+        Some(Observed::Commitment { transaction, change })
     }
 
     /// Notes whether a transaction is in flight.
@@ -223,11 +196,7 @@ impl CoordinatorDriver {
         if kind != MessageKind::Abort {
             self.in_flight_commands.start(key, route, !is_retry, run);
         }
-        let address = Way {
-            route,
-            back: false,
-            caller: self.replica_number,
-        };
+        let address = Way { route, back: false, caller: self.replica_number };
         let payload = match self.settings.transactions.get(key.part as usize) {
             Some(&Some(transaction)) => run.letters().post(database_command(command, transaction)),
             Some(None) | None => run.letters().post(command),
@@ -260,10 +229,7 @@ impl CoordinatorDriver {
             if self.log.is_replicated() {
                 // The leader that logged the commit may have crashed before it reported the decision.
                 let change = CommitmentChange::Decided(Decision::Committed);
-                run.observe(Observed::Commitment {
-                    transaction,
-                    change,
-                });
+                run.observe(Observed::Commitment { transaction, change });
             }
         }
         self.archive.unfinished.clone_from(&self.under_way);
@@ -362,16 +328,11 @@ impl Driver for CoordinatorDriver {
         if matches!(answer, Answer::No(_)) {
             // One vote against the transaction ends the wait for the other votes.
             for (part, _) in (0..).zip(self.settings.parts.iter()) {
-                self.in_flight_commands
-                    .end(Key { part, ..key }, Outcome::Cancelled, run);
+                self.in_flight_commands.end(Key { part, ..key }, Outcome::Cancelled, run);
             }
         }
         let from = u32::from(run.route_of(packet));
-        self.step(
-            key.transaction,
-            CoordinatorInput::Received { from, answer },
-            run,
-        );
+        self.step(key.transaction, CoordinatorInput::Received { from, answer }, run);
         self.follow_log(run);
     }
 

@@ -48,16 +48,12 @@ fn surviving_records(
     (kept_records, lost_records): (Vec<BranchRecord>, Vec<BranchRecord>),
     run: &mut dyn Runtime,
 ) -> Vec<BranchRecord> {
-    let damaged_branches: SortedSet<_> = lost_records
-        .iter()
-        .map(|record| record.branch.key)
-        .collect();
+    let damaged_branches: SortedSet<_> =
+        lost_records.iter().map(|record| record.branch.key).collect();
     for branch in &damaged_branches {
         run.observe(loss_observation(*branch));
     }
-    for record in kept_records
-        .iter()
-        .filter(|record| damaged_branches.contains(&record.branch.key))
+    for record in kept_records.iter().filter(|record| damaged_branches.contains(&record.branch.key))
     {
         run.observe(state_observation(record.branch.key, record.turn));
     }
@@ -110,10 +106,7 @@ impl ParticipantDriver {
 
     /// Continues a command after its service time, by calling the participant's service if it has one.
     fn finish_work(&mut self, number: u32, run: &mut dyn Runtime) {
-        match (
-            self.settings.service_route,
-            self.commands_in_progress.get(number),
-        ) {
+        match (self.settings.service_route, self.commands_in_progress.get(number)) {
             (Some(route), Some((_, Order::Prepare { key, command, .. }))) => {
                 let call = Errand {
                     number,
@@ -148,11 +141,7 @@ impl ParticipantDriver {
         let can_commit =
             work_succeeded && accepts(key.transaction, key.part, self.settings.base.refuse, run);
         let from = from.address();
-        let input = ParticipantInput::Received {
-            from,
-            order,
-            willing: can_commit,
-        };
+        let input = ParticipantInput::Received { from, order, willing: can_commit };
         self.step(input, run);
     }
 
@@ -167,8 +156,7 @@ impl ParticipantDriver {
     fn drain_loopback(&mut self, run: &mut dyn Runtime) {
         while let Some(message) = self.loopback.pop_front() {
             let mut outputs = Vec::new();
-            self.machine
-                .step(ParticipantInput::Heard(message), &mut outputs);
+            self.machine.step(ParticipantInput::Heard(message), &mut outputs);
             self.execute_outputs(outputs, run);
         }
     }
@@ -190,9 +178,7 @@ impl ParticipantDriver {
         match *output {
             Output::Send { to, message } => match message {
                 ParticipantMessage::Answer(answer) => {
-                    self.settings
-                        .coordinators
-                        .send_response(Sender::at(to), answer, run);
+                    self.settings.coordinators.send_response(Sender::at(to), answer, run);
                 }
                 ParticipantMessage::Peer(message) => self.send_to_peer(message, run),
             },
@@ -229,10 +215,7 @@ impl ParticipantDriver {
 
 impl Driver for ParticipantDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        self.is_reading = self
-            .remote_log
-            .as_mut()
-            .is_some_and(|remote_log| remote_log.read(run));
+        self.is_reading = self.remote_log.as_mut().is_some_and(|remote_log| remote_log.read(run));
         if !self.is_reading {
             self.replay_log(run);
         }
@@ -263,8 +246,7 @@ impl Driver for ParticipantDriver {
             }
             Order::Prepare { .. } => {
                 let work = &self.settings.base.work;
-                self.commands_in_progress
-                    .start((from, command), packet, work, run);
+                self.commands_in_progress.start((from, command), packet, work, run);
             }
         }
     }

@@ -38,9 +38,7 @@ impl ShardRouting {
     pub(super) fn routes_by_key(&self, run: &dyn Runtime) -> Vec<u16> {
         let salt = RouterSettings::salt(|purpose, key| run.callee_draw(self.route, purpose, key));
         let placement = self.router.places(salt).into_iter();
-        placement
-            .map(|index| self.shard_routes[index as usize])
-            .collect()
+        placement.map(|index| self.shard_routes[index as usize]).collect()
     }
 }
 

@@ -58,11 +58,7 @@ pub(in crate::node_kinds) struct ParticipantSettings {
 }
 
 pub(super) fn patience(node: &Orchestrator) -> Patience {
-    Patience {
-        timeout: node.timeout,
-        longest: node.longest,
-        attempts: node.attempts,
-    }
+    Patience { timeout: node.timeout, longest: node.longest, attempts: node.attempts }
 }
 
 impl CoordinatorSettings {
@@ -77,9 +73,7 @@ impl CoordinatorSettings {
                 Protocol::ThreePhase => Phases::Three,
                 Protocol::Cooperative => Phases::Cooperative,
             },
-            parts: parts
-                .filter_map(|step| command_plan(resolver, step))
-                .collect(),
+            parts: parts.filter_map(|step| command_plan(resolver, step)).collect(),
             transactions: node
                 .steps
                 .iter()
@@ -106,9 +100,7 @@ impl CoordinatorSettings {
         let part = |(order, index): (&OrderPlan, u64)| {
             let (order, key) = if let Some(directory) = directories.get(&order.route) {
                 let earlier_parts = self.parts[..index as usize].iter();
-                let earlier_count = earlier_parts
-                    .filter(|part| part.route == order.route)
-                    .count();
+                let earlier_count = earlier_parts.filter(|part| part.route == order.route).count();
                 let (route, key) = step_route_and_key(directory, request, earlier_count as u64)?;
                 (OrderPlan { route, ..*order }, key)
             } else {
@@ -132,9 +124,7 @@ impl CoordinatorSettings {
         request: &Request,
         index: u64,
     ) -> Option<(OrderPlan, u32)> {
-        self.shards
-            .iter()
-            .find(|shard| shard.route == order.route)?;
+        self.shards.iter().find(|shard| shard.route == order.route)?;
         // The hash depends only on the request, so every coordinator replica picks the same accounts.
         let hash = mixed(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
         let account = if index == 0 { request.key } else { hash as u32 };
@@ -149,11 +139,7 @@ fn peer_address(shape: &Shape, from: u16, to: &str) -> Option<Way> {
     let name = &shape.topology.nodes[from as usize].name;
     let forward = shape.route(from, to);
     let route = forward.or_else(|| shape.route(shape.node(to)?, name))?;
-    Some(Way {
-        route,
-        back: forward.is_none(),
-        caller: 0,
-    })
+    Some(Way { route, back: forward.is_none(), caller: 0 })
 }
 
 impl ParticipantSettings {
@@ -165,9 +151,8 @@ impl ParticipantSettings {
         coordinators: &[(&str, &Orchestrator)],
     ) -> Self {
         let shape = resolver.shape;
-        let peers = coordinators
-            .iter()
-            .filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
+        let peers =
+            coordinators.iter().filter(|(_, orchestrator)| orchestrator.protocol.has_peers());
         let peers = peers.filter_map(|(name, orchestrator)| {
             let participants = orchestrator.steps.iter().map(SagaStep::participant);
             let addresses = participants.map(|peer| peer_address(shape, resolver.node, peer));

@@ -27,10 +27,7 @@ pub(crate) fn wraps_retries(call: &Call) -> bool {
 
 /// Reports a slow call rate threshold without a slow call threshold.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
-    let rate = call
-        .breaker
-        .as_ref()
-        .map(|breaker| (breaker.slow, &breaker.rate));
+    let rate = call.breaker.as_ref().map(|breaker| (breaker.slow, &breaker.rate));
     if let Some((None, Some(rate))) = rate
         && rate.slow.is_some()
     {
@@ -42,20 +39,16 @@ pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
 }
 
 fn settings(breaker: &Breaker) -> BreakerSettings {
-    let has_slow_call_rate = breaker
-        .rate
-        .as_ref()
-        .is_some_and(|rate| rate.slow.is_some());
+    let has_slow_call_rate = breaker.rate.as_ref().is_some_and(|rate| rate.slow.is_some());
     BreakerSettings {
-        trip: breaker
-            .rate
-            .as_ref()
-            .map_or(Trip::consecutive(breaker.failures), |rate| Trip::Rate {
+        trip: breaker.rate.as_ref().map_or(Trip::consecutive(breaker.failures), |rate| {
+            Trip::Rate {
                 failures: rate.failures.thousandths(),
                 slow: rate.slow.map(Share::thousandths),
                 minimum_calls: rate.minimum,
                 window: rate.calls.map_or(Window::Time(rate.window), Window::Calls),
-            }),
+            }
+        }),
         open_for: breaker.open,
         growth: (breaker.growth * 1000.0) as u32,
         longest: breaker.longest,
@@ -64,9 +57,8 @@ fn settings(breaker: &Breaker) -> BreakerSettings {
             successes: breaker.successes,
             failures: breaker.failed_probes,
         },
-        slow: breaker.slow.map(|threshold| Slow {
-            longer_than: threshold,
-            fails: !has_slow_call_rate,
-        }),
+        slow: breaker
+            .slow
+            .map(|threshold| Slow { longer_than: threshold, fails: !has_slow_call_rate }),
     }
 }

@@ -77,10 +77,8 @@ impl InstanceGate {
     }
 
     fn assign(&self, call: CallId, run: &mut dyn Caller) -> Assignment {
-        let loads = self
-            .instances
-            .iter()
-            .map(|instance| instance.in_flight + instance.queue.len() as u32);
+        let loads =
+            self.instances.iter().map(|instance| instance.in_flight + instance.queue.len() as u32);
         if loads.sum::<u32>() >= self.total.permits {
             return Assignment::Saturated;
         }
@@ -127,8 +125,7 @@ impl Gate for InstanceGate {
     }
 
     fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission {
-        self.instances
-            .resize_with(run.instances().end as usize, Instance::default);
+        self.instances.resize_with(run.instances().end as usize, Instance::default);
         let (total, assignment) = (self.total, self.assign(call, run));
         match self.acquire(assignment) {
             Ok(ticket) => Admission::Passes(ticket),
@@ -155,17 +152,12 @@ impl Gate for InstanceGate {
     }
 
     fn give_up(&mut self, call: CallId) -> Option<Outcome> {
-        let instance_queues = self
-            .instances
-            .iter_mut()
-            .map(|instance| &mut instance.queue);
+        let instance_queues = self.instances.iter_mut().map(|instance| &mut instance.queue);
         let mut queues: Vec<_> = instance_queues.chain([&mut self.shared_queue]).collect();
         // A call that times out is nearly always first in its queue, so this search takes constant time.
         let max_length = queues.iter().map(|queue| queue.len()).max()?;
         (0..max_length).find_map(|index| {
-            let queue = queues
-                .iter_mut()
-                .find(|queue| queue.get(index) == Some(&call))?;
+            let queue = queues.iter_mut().find(|queue| queue.get(index) == Some(&call))?;
             queue.remove(index).map(|_| Outcome::BulkheadFull)
         })
     }

@@ -115,9 +115,7 @@ impl PoolGate {
                 .open_connections
                 .iter()
                 .filter(|(_, connection)| is_excluded(connection.callee));
-            let stale_ids: Vec<_> = stale_connections
-                .map(|(connection, _)| *connection)
-                .collect();
+            let stale_ids: Vec<_> = stale_connections.map(|(connection, _)| *connection).collect();
             for connection in stale_ids {
                 self.drain(connection, run);
             }
@@ -137,9 +135,7 @@ impl PoolGate {
         let stale_connections = self.open_connections.iter().filter(|(_, connection)| {
             connection.pool == shared_index && connection.callee != primary
         });
-        let stale_ids: Vec<_> = stale_connections
-            .map(|(connection, _)| *connection)
-            .collect();
+        let stale_ids: Vec<_> = stale_connections.map(|(connection, _)| *connection).collect();
         for connection in stale_ids {
             self.drain(connection, run);
         }
@@ -148,10 +144,7 @@ impl PoolGate {
     /// The index of the pool whose connection attempt has ended.
     fn finish_connecting(&mut self, connection: Connection) -> usize {
         if let Some(shared_pool) = self.pools.last_mut()
-            && let Some(index) = shared_pool
-                .connecting
-                .iter()
-                .position(|id| *id == connection.call)
+            && let Some(index) = shared_pool.connecting.iter().position(|id| *id == connection.call)
         {
             shared_pool.connecting.swap_remove(index);
             return self.pools.len() - 1;
@@ -183,9 +176,7 @@ impl PoolGate {
         let expiry = self.expiries.first().map(|(at, _)| *at);
         let next_check = self.pools[index].connections.next_look().into_iter();
         if let Some(next_wake) = next_check.chain(expiry).min()
-            && self
-                .wakes_at
-                .is_none_or(|scheduled_at| next_wake < scheduled_at)
+            && self.wakes_at.is_none_or(|scheduled_at| next_wake < scheduled_at)
         {
             self.wakes_at = Some(next_wake);
             self.wake_generation += 1;
@@ -195,8 +186,7 @@ impl PoolGate {
 
     fn track_connection(&mut self, pool: usize, connection: Connection, now: Instant) {
         let expires_at = self.settings.lifetime.map(|lifetime| now + lifetime);
-        self.expiries
-            .extend(expires_at.map(|at| (at, connection.call)));
+        self.expiries.extend(expires_at.map(|at| (at, connection.call)));
         let state = OpenConnection {
             pool,
             callee: connection.callee,
@@ -211,8 +201,7 @@ impl PoolGate {
     fn untrack_connection(&mut self, connection: CallId) -> Option<OpenConnection> {
         let state = self.open_connections.remove(&connection)?;
         if let Some(lifetime) = self.settings.lifetime {
-            self.expiries
-                .remove(&(state.opened_at + lifetime, connection));
+            self.expiries.remove(&(state.opened_at + lifetime, connection));
         }
         Some(state)
     }
@@ -238,29 +227,18 @@ impl PoolGate {
 
     /// The ticket of an attempt that has leased a connection.
     fn issue_ticket(&mut self, connection: CallId) -> Ticket {
-        let (pool, callee) = self
-            .open_connections
-            .get_mut(&connection)
-            .map_or((0, 0), |state| {
-                state.in_flight += 1;
-                (state.pool, state.callee)
-            });
+        let (pool, callee) = self.open_connections.get_mut(&connection).map_or((0, 0), |state| {
+            state.in_flight += 1;
+            (state.pool, state.callee)
+        });
         let connection = Some(connection);
-        self.leases.keep(AttemptLease {
-            pool,
-            callee,
-            connection,
-        })
+        self.leases.keep(AttemptLease { pool, callee, connection })
     }
 
     /// The ticket of an attempt that fails, because its instance is unreachable.
     fn issue_unreachable_ticket(&mut self, callee: u32) -> Ticket {
         let (pool, connection) = (self.pool_of(callee), None);
-        self.leases.keep(AttemptLease {
-            pool,
-            callee,
-            connection,
-        })
+        self.leases.keep(AttemptLease { pool, callee, connection })
     }
 
     /// Gives a call any connection of a pool, or queues it.
@@ -282,10 +260,8 @@ impl PoolGate {
         run: &mut dyn Caller,
     ) -> Option<Admission> {
         let (pool, open) = (&mut self.pools[0].connections, &self.open_connections);
-        let is_to_callee = |id: CallId| {
-            open.get(&id)
-                .is_some_and(|connection| connection.callee == callee)
-        };
+        let is_to_callee =
+            |id: CallId| open.get(&id).is_some_and(|connection| connection.callee == callee);
         if let Some(connection) = pool.lease_if(is_to_callee) {
             return Some(Admission::Passes(self.issue_ticket(connection)));
         }
@@ -298,17 +274,13 @@ impl PoolGate {
             self.close(idle_connection, run);
             has_room.then_some(())?;
         }
-        self.reserved_connections
-            .insert(run.connect_to(callee), call);
+        self.reserved_connections.insert(run.connect_to(callee), call);
         Some(Admission::Waits(self.settings.pool.wait))
     }
 
     /// Gives a new connection to a waiting call, or fails the calls that depended on it.
     fn finish_handshake(&mut self, connection: Connection, outcome: Outcome, run: &mut dyn Caller) {
-        let Connection {
-            call: connection_id,
-            callee,
-        } = connection;
+        let Connection { call: connection_id, callee } = connection;
         let index = self.finish_connecting(connection);
         let mut reserving_call = self.reserved_connections.remove(&connection_id);
         if outcome.is_success() {
@@ -360,25 +332,14 @@ impl Gate for PoolGate {
             && settings != self.settings
         {
             // The pools exist already, so their layout stays.
-            let Settings {
-                per_instance,
-                follows_dns,
-                ..
-            } = self.settings;
-            self.settings = Settings {
-                per_instance,
-                follows_dns,
-                ..settings
-            };
+            let Settings { per_instance, follows_dns, .. } = self.settings;
+            self.settings = Settings { per_instance, follows_dns, ..settings };
             for pool in &mut self.pools {
                 pool.configure(&settings);
             }
-            let expiries = self
-                .open_connections
-                .iter()
-                .filter_map(|(connection, state)| {
-                    Some((state.opened_at + settings.lifetime?, *connection))
-                });
+            let expiries = self.open_connections.iter().filter_map(|(connection, state)| {
+                Some((state.opened_at + settings.lifetime?, *connection))
+            });
             self.expiries = expiries.collect();
         }
     }
@@ -414,11 +375,7 @@ impl Gate for PoolGate {
     }
 
     fn ended(&mut self, ticket: Ticket, outcome: Outcome, run: &mut dyn Caller) {
-        let AttemptLease {
-            pool: index,
-            connection,
-            ..
-        } = self.leases.take(ticket);
+        let AttemptLease { pool: index, connection, .. } = self.leases.take(ticket);
         self.refresh_pools(run);
         let Some(connection) = connection else {
             return;
@@ -426,37 +383,28 @@ impl Gate for PoolGate {
         // A `set` fault may have lowered the size.
         let has_room = self.pools[index].connections.open() <= self.settings.pool.size;
         let is_reusable_after = self.settings.reuse && has_room && self.is_reusable_after(outcome);
-        let reusable = self
-            .open_connections
-            .get_mut(&connection)
-            .is_some_and(|state| {
-                state.in_flight -= 1;
-                is_reusable_after && !state.is_draining
-            });
+        let reusable = self.open_connections.get_mut(&connection).is_some_and(|state| {
+            state.in_flight -= 1;
+            is_reusable_after && !state.is_draining
+        });
         if !reusable {
             self.drain(connection, run);
         }
-        self.pools[index]
-            .connections
-            .release(connection, reusable, run.local_now());
+        self.pools[index].connections.release(connection, reusable, run.local_now());
         self.maintain_pool(index, run);
     }
 
     fn next(&mut self) -> Option<(CallId, Ticket)> {
         self.admitted_calls.pop_front().or_else(|| {
-            let (call, connection) = self
-                .pools
-                .get_mut(self.pool_to_dispatch)?
-                .connections
-                .lease_next()?;
+            let (call, connection) =
+                self.pools.get_mut(self.pool_to_dispatch)?.connections.lease_next()?;
             Some((call, self.issue_ticket(connection)))
         })
     }
 
     fn give_up(&mut self, call: CallId) -> Option<Outcome> {
         let reservation_count = self.reserved_connections.len();
-        self.reserved_connections
-            .retain(|_, waiter| *waiter != call);
+        self.reserved_connections.retain(|_, waiter| *waiter != call);
         let mut pools = self.pools.iter_mut();
         let was_waiting = self.reserved_connections.len() < reservation_count
             || pools.any(|pool| pool.connections.give_up(&call));
@@ -508,11 +456,7 @@ impl Gate for PoolGate {
     }
 
     fn connected(&mut self, connection: Connection, open: bool, run: &mut dyn Caller) {
-        let outcome = if open {
-            Outcome::Success
-        } else {
-            Outcome::Refused
-        };
+        let outcome = if open { Outcome::Success } else { Outcome::Refused };
         self.finish_handshake(connection, outcome, run);
     }
 

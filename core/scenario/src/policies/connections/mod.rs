@@ -21,11 +21,7 @@ use params::{Connections, Tls};
 /// Adds the pool settings that a call's other policies imply. `is_addressed` is true if attempts must reach a particular instance.
 pub(crate) fn add_implied_settings(call: &mut Call, is_addressed: bool) {
     if call.reconnect.is_some() && call.connections.is_none() {
-        call.connections = Some(Connections {
-            size: 1,
-            streams: u32::MAX,
-            ..defaults()
-        });
+        call.connections = Some(Connections { size: 1, streams: u32::MAX, ..defaults() });
     }
     let is_split = is_addressed || per_instance_policy(call).is_some();
     if let Some(pool) = &mut call.connections {
@@ -37,25 +33,15 @@ pub(crate) fn add_implied_settings(call: &mut Call, is_addressed: bool) {
 pub(crate) fn per_instance_policy(call: &Call) -> Option<&'static str> {
     let policies = [
         (call.reconnect.is_some(), "`reconnect`"),
-        (
-            call.balance == Balance::ConsistentHash,
-            "consistent hashing",
-        ),
-        (
-            matches!(call.retry.host, RetryHost::Same | RetryHost::Untried),
-            "`retry.host`",
-        ),
+        (call.balance == Balance::ConsistentHash, "consistent hashing"),
+        (matches!(call.retry.host, RetryHost::Same | RetryHost::Untried), "`retry.host`"),
         (call.backups > 0, "`backups`"),
         (
-            call.eject
-                .as_ref()
-                .is_some_and(|outlier_detection| outlier_detection.half_open),
+            call.eject.as_ref().is_some_and(|outlier_detection| outlier_detection.half_open),
             "`outlier_detection.half_open`",
         ),
     ];
-    policies
-        .into_iter()
-        .find_map(|(is_set, name)| is_set.then_some(name))
+    policies.into_iter().find_map(|(is_set, name)| is_set.then_some(name))
 }
 
 /// The pool of a call, if it has one.
@@ -105,9 +91,7 @@ pub(crate) fn use_shared_dns_pool(route: &mut RouteSettings) {
 pub(crate) fn connect_timeout(call: &Call, instances: u32) -> Option<Span> {
     let wait = call.connections.as_ref().map(|pool| pool.wait);
     let reconnect = call.reconnect.as_ref().map(|reconnect| reconnect.timeout);
-    reconnect
-        .or(call.timeout)
-        .or(wait.filter(|_| instances > 1))
+    reconnect.or(call.timeout).or(wait.filter(|_| instances > 1))
 }
 
 /// The number of round trips needed to open a connection.
@@ -121,10 +105,8 @@ pub(crate) fn handshake_round_trips(call: &Call) -> u16 {
 
 /// Reports inconsistent connection pool settings.
 pub(super) fn check(call: &Call, path: &Path, issues: &mut Issues) {
-    if let Some(reconnect) = call
-        .reconnect
-        .as_ref()
-        .filter(|reconnect| reconnect.cap < reconnect.base)
+    if let Some(reconnect) =
+        call.reconnect.as_ref().filter(|reconnect| reconnect.cap < reconnect.base)
     {
         let problem = format!(
             "expected a maximum reconnection delay of at least the initial delay `base` ({}), found {}",

@@ -90,11 +90,7 @@ const METRICS: [MetricDefinition; 4] = [
 fn pooled_routes(plan: &Plan) -> impl Iterator<Item = (u16, u16)> {
     let routes = plan.shape.routes.iter().enumerate();
     routes
-        .filter(|(index, _)| {
-            plan.settings
-                .iter()
-                .any(|settings| settings.routes[*index].has_pool)
-        })
+        .filter(|(index, _)| plan.settings.iter().any(|settings| settings.routes[*index].has_pool))
         .map(|(_, route)| (route.from, route.to))
 }
 
@@ -140,19 +136,12 @@ fn count_changes(facts: &Facts<'_>, kind: ConnectionChange) -> f64 {
 /// Logs refusals, and changes in a caller's view of its callee.
 fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
-        Observed::Connections {
-            open,
-            change: ConnectionChange::Refused,
-        } => Some((
-            format!("refuses a connection: limit reached with {open} open"),
-            true,
-        )),
+        Observed::Connections { open, change: ConnectionChange::Refused } => {
+            Some((format!("refuses a connection: limit reached with {open} open"), true))
+        }
         Observed::Endpoint(callee, change) => {
             let name = facts.plan.process_label(callee);
-            Some((
-                format!("{} {name}", change.word()),
-                change == EndpointChange::Unreachable,
-            ))
+            Some((format!("{} {name}", change.word()), change == EndpointChange::Unreachable))
         }
         _ => None,
     }

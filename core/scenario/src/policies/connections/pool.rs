@@ -50,16 +50,9 @@ impl Pool {
         let (initial, min_size) = if self.is_excluded {
             (0, 0)
         } else {
-            (
-                pool.initial,
-                pool.least.max(u32::from(settings.reconnect.is_some())),
-            )
+            (pool.initial, pool.least.max(u32::from(settings.reconnect.is_some())))
         };
-        self.connections.configure(ConnectionSettings {
-            initial,
-            least: min_size,
-            ..pool
-        });
+        self.connections.configure(ConnectionSettings { initial, least: min_size, ..pool });
     }
 
     /// Excludes the pool's instance from load balancing, or readmits it with a fresh backoff.
@@ -85,11 +78,7 @@ impl Pool {
 
     /// The instance for a new connection; `None` if load balancing picks it.
     fn target_instance(&self, run: &mut dyn Caller) -> Option<u32> {
-        if self.follows_dns {
-            run.primary().or(Some(run.instances().start))
-        } else {
-            self.instance
-        }
+        if self.follows_dns { run.primary().or(Some(run.instances().start)) } else { self.instance }
     }
 
     /// Begins to open the connections that are missing.
@@ -99,8 +88,7 @@ impl Pool {
             self.connected_at = now;
             if let Some(instance) = self.target_instance(run) {
                 let connection = run.connect_to(instance);
-                self.connecting
-                    .extend(self.follows_dns.then_some(connection));
+                self.connecting.extend(self.follows_dns.then_some(connection));
             } else {
                 run.connect();
             }
@@ -116,10 +104,8 @@ impl Pool {
             });
         let mut connections: Vec<_> = connections.collect();
         sort::by_key(&mut connections, |connection| connection.call);
-        self.connections.resume(
-            connections.iter().map(|connection| connection.call),
-            run.local_now(),
-        );
+        self.connections
+            .resume(connections.iter().map(|connection| connection.call), run.local_now());
         connections
     }
 

@@ -26,10 +26,7 @@ struct PerUserSettings(RateSettings);
 
 impl GateSettings for PerUserSettings {
     fn gate(&self, _: Instant) -> Box<dyn Gate> {
-        Box::new(UserGate {
-            rate: self.0,
-            limiters_by_user: SortedMap::new(),
-        })
+        Box::new(UserGate { rate: self.0, limiters_by_user: SortedMap::new() })
     }
 
     fn as_any(&self) -> &dyn Any {
@@ -53,9 +50,7 @@ impl Gate for UserGate {
         let Some((client, user)) = run.returning_user() else {
             return Admission::Passes(super::STATELESS_TICKET);
         };
-        let entry = self
-            .limiters_by_user
-            .entry(u32::from(client) * USERS_PER_CLIENT + user);
+        let entry = self.limiters_by_user.entry(u32::from(client) * USERS_PER_CLIENT + user);
         let limiter = entry.or_insert_with(|| RateLimiter::new(self.rate));
         limiter.configure(self.rate);
         super::admit_by_rate(limiter, run.local_now(), run.time_left())

@@ -20,13 +20,10 @@ fn is_hit_by_fault(
         .zip(&plan.faults)
         .filter(|(_, fault)| fault.effect.is_some_and(is_selected) && fault.from < recording.end);
     faults.any(|(index, fault)| {
-        let fault_targets = recording
-            .resolved_targets
-            .iter()
-            .filter(|target| target.fault == index);
-        let mut target_processes = fault_targets
-            .flat_map(|target| &target.processes)
-            .chain(&fault.processes);
+        let fault_targets =
+            recording.resolved_targets.iter().filter(|target| target.fault == index);
+        let mut target_processes =
+            fault_targets.flat_map(|target| &target.processes).chain(&fault.processes);
         target_processes.any(|process| processes.contains(process))
     })
 }

@@ -39,9 +39,7 @@ pub fn source_path(source: &Value, path: &str) -> String {
     let (mut source_parts, mut current) = (parts.clone(), source);
     for (depth, part) in source_parts.iter_mut().enumerate() {
         if let Some(map) = current.as_object().filter(|map| !map.contains_key(*part)) {
-            let alias = map
-                .keys()
-                .find(|key| canonical_key(source, &parts[..depth], key) == *part);
+            let alias = map.keys().find(|key| canonical_key(source, &parts[..depth], key) == *part);
             *part = alias.map_or(*part, String::as_str);
         }
         current = child_value(current, part).unwrap_or(&Value::Null);
@@ -55,11 +53,8 @@ pub(super) fn aliases_at(scenario: &Value, path: &[&str]) -> Vec<[&'static str; 
     for (owner, keys) in KEYS {
         if AliasResolver::without_overrides(scenario).matches(owner, path) {
             for key in *keys {
-                aliases.extend(
-                    key.aliases
-                        .iter()
-                        .map(|alias| [*alias, key.canonical, key.preferred]),
-                );
+                aliases
+                    .extend(key.aliases.iter().map(|alias| [*alias, key.canonical, key.preferred]));
             }
         }
     }
@@ -69,9 +64,7 @@ pub(super) fn aliases_at(scenario: &Value, path: &[&str]) -> Vec<[&'static str; 
 /// Returns the canonical word among `words` that the user's `text` means for the option `key`.
 pub(super) fn canonical_word<'a>(key: &str, text: &str, words: &[&'a str]) -> Option<&'a str> {
     let direct_match = words.iter().find(|word| is_same_term(word, text));
-    direct_match
-        .copied()
-        .or_else(|| option_of(key, text, words))
+    direct_match.copied().or_else(|| option_of(key, text, words))
 }
 
 /// Replaces the aliases in `value`, which is about to be set at the canonical `path`. An empty path means the whole scenario.
@@ -97,21 +90,15 @@ struct AliasResolver<'a> {
 
 impl<'a> AliasResolver<'a> {
     fn without_overrides(scenario: &'a Value) -> Self {
-        Self {
-            scenario,
-            overrides: &Value::Null,
-        }
+        Self { scenario, overrides: &Value::Null }
     }
 
     fn tag_value(self, owner: &[&str], tag: &str) -> &'a Value {
         let (mut current, mut path) = (self.scenario, String::new());
         for part in owner.iter().chain([&tag]) {
             path.push_str(part);
-            current = self
-                .overrides
-                .get(&path)
-                .or(child_value(current, part))
-                .unwrap_or(&Value::Null);
+            current =
+                self.overrides.get(&path).or(child_value(current, part)).unwrap_or(&Value::Null);
             path.push('.');
         }
         current
@@ -120,9 +107,7 @@ impl<'a> AliasResolver<'a> {
     /// Matches the start of `pattern` against `path`, and returns the rest of the pattern.
     fn remaining_pattern(self, mut pattern: Pattern, path: &[&str]) -> Option<Pattern> {
         for (depth, part) in path.iter().enumerate() {
-            let (segment, rest) = self
-                .strip_condition(pattern, &path[..depth])?
-                .split_first()?;
+            let (segment, rest) = self.strip_condition(pattern, &path[..depth])?.split_first()?;
             pattern = (*segment == "*" || segment == part).then_some(rest)?;
         }
         Some(pattern)
@@ -139,9 +124,8 @@ impl<'a> AliasResolver<'a> {
     }
 
     fn matches(self, pattern: Pattern, path: &[&str]) -> bool {
-        let rest = self
-            .remaining_pattern(pattern, path)
-            .and_then(|rest| self.strip_condition(rest, path));
+        let rest =
+            self.remaining_pattern(pattern, path).and_then(|rest| self.strip_condition(rest, path));
         rest.is_some_and(<[_]>::is_empty)
     }
 
@@ -210,10 +194,7 @@ fn normalize_option(option: &mut Value, key: &str, words: &[&str]) {
         for item in items {
             normalize_option(item, key, words);
         }
-    } else if let Some(word) = option
-        .as_str()
-        .and_then(|text| canonical_word(key, text, words))
-    {
+    } else if let Some(word) = option.as_str().and_then(|text| canonical_word(key, text, words)) {
         *option = word.into();
     }
 }

@@ -14,9 +14,8 @@ pub(in crate::scenario) fn normalize_paths(
 ) -> Issues {
     let mut issues = Issues::default();
     for name in ["faults", "controls", "claims", "story", "provenance"] {
-        let section = scenario
-            .get_mut(name)
-            .filter(|_| only_section.is_none_or(|selected| selected == name));
+        let section =
+            scenario.get_mut(name).filter(|_| only_section.is_none_or(|selected| selected == name));
         let Some(mut section) = section.map(Value::take) else {
             continue;
         };
@@ -38,10 +37,7 @@ pub(in crate::scenario) fn normalize_paths(
 /// Normalises the targets of a control or a `set` fault.
 pub(in crate::scenario) fn normalize_targets(scenario: &Value, item: &mut Value) {
     let overrides = &item["when"].clone();
-    let context = AliasResolver {
-        scenario,
-        overrides,
-    };
+    let context = AliasResolver { scenario, overrides };
     for pattern in [&["path"][..], &["also", "*"]] {
         each_value(item, pattern, &mut |path| {
             if let Value::String(path) = path {
@@ -66,10 +62,7 @@ fn normalize_path_map(scenario: &Value, section: &str, map: &mut Value, issues: 
     let Value::Object(entries) = &*map else {
         return;
     };
-    let resolver = AliasResolver {
-        scenario,
-        overrides: map,
-    };
+    let resolver = AliasResolver { scenario, overrides: map };
     let mut normalized = Map::new();
     for (name, value) in entries {
         let (mut path, mut value) = (name.clone(), value.clone());

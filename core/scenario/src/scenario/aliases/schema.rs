@@ -38,9 +38,8 @@ fn option_spellings(key: &str, word: &str) -> Vec<String> {
         .iter()
         .filter(|&&(term_key, term_word, _)| (term_key, term_word) == (key, word));
     let terms = terms.map(|&(_, _, term)| term).chain([word]);
-    let mut spellings: Vec<_> = terms
-        .map(|term| term.to_ascii_lowercase().replace(' ', "-"))
-        .collect();
+    let mut spellings: Vec<_> =
+        terms.map(|term| term.to_ascii_lowercase().replace(' ', "-")).collect();
     spellings.push(word.to_owned());
     spellings.dedup();
     // The manual and the web page use the canonical name of each node kind, so list it first.
@@ -129,21 +128,14 @@ fn expand_spellings(schema: &mut Value) {
     let properties = schema["properties"].as_object().into_iter().flatten();
     let aliased_properties = properties
         .filter(|(_, property)| property[SPELLINGS_KEY].is_array() && property["const"].is_null());
-    for key in aliased_properties
-        .map(|(key, _)| key.clone())
-        .collect::<Vec<_>>()
-    {
+    for key in aliased_properties.map(|(key, _)| key.clone()).collect::<Vec<_>>() {
         add_key_aliases(schema, &key);
     }
 }
 
 fn take_spellings(schema: &mut Value) -> Vec<String> {
-    let spellings = schema
-        .as_object_mut()
-        .and_then(|object| object.remove(SPELLINGS_KEY));
-    spellings
-        .and_then(|list| serde_json::from_value(list).ok())
-        .unwrap_or_default()
+    let spellings = schema.as_object_mut().and_then(|object| object.remove(SPELLINGS_KEY));
+    spellings.and_then(|list| serde_json::from_value(list).ok()).unwrap_or_default()
 }
 
 /// Returns one copy of `variant` (an option or a tagged object) for each of its aliases.
@@ -157,11 +149,7 @@ fn variant_aliases(variant: &mut Value) -> Vec<Value> {
         alias_variant.pointer_mut(&pointer)?["const"] = spelling.into();
         (alias_variant != *variant).then_some(alias_variant)
     };
-    spellings
-        .into_iter()
-        .flatten()
-        .filter_map(with_spelling)
-        .collect()
+    spellings.into_iter().flatten().filter_map(with_spelling).collect()
 }
 
 fn add_key_aliases(object: &mut Value, key: &str) {
@@ -171,10 +159,8 @@ fn add_key_aliases(object: &mut Value, key: &str) {
         && let Some(index) = required.iter().position(|name| name == key)
     {
         required.remove(index);
-        let alternatives: Value = spellings
-            .iter()
-            .map(|spelling| json!({ "required": [spelling] }))
-            .collect();
+        let alternatives: Value =
+            spellings.iter().map(|spelling| json!({ "required": [spelling] })).collect();
         // An object has at most one required key with aliases, so this overwrites nothing.
         object["allOf"] = json!([{ "anyOf": alternatives }]);
     }

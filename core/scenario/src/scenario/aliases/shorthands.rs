@@ -22,9 +22,7 @@ impl AliasResolver<'_> {
         for pattern in LISTS {
             visit_matches(value, pattern, &mut |names| {
                 // Settings may give a list as text, with commas or as JSON.
-                if names
-                    .as_str()
-                    .is_some_and(|text| !text.is_empty() && !text.contains([',', '[']))
+                if names.as_str().is_some_and(|text| !text.is_empty() && !text.contains([',', '[']))
                 {
                     *names = Value::Array(vec![names.take()]);
                 }
@@ -36,9 +34,8 @@ impl AliasResolver<'_> {
             }
         });
         visit_matches(value, BALANCER_POOLS, &mut |pools| {
-            if let Some(name) = pools
-                .as_str()
-                .filter(|text| !text.is_empty() && !text.contains('{'))
+            if let Some(name) =
+                pools.as_str().filter(|text| !text.is_empty() && !text.contains('{'))
             {
                 *pools = json!({ name: 1 });
             }

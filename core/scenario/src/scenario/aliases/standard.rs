@@ -13,11 +13,8 @@ use crate::scenario::pattern::each_value;
 pub fn standard_path(path: &str) -> String {
     preferred_path(path, &|owner, parent| {
         let mut owner = owner.iter().filter(|part| !part.contains('='));
-        let matches_next = |part: &&str| {
-            owner
-                .next()
-                .is_some_and(|segment| *segment == "*" || segment == part)
-        };
+        let matches_next =
+            |part: &&str| owner.next().is_some_and(|segment| *segment == "*" || segment == part);
         parent.iter().all(matches_next) && owner.next().is_none()
     })
 }
@@ -44,10 +41,7 @@ pub fn standardized(scenario: &Value) -> Value {
     for pattern in PATH_MAPS {
         each_value(&mut standard_json, pattern, &mut |map| {
             let overrides = &map.clone();
-            let context = AliasResolver {
-                scenario,
-                overrides,
-            };
+            let context = AliasResolver { scenario, overrides };
             let standardize_entry = |(path, value): (&String, &Value)| {
                 let mut value = value.clone();
                 // A name without a dot may be a control.
@@ -68,10 +62,7 @@ pub fn standardized(scenario: &Value) -> Value {
     for section in ["controls", "faults"] {
         each_value(&mut standard_json, &[section, "*"], &mut |item| {
             let overrides = &item["when"].clone();
-            let context = AliasResolver {
-                scenario,
-                overrides,
-            };
+            let context = AliasResolver { scenario, overrides };
             for pattern in [&["path"][..], &["also", "*"]] {
                 each_value(item, pattern, &mut |path| {
                     if let Value::String(path) = path {
@@ -85,11 +76,7 @@ pub fn standardized(scenario: &Value) -> Value {
     // An invalid scenario may contain both a key and its alias. Leave it unchanged if renaming does not round-trip.
     let round_trips =
         normalize_scenario(standard_json.clone()).is_ok_and(|canonical| canonical == *scenario);
-    if round_trips {
-        standard_json
-    } else {
-        scenario.clone()
-    }
+    if round_trips { standard_json } else { scenario.clone() }
 }
 
 /// Returns the key and value, in standard terms, for a new entry at `path` in a canonical scenario.
@@ -97,10 +84,7 @@ pub fn standard_entry(scenario: &Value, path: &str, value: &Value) -> (String, V
     let (context, mut value) = (AliasResolver::without_overrides(scenario), value.clone());
     context.standardize_keys(path, &mut value);
     let path = context.standard_path(path);
-    (
-        path.rsplit('.').next().unwrap_or_default().to_owned(),
-        value,
-    )
+    (path.rsplit('.').next().unwrap_or_default().to_owned(), value)
 }
 
 impl AliasResolver<'_> {
@@ -117,9 +101,8 @@ impl AliasResolver<'_> {
             };
             each_value(value, rest, &mut |object| {
                 for key in *keys {
-                    if let Some(entry) = object
-                        .as_object_mut()
-                        .and_then(|fields| fields.remove(key.canonical))
+                    if let Some(entry) =
+                        object.as_object_mut().and_then(|fields| fields.remove(key.canonical))
                     {
                         object[key.preferred] = entry;
                     }

@@ -13,20 +13,12 @@ pub struct Key {
 
 /// A key whose first alias is the standard term.
 const fn renamed_key(canonical: &'static str, aliases: &'static [&'static str]) -> Key {
-    Key {
-        canonical,
-        aliases,
-        preferred: aliases[0],
-    }
+    Key { canonical, aliases, preferred: aliases[0] }
 }
 
 /// Declares a key whose canonical spelling is already the standard term.
 const fn key_with_aliases(canonical: &'static str, aliases: &'static [&'static str]) -> Key {
-    Key {
-        canonical,
-        aliases,
-        preferred: canonical,
-    }
+    Key { canonical, aliases, preferred: canonical }
 }
 
 /// The aliased keys of each object. Patterns use canonical keys, so an object comes before the objects inside it.
@@ -186,10 +178,8 @@ pub(super) static OPTIONS: &[(Pattern, &str, &[&str])] = &[
 ];
 
 /// The list settings that also accept a single name without brackets.
-pub(super) static LISTS: &[Pattern] = &[
-    &["nodes", "*", "zones"],
-    &["nodes", "*", "replicated", "zones"],
-];
+pub(super) static LISTS: &[Pattern] =
+    &[&["nodes", "*", "zones"], &["nodes", "*", "replicated", "zones"]];
 
 /// The single-name setting that also accepts a one-element list.
 pub(super) static CLIENT_ZONE: Pattern = &["nodes", "*", "kind=client", "zone"];

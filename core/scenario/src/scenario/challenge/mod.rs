@@ -72,10 +72,7 @@ pub(super) fn add_to_schema(schema: &mut Value) {
 /// Returns true if `path` matches `pattern`, where `*` matches any single key.
 pub(crate) fn matches_path(pattern: &str, path: &str) -> bool {
     let mut keys = path.split('.');
-    let matches_next = |segment| {
-        keys.next()
-            .is_some_and(|key| segment == "*" || segment == key)
-    };
+    let matches_next = |segment| keys.next().is_some_and(|key| segment == "*" || segment == key);
     pattern.split('.').all(matches_next) && keys.next().is_none()
 }
 
@@ -113,8 +110,7 @@ impl Document {
 
     /// The settings that a solution may change; none if the scenario is not a challenge.
     pub(crate) fn challenge_rules(&self) -> Vec<Editable> {
-        self.challenge()
-            .map_or_else(Vec::new, |challenge| challenge.editable)
+        self.challenge().map_or_else(Vec::new, |challenge| challenge.editable)
     }
 
     /// The number of seeds on which a solution is graded; `None` if the scenario is not a challenge.

@@ -30,10 +30,7 @@ pub(in crate::scenario) fn check_section(
         let problem = "expected at least one SLO in a challenge, found none";
         issues.add(&root.child("objectives"), problem);
     }
-    let (rules, path) = (
-        &challenge.editable,
-        root.child(CHALLENGE_KEY).child("editable"),
-    );
+    let (rules, path) = (&challenge.editable, root.child(CHALLENGE_KEY).child("editable"));
     let entry_count: usize = rules.iter().map(|rule| 1 + rule.values.len()).sum();
     if !(1..=MAX_EDITABLE_ENTRIES).contains(&entry_count) {
         let problem = format!(
@@ -49,12 +46,8 @@ pub(in crate::scenario) fn check_section(
 }
 
 fn check_rule(rule: &Editable, challenge: &Challenge, scenario: &Scenario) -> Result<(), String> {
-    let path_error = |expected| {
-        Err(format!(
-            "expected {expected}, found \"{}\"",
-            shorten(&rule.path)
-        ))
-    };
+    let path_error =
+        |expected| Err(format!("expected {expected}, found \"{}\"", shorten(&rule.path)));
     let keys: Vec<_> = rule.path.split('.').collect();
     if !matches!(keys[..], ["nodes" | "calls", _, ..] | ["workload", _, "to"]) {
         return path_error(

@@ -135,38 +135,27 @@ impl WholeCall {
         }
         let call = Call::read(&scenario["calls"]["call"], &Path::root(), issues)?;
         let extension_keys = CallKeys::decode(&settings?, "call");
-        Some(Self {
-            call,
-            keys: extension_keys,
-        })
+        Some(Self { call, keys: extension_keys })
     }
 
     /// The JSON of the call, with every default.
     pub fn write(&self) -> Value {
         let mut scenario = json!({ "calls": { "call": self.call.write() } });
-        field::put(
-            CallKeys::GROUPS,
-            &mut scenario,
-            &mut self.keys.encode("call"),
-        );
+        field::put(CallKeys::GROUPS, &mut scenario, &mut self.keys.encode("call"));
         scenario["calls"]["call"].take()
     }
 
     /// The paths of the extension keys that differ from their defaults, such as `retry.redispatch`.
     pub fn extension_paths(&self) -> Vec<String> {
         let settings: storage::Settings = self.keys.encode("call");
-        let paths = settings
-            .keys()
-            .map(|path| path[STANDALONE_PREFIX.len()..].to_owned());
+        let paths = settings.keys().map(|path| path[STANDALONE_PREFIX.len()..].to_owned());
         paths.collect()
     }
 
     /// The path and the default of every extension key that the call's policies can have.
     pub fn extension_defaults(&self) -> Vec<(String, &'static Value)> {
-        let (scenario, mut defaults) = (
-            json!({ "calls": { "call": self.call.write() } }),
-            Vec::new(),
-        );
+        let (scenario, mut defaults) =
+            (json!({ "calls": { "call": self.call.write() } }), Vec::new());
         for (group, owner) in owners::all_owner_paths(CallKeys::GROUPS, &scenario) {
             for (key, default) in Group::defaults(group) {
                 defaults.push((

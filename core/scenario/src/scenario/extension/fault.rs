@@ -30,12 +30,9 @@ pub(super) fn set_default_restart_order(scenario: &mut Cow<'_, Value>) {
     for index in 0..scenario["faults"].as_array().map_or(0, Vec::len) {
         let fault = &scenario["faults"][index];
         let node = &scenario["nodes"][fault["target"].as_str().unwrap_or_default()];
-        let has_replication_mode = node["replication"]["mode"]
-            .as_str()
-            .is_some_and(|mode| mode != "single");
-        let has_replicated_log = ["locks", "orchestrator"]
-            .iter()
-            .any(|kind| node["kind"] == *kind)
+        let has_replication_mode =
+            node["replication"]["mode"].as_str().is_some_and(|mode| mode != "single");
+        let has_replicated_log = ["locks", "orchestrator"].iter().any(|kind| node["kind"] == *kind)
             && node["replicas"].as_u64() > Some(1);
         let is_replicated =
             has_replication_mode || has_replicated_log || node["replicated"].is_object();

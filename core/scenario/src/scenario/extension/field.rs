@@ -24,10 +24,8 @@ impl Scenario {
     fn with_fault_name(&self, path: &str) -> String {
         let mut parts: Vec<_> = path.split('.').collect();
         if let ["faults", item, ..] = &mut parts[..]
-            && let Some(name) = item
-                .parse()
-                .ok()
-                .and_then(|index: usize| self.faults.get(index)?.name())
+            && let Some(name) =
+                item.parse().ok().and_then(|index: usize| self.faults.get(index)?.name())
         {
             *item = name;
         }
@@ -43,9 +41,7 @@ impl Scenario {
             .map(|(group, owner)| {
                 let mut params = Vec::new();
                 let path = self.with_fault_name(&owner);
-                group
-                    .values_at(&settings, &owner)
-                    .listed(&path, &mut params);
+                group.values_at(&settings, &owner).listed(&path, &mut params);
                 (path, params)
             })
             .collect()
@@ -80,9 +76,8 @@ impl Field for Scenario {
             (self.base_fields(), storage::settings_with_prefix(self, ""));
         let mut orphaned_settings = stored_settings.clone();
         put(&GROUPS, &mut json, &mut orphaned_settings);
-        let written_settings = stored_settings
-            .iter()
-            .filter(|(path, _)| !orphaned_settings.contains_key(*path));
+        let written_settings =
+            stored_settings.iter().filter(|(path, _)| !orphaned_settings.contains_key(*path));
         storage::remove_entries(&mut json, written_settings);
         if !stored_settings.is_empty() {
             json["v"] = VERSION.into();
@@ -106,19 +101,15 @@ impl Field for Scenario {
     fn find(&self, path: &[&str]) -> Option<Param> {
         declared::find(Self::DECLARED, &self.held(), path).or_else(|| {
             // Listing the extension parameters serialises the whole scenario, so return early if the path has no extension key.
-            let is_extension_key = |key: &&str| {
-                GROUPS
-                    .iter()
-                    .any(|group| group.defaults().contains_key(*key))
-            };
+            let is_extension_key =
+                |key: &&str| GROUPS.iter().any(|group| group.defaults().contains_key(*key));
             if !path.iter().any(is_extension_key) {
                 return None;
             }
             let by_owner = self.extension_params().into_iter();
             let path = self.with_fault_name(&path.join("."));
-            let entry = by_owner
-                .flat_map(|(_, params)| params)
-                .find(|(param_path, _)| *param_path == path);
+            let entry =
+                by_owner.flat_map(|(_, params)| params).find(|(param_path, _)| *param_path == path);
             entry.map(|(_, param)| param)
         })
     }
@@ -128,9 +119,7 @@ impl Field for Scenario {
         for (owner, params) in self.extension_params() {
             // Forms expect the parameters of an owner to be adjacent.
             let owner_prefix = owners::join_path(prefix, &owners::join_path(&owner, ""));
-            let last_index = into
-                .iter()
-                .rposition(|(path, _)| path.starts_with(&owner_prefix));
+            let last_index = into.iter().rposition(|(path, _)| path.starts_with(&owner_prefix));
             let insert_at = last_index.map_or(into.len(), |last| last + 1);
             let params = params.into_iter();
             into.splice(
@@ -177,9 +166,7 @@ pub fn take(
         let object = value_at(scenario, &owner).unwrap_or(scenario);
         let is_percentage = |value: &Value| value.as_str().is_some_and(|text| text.ends_with('%'));
         let is_present = |key: &&String| {
-            object
-                .get(key)
-                .is_some_and(|value| !group.is_percentages || is_percentage(value))
+            object.get(key).is_some_and(|value| !group.is_percentages || is_percentage(value))
         };
         let keys: Vec<_> = group.defaults().keys().filter(is_present).collect();
         if keys.is_empty() {
@@ -188,9 +175,7 @@ pub fn take(
         let object = owners::owner_mut(scenario.to_mut(), &owner)?;
         let entries: Map<_, _> =
             collect_map(keys.iter().filter_map(|key| object.remove_entry(*key)));
-        let path = owner
-            .split_terminator('.')
-            .fold(root.clone(), |path, key| path.child(key));
+        let path = owner.split_terminator('.').fold(root.clone(), |path, key| path.child(key));
         match (group.parse_keys)(&entries.into(), &path, issues) {
             Some(values) => group.encode(&*values, &owner, &mut settings),
             None => is_valid = false,

@@ -44,9 +44,7 @@ impl Group {
         self.defaults.get_or_init(|| {
             let mut params = Vec::new();
             self.values_at(&Settings::new(), "").listed("", &mut params);
-            let top_level = params
-                .into_iter()
-                .filter(|(path, param)| path == param.name);
+            let top_level = params.into_iter().filter(|(path, param)| path == param.name);
             collect_map(top_level.map(|(key, param)| (key, param.default)))
         })
     }
@@ -63,10 +61,7 @@ impl Group {
             return Map::new().into();
         }
         let stored_entry = |key: &String| {
-            Some((
-                key.clone(),
-                settings.get(&owners::join_path(owner, key))?.clone(),
-            ))
+            Some((key.clone(), settings.get(&owners::join_path(owner, key))?.clone()))
         };
         Value::Object(collect_map(self.defaults().keys().filter_map(stored_entry)))
     }

@@ -10,11 +10,7 @@ use crate::scenario::pattern::for_each_path;
 
 /// Appends `key` to the dotted path `owner`.
 pub(super) fn join_path(owner: &str, key: &str) -> String {
-    if owner.is_empty() {
-        key.to_owned()
-    } else {
-        format!("{owner}.{key}")
-    }
+    if owner.is_empty() { key.to_owned() } else { format!("{owner}.{key}") }
 }
 
 /// Builds a path from `pattern` by replacing its wildcard with `name`.
@@ -31,14 +27,9 @@ pub(super) fn all_owner_paths<'a>(
 ) -> Vec<(&'a Group, String)> {
     let mut owners = Vec::new();
     for group in groups {
-        for_each_path(
-            scenario,
-            group.owner_pattern,
-            &mut String::new(),
-            &mut |path| {
-                owners.push((*group, path.to_owned()));
-            },
-        );
+        for_each_path(scenario, group.owner_pattern, &mut String::new(), &mut |path| {
+            owners.push((*group, path.to_owned()));
+        });
     }
     owners
 }
@@ -48,11 +39,9 @@ pub(super) fn owner_mut<'a>(
     scenario: &'a mut Value,
     path: &str,
 ) -> Option<&'a mut Map<String, Value>> {
-    let owner = path
-        .split_terminator('.')
-        .try_fold(scenario, |value, key| match value {
-            Value::Array(items) => items.get_mut(key.parse::<usize>().ok()?),
-            value => value.get_mut(key),
-        });
+    let owner = path.split_terminator('.').try_fold(scenario, |value, key| match value {
+        Value::Array(items) => items.get_mut(key.parse::<usize>().ok()?),
+        value => value.get_mut(key),
+    });
     owner?.as_object_mut()
 }

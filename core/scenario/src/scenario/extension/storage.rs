@@ -35,9 +35,7 @@ fn encode_entry(path: &str, value: &Value) -> String {
 pub(super) fn store_settings(scenario: &mut Scenario, settings: &Settings) {
     for (path, value) in settings {
         scenario.v = EXTENDED_VERSION;
-        scenario
-            .provenance
-            .insert(encode_entry(path, value), Provenance::Declared);
+        scenario.provenance.insert(encode_entry(path, value), Provenance::Declared);
     }
 }
 
@@ -68,11 +66,8 @@ pub(super) fn remove_entries<'a>(
 /// Reports an issue if the parsed JSON contains a reserved entry. Serialisation leaves such an entry only if its owner is missing.
 pub(super) fn reject_reserved_entries(scenario: &Scenario, issues: &mut Issues) {
     if let Some(entry) = entries_with_prefix(scenario, "").next() {
-        let setting: String = entry[ENTRY_PREFIX.len()..]
-            .chars()
-            .filter(|c| !c.is_control())
-            .take(200)
-            .collect();
+        let setting: String =
+            entry[ENTRY_PREFIX.len()..].chars().filter(|c| !c.is_control()).take(200).collect();
         let problem = format!(
             "expected the object that the setting {setting} belongs to, found none; {USE_DOCUMENT_HINT}"
         );

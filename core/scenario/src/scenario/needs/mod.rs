@@ -74,43 +74,31 @@ pub fn inactive_parameters_in(scenario: &Scenario, json: &Value) -> Vec<(String,
 /// A notice for each key that is set but has no effect, unless a control or a `set` fault can meet its prerequisite.
 pub(crate) fn no_effect_notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     // Serialise the scenario lazily, because doing so takes longer than the rest of planning.
-    let (json, mutable_paths) = (
-        LazyCell::new(|| scenario.write()),
-        LazyCell::new(|| variable_paths(scenario)),
-    );
+    let (json, mutable_paths) =
+        (LazyCell::new(|| scenario.write()), LazyCell::new(|| variable_paths(scenario)));
     let mut notices: Vec<Notice> = Vec::new();
-    for_each_prerequisite(
-        document.value(),
-        &mut |owner, key, (_, condition, reason)| {
-            if condition_may_hold(condition, owner, &json, &mutable_paths)
-                || !is_set_deliberately(document, scenario, &json, owner, key)
-            {
-                return;
-            }
-            let path = format!("{owner}.{key}");
-            if notices.iter().all(|earlier| earlier.path != path) {
-                let (problem, advice) = (
-                    format!("has no effect {reason}"),
-                    "change that, or remove this setting".to_owned(),
-                );
-                notices.push(Notice {
-                    path,
-                    problem,
-                    advice,
-                });
-            }
-        },
-    );
+    for_each_prerequisite(document.value(), &mut |owner, key, (_, condition, reason)| {
+        if condition_may_hold(condition, owner, &json, &mutable_paths)
+            || !is_set_deliberately(document, scenario, &json, owner, key)
+        {
+            return;
+        }
+        let path = format!("{owner}.{key}");
+        if notices.iter().all(|earlier| earlier.path != path) {
+            let (problem, advice) = (
+                format!("has no effect {reason}"),
+                "change that, or remove this setting".to_owned(),
+            );
+            notices.push(Notice { path, problem, advice });
+        }
+    });
     // In a challenge, drop notices about locked settings, because the user cannot change them.
     if let Some(challenge) = document.challenge().filter(|_| !notices.is_empty()) {
         let covers = |rule: &str, path: &str| {
             challenge::matches_path(rule, path) || challenge::matches_ancestor(rule, path)
         };
         notices.retain(|notice| {
-            challenge
-                .editable
-                .iter()
-                .any(|rule| covers(&rule.path, &notice.path))
+            challenge.editable.iter().any(|rule| covers(&rule.path, &notice.path))
         });
     }
     notices
@@ -126,27 +114,21 @@ fn is_set_deliberately(
     key: &str,
 ) -> bool {
     let path = format!("{owner}.{key}");
-    let (Some(value), Some(param)) = (
-        value_at(json, &path),
-        parameter::find_param(scenario, &path),
-    ) else {
+    let (Some(value), Some(param)) =
+        (value_at(json, &path), parameter::find_param(scenario, &path))
+    else {
         return false;
     };
-    let key_count = |root| {
-        value_at(root, owner)
-            .and_then(Value::as_object)
-            .map(serde_json::Map::len)
-    };
+    let key_count =
+        |root| value_at(root, owner).and_then(Value::as_object).map(serde_json::Map::len);
     let is_quantity = matches!(param.kind, Kind::Time | Kind::Share) && is_truthy(value);
     *value != param.default || is_quantity && key_count(document.value()) < key_count(json)
 }
 
 /// The paths that `set` faults change. A disabled fault counts if there are controls, which may enable it.
 fn paths_set_by_faults(scenario: &Scenario) -> Vec<&str> {
-    let faults = scenario
-        .faults
-        .iter()
-        .filter(|fault| fault.is_enabled() || !scenario.controls.is_empty());
+    let faults =
+        scenario.faults.iter().filter(|fault| fault.is_enabled() || !scenario.controls.is_empty());
     faults
         .filter_map(|fault| match &fault.kind {
             FaultKind::Set(set) => Some(set.path.as_str()),
@@ -158,13 +140,7 @@ fn paths_set_by_faults(scenario: &Scenario) -> Vec<&str> {
 /// Returns the paths that `set` faults, controls, story steps and claims can change.
 fn variable_paths(scenario: &Scenario) -> Vec<&str> {
     let mut paths = paths_set_by_faults(scenario);
-    let mut maps: Vec<_> = scenario
-        .story
-        .tries
-        .0
-        .iter()
-        .map(|step| &step.set)
-        .collect();
+    let mut maps: Vec<_> = scenario.story.tries.0.iter().map(|step| &step.set).collect();
     maps.extend(scenario.claims.iter().map(|claim| &claim.set));
     for control in &scenario.controls {
         paths.extend(control.path.iter().chain(&control.also).map(String::as_str));
@@ -191,10 +167,7 @@ fn condition_may_hold(condition: &str, owner: &str, json: &Value, mutable_paths:
     condition.split(" | ").any(|term| {
         let predicate = term.trim_start_matches('!');
         let (path, allowed_values) = predicate.split_once('=').unwrap_or((predicate, ""));
-        let mut parts: Vec<_> = owner
-            .split('.')
-            .filter(|_| !path.starts_with('/'))
-            .collect();
+        let mut parts: Vec<_> = owner.split('.').filter(|_| !path.starts_with('/')).collect();
         for part in path.trim_start_matches('/').split('.') {
             match part {
                 "^" => drop(parts.pop()),
@@ -204,9 +177,7 @@ fn condition_may_hold(condition: &str, owner: &str, json: &Value, mutable_paths:
         }
         let is_met = |value: &Value| match allowed_values {
             "" => is_truthy(value),
-            _ => allowed_values
-                .split('|')
-                .any(|word| word == input_text(value)),
+            _ => allowed_values.split('|').any(|word| word == input_text(value)),
         };
         any_match_at(json, &parts, name, &is_met) != term.starts_with('!')
             || overlaps_any_path(&parts, name, mutable_paths)
@@ -216,18 +187,12 @@ fn condition_may_hold(condition: &str, owner: &str, json: &Value, mutable_paths:
 fn segment_matches(part: &str, name: &str, key: &str) -> bool {
     part == "*"
         || part == key
-        || part == "*->$"
-            && key
-                .split_once("->")
-                .is_some_and(|(_, callee)| callee == name)
+        || part == "*->$" && key.split_once("->").is_some_and(|(_, callee)| callee == name)
 }
 
 fn overlaps_any_path(parts: &[&str], name: &str, paths: &[&str]) -> bool {
     let overlaps = |path: &&str| {
-        parts
-            .iter()
-            .zip(path.split('.'))
-            .all(|(part, key)| segment_matches(part, name, key))
+        parts.iter().zip(path.split('.')).all(|(part, key)| segment_matches(part, name, key))
     };
     paths.iter().any(overlaps)
 }
@@ -243,9 +208,9 @@ fn any_match_at(
     };
     let child_matches = |inner: &Value| any_match_at(inner, rest, name, is_met);
     match value {
-        Value::Object(map) if part.starts_with('*') => map
-            .iter()
-            .any(|(key, inner)| segment_matches(part, name, key) && child_matches(inner)),
+        Value::Object(map) if part.starts_with('*') => {
+            map.iter().any(|(key, inner)| segment_matches(part, name, key) && child_matches(inner))
+        }
         Value::Array(items) if *part == "*" => items.iter().any(child_matches),
         _ => value_at(value, part).is_some_and(child_matches),
     }

@@ -25,11 +25,7 @@ impl StoreMode for LeaderFollower {
     }
 
     fn auxiliaries(&self) -> Auxiliaries {
-        Auxiliaries {
-            role: "monitor".to_owned(),
-            count: 1,
-            take_calls: false,
-        }
+        Auxiliaries { role: "monitor".to_owned(), count: 1, take_calls: false }
     }
 
     fn has_failover_monitor(&self) -> bool {

@@ -156,15 +156,9 @@ impl LagTracker {
                 }
             }
             Observed::Crashed { .. } => {
-                let crashed_state = Follower {
-                    started_at: Instant::NEVER,
-                    ..Follower::default()
-                };
-                let Follower {
-                    applied_index: applied,
-                    started_at: since,
-                    ..
-                } = std::mem::replace(state, crashed_state);
+                let crashed_state = Follower { started_at: Instant::NEVER, ..Follower::default() };
+                let Follower { applied_index: applied, started_at: since, .. } =
+                    std::mem::replace(state, crashed_state);
                 // For entries that the follower had not applied, the lag is measured up to the crash.
                 if self.leader != Some(replica) {
                     lags.extend(self.lags_between(applied, u32::MAX, since, observation.at));
@@ -194,16 +188,10 @@ impl LagTracker {
     /// The lags of entries `from + 1..=to`, which a follower applies at `now`. Entries that the leader applied before `since` are skipped.
     fn lags_between(&self, from: u32, to: u32, since: Instant, now: Instant) -> Vec<Lag> {
         let to = self.leader_applied.len().min(to as usize);
-        let apply_times = self
-            .leader_applied
-            .get(from as usize..to)
-            .unwrap_or_default();
+        let apply_times = self.leader_applied.get(from as usize..to).unwrap_or_default();
         let recent_entries =
             apply_times[apply_times.partition_point(|applied_at| *applied_at < since)..].iter();
-        let lag = |applied_at: &Instant| Lag {
-            leader_applied: *applied_at,
-            follower_applied: now,
-        };
+        let lag = |applied_at: &Instant| Lag { leader_applied: *applied_at, follower_applied: now };
         recent_entries.map(lag).collect()
     }
 
@@ -230,14 +218,8 @@ fn lag_chart_lines(facts: &Facts<'_>) -> Vec<Line> {
         *bin_max_lag = (*bin_max_lag).max(Some(lag.duration()));
     }
     let max_lag_at = |moment| {
-        let window_max_lag = max_lag_by_bin[course.bins_before(moment)]
-            .iter()
-            .flatten()
-            .max();
+        let window_max_lag = max_lag_by_bin[course.bins_before(moment)].iter().flatten().max();
         window_max_lag.map_or(f64::NAN, |lag| lag.as_secs())
     };
-    vec![Line::new(
-        "longest",
-        course.moments().map(max_lag_at).collect(),
-    )]
+    vec![Line::new("longest", course.moments().map(max_lag_at).collect())]
 }

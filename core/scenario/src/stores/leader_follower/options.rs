@@ -20,10 +20,7 @@ pub(crate) fn with_min_in_sync(
         return machine;
     };
     let options = NodeKeys::of(site.scenario, site.name).followers;
-    Arc::new(StrictLeaderFollower::new(
-        *settings,
-        options.min_in_sync_replicas,
-    ))
+    Arc::new(StrictLeaderFollower::new(*settings, options.min_in_sync_replicas))
 }
 
 /// Reports extension keys that conflict with the node's replication settings.

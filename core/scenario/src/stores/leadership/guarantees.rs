@@ -85,19 +85,12 @@ pub(in crate::stores) fn check_property(
 
 fn finding_to_judgement(plan: &Plan, label: &str, finding: Finding) -> Judgement {
     let evidence = finding.broken.map(|violation| {
-        let names: Vec<_> = violation
-            .processes
-            .iter()
-            .map(|process| plan.process_label(*process))
-            .collect();
+        let names: Vec<_> =
+            violation.processes.iter().map(|process| plan.process_label(*process)).collect();
         Evidence {
             at: violation.at.as_secs(),
             requests: Vec::new(),
-            says: format!(
-                "At {:.3} s, {}.",
-                violation.at.as_secs(),
-                violation.how.says(&names)
-            ),
+            says: format!("At {:.3} s, {}.", violation.at.as_secs(), violation.how.says(&names)),
             processes: violation.processes,
         }
     });

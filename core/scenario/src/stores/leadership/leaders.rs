@@ -37,10 +37,7 @@ impl LeaderlessPeriods {
 
     /// Time from the beginning of the window to the first leader that could act.
     pub(super) fn time_to_first_leader(&self) -> Span {
-        let initial_gap = self
-            .time_ranges
-            .first()
-            .filter(|(from, _)| *from == self.window_start);
+        let initial_gap = self.time_ranges.first().filter(|(from, _)| *from == self.window_start);
         initial_gap.map_or(Span::ZERO, |(from, to)| *to - *from)
     }
 }
@@ -70,9 +67,8 @@ pub(super) fn max_leaderless_secs(
 /// The number of terms that the stores began.
 pub(super) fn count_terms(facts: &Facts<'_>) -> Option<f64> {
     let term_count = |(group, leadership)| {
-        let replica_states = facts
-            .observations_of(group)
-            .filter_map(ReplicaState::after_observation);
+        let replica_states =
+            facts.observations_of(group).filter_map(ReplicaState::after_observation);
         let terms =
             replica_states.filter_map(|replica| replica.role_and_term.map(|(_, term)| term));
         match leadership {
@@ -106,9 +102,7 @@ pub(super) struct GroupState<'a> {
 
 impl<'a> GroupState<'a> {
     fn new(
-        Facts {
-            plan, recording, ..
-        }: &Facts<'a>,
+        Facts { plan, recording, .. }: &Facts<'a>,
         group: &'a NodeShape,
         leadership: Leadership,
     ) -> Self {
@@ -138,9 +132,7 @@ impl<'a> GroupState<'a> {
             Change::Settings(..) => return,
         }
         let resolved_targets = &self.recording.resolved_targets;
-        let conditions = self
-            .plan
-            .conditions(|fault| self.active_faults[fault], resolved_targets);
+        let conditions = self.plan.conditions(|fault| self.active_faults[fault], resolved_targets);
         let links = self.plan.shape.topology.links.iter();
         for (link, condition) in links.zip(&conditions.links) {
             if let (Some(from), Some(to)) =
@@ -150,10 +142,8 @@ impl<'a> GroupState<'a> {
             }
         }
         let first_process = self.group.first as usize;
-        for (is_working, condition) in self
-            .is_operational
-            .iter_mut()
-            .zip(&conditions.processes[first_process..])
+        for (is_working, condition) in
+            self.is_operational.iter_mut().zip(&conditions.processes[first_process..])
         {
             *is_working = condition.is_running() && !condition.stands_still();
         }
@@ -212,18 +202,11 @@ fn leaderless_ranges(
     group: &NodeShape,
     leadership: Leadership,
 ) -> Vec<(Instant, Instant)> {
-    let (from, to) = (
-        facts.plan.window.0,
-        facts.plan.window.1.min(facts.recording.end),
-    );
+    let (from, to) = (facts.plan.window.0, facts.plan.window.1.min(facts.recording.end));
     let clamp_to_window = |moment: Instant| moment.clamp(from, to.max(from));
     let mut time_ranges = Vec::new();
     visit_leaderless_periods(facts, group, leadership, &mut |_, since, until| {
-        push_merged_range(
-            &mut time_ranges,
-            clamp_to_window(since),
-            clamp_to_window(until),
-        );
+        push_merged_range(&mut time_ranges, clamp_to_window(since), clamp_to_window(until));
     });
     time_ranges
 }
@@ -305,24 +288,19 @@ fn timeline_rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> 
         })
         .collect();
     let term_name = epoch_name(facts.plan, group.first);
-    let initial_state = ReplicaState {
-        role_and_term: Some((ReplicaRole::Follower, 0)),
-        role_since: Instant::ZERO,
-    };
+    let initial_state =
+        ReplicaState { role_and_term: Some((ReplicaRole::Follower, 0)), role_since: Instant::ZERO };
     let mut replicas = vec![initial_state; rows.len()];
     for observation in facts.observations_of(group) {
         let index = (observation.process - group.first) as usize;
         let Some(new_state) = ReplicaState::after_observation(observation) else {
             continue;
         };
-        rows[index]
-            .spans
-            .extend(replicas[index].timeline_span(observation.at, term_name));
+        rows[index].spans.extend(replicas[index].timeline_span(observation.at, term_name));
         replicas[index] = new_state;
     }
     for (row, replica) in rows.iter_mut().zip(&replicas) {
-        row.spans
-            .extend(replica.timeline_span(facts.recording.end, term_name));
+        row.spans.extend(replica.timeline_span(facts.recording.end, term_name));
     }
     rows
 }
@@ -335,10 +313,7 @@ impl ReplicaState {
             Observed::Crashed { .. } => None,
             _ => return None,
         };
-        Some(Self {
-            role_and_term: role,
-            role_since: observation.at,
-        })
+        Some(Self { role_and_term: role, role_since: observation.at })
     }
 
     /// The timeline span of the current role; `None` for a follower.

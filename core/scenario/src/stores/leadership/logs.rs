@@ -63,12 +63,7 @@ pub(super) fn build_table(
     let first = plan.shape.topology.nodes.get(node as usize)?.first;
     let (shape, _) = plan.led_stores().find(|(group, _)| group.first == first)?;
     let term_name = epoch_name(plan, first);
-    Some(Box::new(Group::new(
-        recording,
-        first,
-        shape.members(),
-        term_name,
-    )))
+    Some(Box::new(Group::new(recording, first, shape.members(), term_name)))
 }
 
 impl Group {
@@ -115,10 +110,7 @@ impl Group {
             |index: &u32| -> &'a Observation { &recording.observations[*index as usize] };
         let positions = &self.observation_indices[replica];
         let past_count = positions.partition_point(|index| observation_at(index).at <= at);
-        positions[..past_count]
-            .iter()
-            .rev()
-            .map(move |index| &observation_at(index).what)
+        positions[..past_count].iter().rev().map(move |index| &observation_at(index).what)
     }
 
     fn log_progress(&self, recording: &Recording, replica: usize, at: Instant) -> LogProgress {
@@ -172,12 +164,7 @@ impl Group {
                 next_needed = before;
             }
             // An entry that was later truncated has a higher index, or an index that is already filled.
-            if let Observed::Appended {
-                index,
-                term,
-                key,
-                value,
-            } = *observed
+            if let Observed::Appended { index, term, key, value } = *observed
                 && index == next_needed
             {
                 entries.push(LogEntry { term, key, value });
@@ -185,10 +172,7 @@ impl Group {
             }
         }
         entries.reverse();
-        LogSuffix {
-            previous_index: before,
-            entries,
-        }
+        LogSuffix { previous_index: before, entries }
     }
 
     /// The first index at which a replica's log differs from the committed entry.
@@ -208,11 +192,7 @@ impl Group {
 
     /// The first index to show, so that the first conflict, or else the end of the log, is in view.
     fn first_column(&self, recording: &Recording, heads: &[LogProgress], at: Instant) -> u32 {
-        let max_applied = heads
-            .iter()
-            .map(|head| head.applied_index)
-            .max()
-            .unwrap_or(0);
+        let max_applied = heads.iter().map(|head| head.applied_index).max().unwrap_or(0);
         let max_index = heads.iter().map(|head| head.last_index).max().unwrap_or(0);
         let default_start =
             (max_index.min(max_applied + MAX_UNCOMMITTED_COLUMNS) + 1).saturating_sub(MAX_COLUMNS);
@@ -220,11 +200,7 @@ impl Group {
         let conflict = indexed_heads
             .filter_map(|(replica, head)| self.first_conflict(recording, replica, *head, at))
             .min();
-        conflict
-            .map_or(default_start, |index| {
-                default_start.min(index.saturating_sub(2))
-            })
-            .max(1)
+        conflict.map_or(default_start, |index| default_start.min(index.saturating_sub(2))).max(1)
     }
 }
 
@@ -253,8 +229,7 @@ pub struct VisibleLog {
 impl Group {
     /// The highest index that any replica has applied by an instant.
     pub fn commit_index(&self, at: Instant) -> u32 {
-        self.committed_entries
-            .partition_point(|entry| entry.at <= at) as u32
+        self.committed_entries.partition_point(|entry| entry.at <= at) as u32
     }
 
     /// The number of committed entries that a replica lacks. An entry that conflicts with a committed entry does not make up for it.
@@ -264,30 +239,21 @@ impl Group {
         let matching = (applied + 1..)
             .zip(tail.entries)
             .filter(|(index, entry)| self.committed_entry(at, *index) == Some(*entry));
-        self.commit_index(at)
-            .saturating_sub(applied + matching.count() as u32)
+        self.commit_index(at).saturating_sub(applied + matching.count() as u32)
     }
 
     /// The visible part of each log at an instant.
     pub fn visible(&self, moment: &Moment<'_>) -> VisibleLogs {
         let (recording, at) = (moment.recording, moment.at);
         let progress_of = |replica| self.log_progress(recording, replica, at);
-        let heads: Vec<_> = (0..self.observation_indices.len())
-            .map(progress_of)
-            .collect();
+        let heads: Vec<_> = (0..self.observation_indices.len()).map(progress_of).collect();
         let first_index = self.first_column(recording, &heads, at);
-        let mut max_applied_index = heads
-            .iter()
-            .map(|head| head.applied_index)
-            .max()
-            .unwrap_or(0);
+        let mut max_applied_index = heads.iter().map(|head| head.applied_index).max().unwrap_or(0);
         let mut replicas = Vec::new();
         for (replica, head) in heads.into_iter().enumerate() {
             let is_up = moment.status(self.first_process + replica as u32) == Status::Up;
-            let (tail, mut entries) = (
-                self.log_suffix(recording, replica, at, first_index - 1),
-                Vec::new(),
-            );
+            let (tail, mut entries) =
+                (self.log_suffix(recording, replica, at, first_index - 1), Vec::new());
             for (index, entry) in (first_index..first_index + MAX_COLUMNS).zip(tail.entries) {
                 let tone = entry_cell(self, at, index, entry, (head, is_up)).tone;
                 if tone == Tone::Bad {
@@ -296,17 +262,9 @@ impl Group {
                 entries.push((entry.term, tone));
             }
             let (last, applied) = (head.last_index, head.applied_index);
-            replicas.push(VisibleLog {
-                entries,
-                last,
-                applied,
-            });
+            replicas.push(VisibleLog { entries, last, applied });
         }
-        VisibleLogs {
-            first: first_index,
-            focus: max_applied_index,
-            replicas,
-        }
+        VisibleLogs { first: first_index, focus: max_applied_index, replicas }
     }
 }
 
@@ -356,10 +314,7 @@ fn header_row(columns: std::ops::RangeInclusive<u32>) -> StateTableRow {
         says: format!("index {index}"),
         ..Cell::default()
     };
-    StateTableRow {
-        label: "index".to_owned(),
-        cells: columns.map(cell).collect(),
-    }
+    StateTableRow { label: "index".to_owned(), cells: columns.map(cell).collect() }
 }
 
 fn entry_cell(
@@ -369,9 +324,7 @@ fn entry_cell(
     entry: LogEntry,
     (head, is_up): (LogProgress, bool),
 ) -> Cell {
-    let conflict = group
-        .committed_entry(at, index)
-        .filter(|committed| *committed != entry);
+    let conflict = group.committed_entry(at, index).filter(|committed| *committed != entry);
     let (tone, status) = match conflict {
         Some(committed_entry) => {
             let description = format!(

@@ -18,9 +18,7 @@ use super::ReplicaLogs;
 /// The losses of all stores with a leader.
 pub(super) fn find_losses(facts: &Facts<'_>) -> Vec<Loss> {
     let stores = facts.plan.led_stores();
-    stores
-        .flat_map(|(store, _)| store_losses(facts, store))
-        .collect()
+    stores.flat_map(|(store, _)| store_losses(facts, store)).collect()
 }
 
 /// The log of a store's last leader at the end of the run.
@@ -47,10 +45,7 @@ impl Derived for FinalLogs {
 /// The log of a store's last leader, if it ever had a leader.
 pub(crate) fn final_log(facts: &Facts<'_>, store: &NodeShape) -> Option<Rc<[LogEntry]>> {
     let final_logs = facts.get::<FinalLogs>();
-    final_logs
-        .0
-        .get(&store.first)
-        .map(|log| Rc::clone(&log.entries))
+    final_logs.0.get(&store.first).map(|log| Rc::clone(&log.entries))
 }
 
 fn rebuild_final_log(
@@ -69,10 +64,7 @@ fn rebuild_final_log(
     // A quorum of followers can commit an entry before the leader's fsync, so a crashed leader may lack its own last entries.
     let mut longest_log = entries_of(last_leader.process);
     for other in replica_logs.all().iter().filter(|_| !is_lossy) {
-        let is_newer = other
-            .entries
-            .last()
-            .is_some_and(|entry| entry.term == last_leader.term);
+        let is_newer = other.entries.last().is_some_and(|entry| entry.term == last_leader.term);
         if is_newer
             && other.entries.len() > longest_log.len()
             && other.entries.starts_with(longest_log)
@@ -91,11 +83,7 @@ fn rebuild_final_log(
     };
     let safe_length = candidates.into_iter().map(common_prefix).max().unwrap_or(0);
     erase_superseded(facts, store, &mut entries);
-    Some(FinalLog {
-        entries: entries.into(),
-        safe_length,
-        is_lossy,
-    })
+    Some(FinalLog { entries: entries.into(), safe_length, is_lossy })
 }
 
 /// The replicas that could lead at the end of the run. They must be running, and a failover monitor prefers replicas that it can reach.
@@ -120,11 +108,7 @@ fn eligible_leaders(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> 
             reachable_replicas.retain(|process| !ends.contains(process));
         }
     }
-    if reachable_replicas.is_empty() {
-        running_replicas
-    } else {
-        reachable_replicas
-    }
+    if reachable_replicas.is_empty() { running_replicas } else { reachable_replicas }
 }
 
 /// Clears the entries whose commit is not in the primary's WAL. A database's log entry only points to a WAL record, so it represents no write without
@@ -160,11 +144,8 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
     let final_logs = facts.get::<FinalLogs>();
     let count_stranded = |(store, _): (&NodeShape, _)| {
         let log = final_logs.0.get(&store.first)?;
-        let tail = key_value_pairs(
-            log.entries
-                .get(log.safe_length..)
-                .filter(|tail| !tail.is_empty())?,
-        );
+        let tail =
+            key_value_pairs(log.entries.get(log.safe_length..).filter(|tail| !tail.is_empty())?);
         let calls = acknowledged_writes(facts, store).into_iter();
         let stranded_calls = calls.filter(|call| tail.contains(&(call.key, call.value)));
         Some(stranded_calls.count())
@@ -207,15 +188,12 @@ fn masked_losses(
     log: &[LogEntry],
 ) -> Vec<Loss> {
     let lost_commits =
-        facts
-            .observations_of(store)
-            .filter_map(|observation| match observation.what {
-                Observed::Transaction {
-                    request,
-                    change: TransactionChange::Lost { .. },
-                } => Some((request, observation)),
-                _ => None,
-            });
+        facts.observations_of(store).filter_map(|observation| match observation.what {
+            Observed::Transaction { request, change: TransactionChange::Lost { .. } } => {
+                Some((request, observation))
+            }
+            _ => None,
+        });
     let mut by_request: SortedMap<u32, Vec<&Observation>> = SortedMap::new();
     for (request, observation) in lost_commits {
         by_request.entry(request).or_default().push(observation);
@@ -230,10 +208,8 @@ fn masked_losses(
     let losses = writes.iter().filter_map(|call| {
         let remaining = entry_counts.get_mut(&(call.key, call.value))?;
         *remaining -= 1;
-        let loss_observation = by_request
-            .get_mut(&call.request)
-            .filter(|_| *remaining < 0)?
-            .pop()?;
+        let loss_observation =
+            by_request.get_mut(&call.request).filter(|_| *remaining < 0)?.pop()?;
         Some(Loss {
             at: loss_observation.at,
             process: loss_observation.process,
@@ -272,22 +248,17 @@ fn timestamp_losses(
         };
         let log = &replica_logs.all()[(new_leader.process - store.first) as usize];
         let has_write = |call: &StoreCall| {
-            let mut entries = indices_by_value[&call.value]
-                .iter()
-                .filter_map(|index| log.get(*index));
+            let mut entries =
+                indices_by_value[&call.value].iter().filter_map(|index| log.get(*index));
             entries.any(|entry| (entry.key, entry.value) == (call.key, call.value))
         };
         let is_lost = |call: &&StoreCall| call.completed <= observation.at && !has_write(call);
-        losses.extend(
-            lost_writes
-                .extract_if(.., |call| is_lost(call))
-                .map(|call| Loss {
-                    at: observation.at,
-                    process: new_leader.process,
-                    key: call.key,
-                    value: call.value,
-                }),
-        );
+        losses.extend(lost_writes.extract_if(.., |call| is_lost(call)).map(|call| Loss {
+            at: observation.at,
+            process: new_leader.process,
+            key: call.key,
+            value: call.value,
+        }));
     }
     // A deposed leader acknowledged the remaining writes, so they were lost immediately.
     let immediate_loss = |call: &StoreCall| Loss {
@@ -310,13 +281,9 @@ struct LeadershipStart {
 impl LeadershipStart {
     fn of(observation: &Observation) -> Option<Self> {
         match observation.what {
-            Observed::Became {
-                role: ReplicaRole::Leader,
-                term,
-            } => Some(Self {
-                term,
-                process: observation.process,
-            }),
+            Observed::Became { role: ReplicaRole::Leader, term } => {
+                Some(Self { term, process: observation.process })
+            }
             _ => None,
         }
     }

@@ -33,14 +33,8 @@ use leaders::{LeaderlessPeriods, max_leaderless_secs};
 pub(super) const LEADERSHIP: Observer = Observer {
     metrics: &METRICS,
     verdicts: &guarantees::VERDICTS,
-    timelines: &[TimelineDefinition {
-        applies: has_leader,
-        find: leaders::role_timelines,
-    }],
-    losses: &[LossDefinition {
-        applies: has_leader,
-        find: losses::find_losses,
-    }],
+    timelines: &[TimelineDefinition { applies: has_leader, find: leaders::role_timelines }],
+    losses: &[LossDefinition { applies: has_leader, find: losses::find_losses }],
     tables: &[logs::build_table],
     tells: &[log_lines::log_line],
     marks: &[log_lines::leader_badge],

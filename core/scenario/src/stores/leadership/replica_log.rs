@@ -23,9 +23,9 @@ impl ReplicaLog {
     pub fn take(&mut self, observed: &Observed) {
         match *observed {
             Observed::Became { role, term } => self.role = Some((role, term)),
-            Observed::Appended {
-                term, key, value, ..
-            } => self.entries.push(LogEntry { term, key, value }),
+            Observed::Appended { term, key, value, .. } => {
+                self.entries.push(LogEntry { term, key, value })
+            }
             Observed::Truncated { after } => self.entries.truncate(after as usize),
             Observed::Applied { index } => self.applied = index,
             Observed::Crashed { after } => {
@@ -62,10 +62,7 @@ impl ReplicaLogs {
 
     /// Creates empty logs for `replicas` processes, starting at process `first`.
     pub fn new(first: u32, replicas: u32) -> Self {
-        Self {
-            first_process: first,
-            logs: vec![ReplicaLog::default(); replicas as usize],
-        }
+        Self { first_process: first, logs: vec![ReplicaLog::default(); replicas as usize] }
     }
 
     /// The logs, by replica.

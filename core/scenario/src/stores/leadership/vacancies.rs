@@ -53,10 +53,8 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
     };
     let nodes = facts.plan.shape.topology.nodes.iter();
     let orchestrators = nodes.filter(|node| node.kind == "orchestrator" && node.members() > 1);
-    let groups = facts
-        .plan
-        .led_stores()
-        .chain(orchestrators.map(|node| (node, Leadership::ByMajority)));
+    let groups =
+        facts.plan.led_stores().chain(orchestrators.map(|node| (node, Leadership::ByMajority)));
     groups.map(store_periods).collect()
 }
 
@@ -64,29 +62,21 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
 pub(crate) fn attribute_leaderless_time(facts: &Facts<'_>) -> Vec<Part> {
     let (start, end) = facts.window();
     let store_parts = |(store, periods): (u32, Vec<VacantPeriod>)| -> Vec<Part> {
-        let measured_periods = periods
-            .iter()
-            .filter(|period| period.from < end && start < period.to);
+        let measured_periods =
+            periods.iter().filter(|period| period.from < end && start < period.to);
         let attribute_period = |period: &VacantPeriod| {
             let (cause, from) = (
                 Mechanism::Spent(Delay::Leaderless(period.reason)).at(store),
                 period.from.max(start),
             );
-            Part {
-                amount: (period.to.min(end) - from).as_secs(),
-                ..cause.hits(NO_REQUEST, from)
-            }
+            Part { amount: (period.to.min(end) - from).as_secs(), ..cause.hits(NO_REQUEST, from) }
         };
         measured_periods.map(attribute_period).collect()
     };
     let total = |parts: &[Part]| parts.iter().map(|part| part.amount).sum::<f64>();
-    let parts_by_store = vacancies(facts)
-        .into_iter()
-        .take(facts.plan.led_stores().count())
-        .map(store_parts);
-    parts_by_store
-        .max_by(|left, right| total(left).total_cmp(&total(right)))
-        .unwrap_or_default()
+    let parts_by_store =
+        vacancies(facts).into_iter().take(facts.plan.led_stores().count()).map(store_parts);
+    parts_by_store.max_by(|left, right| total(left).total_cmp(&total(right))).unwrap_or_default()
 }
 
 /// Attributes each term of each store to the reason for its election.
@@ -94,19 +84,15 @@ pub(crate) fn attribute_elections(facts: &Facts<'_>) -> Vec<Part> {
     let mut parts = Vec::new();
     for ((group, leadership), (_, periods)) in facts.plan.led_stores().zip(vacancies(facts)) {
         let mut previous_term = 0;
-        for (term, election) in Elections::of(facts, group)
-            .by_term
-            .iter()
-            .filter(|(term, _)| **term > 0)
+        for (term, election) in
+            Elections::of(facts, group).by_term.iter().filter(|(term, _)| **term > 0)
         {
             let at = election.start;
             let period = periods
                 .get(periods.partition_point(|period| period.to < at))
                 .filter(|period| period.from <= at);
-            let reason = period.map_or_else(
-                || disruption_reason(facts, group, at),
-                |period| period.reason,
-            );
+            let reason =
+                period.map_or_else(|| disruption_reason(facts, group, at), |period| period.reason);
             // A gap in ballot numbers is normal, whereas every skipped term stands for an election.
             let term_count = if matches!(leadership, Leadership::ByQuorum(_)) {
                 1
@@ -179,10 +165,9 @@ impl Elections {
             if previous_leader_term.is_some_and(|old_term| old_term < term) {
                 depositions.insert(observation.at);
             }
-            let election = by_term.entry(term).or_insert(Election {
-                start: observation.at,
-                ..Election::default()
-            });
+            let election = by_term
+                .entry(term)
+                .or_insert(Election { start: observation.at, ..Election::default() });
             election.is_won |= role == ReplicaRole::Leader;
             if role == ReplicaRole::Candidate {
                 election.candidate_count += 1;
@@ -201,11 +186,8 @@ impl Elections {
 
     fn leaderless_reason(&self, group_state: &GroupState<'_>) -> Vacancy {
         let replicas = 0..group_state.roles.len();
-        let running_replicas = || {
-            replicas
-                .clone()
-                .filter(|replica| group_state.is_running(*replica))
-        };
+        let running_replicas =
+            || replicas.clone().filter(|replica| group_state.is_running(*replica));
         if group_state.leadership == Leadership::Appointed {
             return Vacancy::Failover;
         } else if running_replicas().count() < self.quorum
@@ -215,27 +197,17 @@ impl Elections {
         }
         let eligible_replicas =
             running_replicas().filter(|replica| group_state.reaches_quorum(*replica));
-        let roles: Vec<_> = eligible_replicas
-            .filter_map(|replica| group_state.roles[replica])
-            .collect();
+        let roles: Vec<_> =
+            eligible_replicas.filter_map(|replica| group_state.roles[replica]).collect();
         let highest_term = |target_role| {
-            roles
-                .iter()
-                .filter(|(role, _)| *role == target_role)
-                .map(|(_, term)| *term)
-                .max()
+            roles.iter().filter(|(role, _)| *role == target_role).map(|(_, term)| *term).max()
         };
         match highest_term(ReplicaRole::Candidate).and_then(|term| self.by_term.get(&term)) {
             None if roles.is_empty() => Vacancy::Partitioned,
             None if highest_term(ReplicaRole::PreCandidate).is_none() => Vacancy::Unnoticed,
             None | Some(Election { is_won: true, .. }) => Vacancy::Voting,
-            Some(Election {
-                is_cut_short: true, ..
-            }) => Vacancy::SlowVotes,
-            Some(Election {
-                candidate_count: 2..,
-                ..
-            }) => Vacancy::SplitVote,
+            Some(Election { is_cut_short: true, .. }) => Vacancy::SlowVotes,
+            Some(Election { candidate_count: 2.., .. }) => Vacancy::SplitVote,
             Some(_) => Vacancy::LostElection,
         }
     }
@@ -250,20 +222,15 @@ fn vote_round_trip_secs(facts: &Facts<'_>, group: &NodeShape, candidate: u32, at
     };
     let settings = settings_at(plan, at);
     let is_active = |fault: usize| (plan.faults[fault].from..plan.faults[fault].to).contains(&at);
-    let links = plan
-        .conditions(is_active, &facts.recording.resolved_targets)
-        .links;
+    let links = plan.conditions(is_active, &facts.recording.resolved_targets).links;
     let latency = |from, to| {
         let link = shape.routes[usize::from(route)].link(from, to) as usize;
-        let mean = settings.profiles[usize::from(shape.link_profiles[link])]
-            .latency
-            .mean();
+        let mean = settings.profiles[usize::from(shape.link_profiles[link])].latency.mean();
         mean.unwrap_or(0.0) + links[link].extra.as_secs()
     };
     let peers = (0..group.members()).filter(|peer| *peer != candidate);
-    let min_round_trip = peers
-        .map(|peer| latency(candidate, peer) + latency(peer, candidate))
-        .reduce(f64::min);
+    let min_round_trip =
+        peers.map(|peer| latency(candidate, peer) + latency(peer, candidate)).reduce(f64::min);
     let fsync_means = settings.nodes[node].fsync.iter().filter_map(Sampler::mean);
     min_round_trip.unwrap_or(0.0) + fsync_means.sum::<f64>()
 }

@@ -53,10 +53,7 @@ impl StoreMode for MultiLeader {
     fn weaknesses(&self) -> Vec<Weakness> {
         // Stale reads are inherent in this mode, so the fix switches to Raft.
         let odd_replicas = (self.replicas | 1).max(3);
-        let raft_fix = [(
-            "replication",
-            json!({ "mode": "raft", "replicas": odd_replicas }),
-        )];
+        let raft_fix = [("replication", json!({ "mode": "raft", "replicas": odd_replicas }))];
         let reason = "each replica serves reads locally, so a read can miss recent writes from other replicas";
         let stale_reads = Weakness::new(Promise::Fresh, reason, &raft_fix);
         let can_lose_writes = matches!(self.conflicts, Conflicts::LastWriteWins | Conflicts::Merge);

@@ -70,11 +70,7 @@ impl Data {
     /// The conflict resolution strategies that this data type supports.
     pub(super) fn supported_strategies(self) -> [Conflicts; 3] {
         match self {
-            Self::Register => [
-                Conflicts::LastWriteWins,
-                Conflicts::Siblings,
-                Conflicts::Union,
-            ],
+            Self::Register => [Conflicts::LastWriteWins, Conflicts::Siblings, Conflicts::Union],
             Self::Counter | Self::Set => {
                 [Conflicts::LastWriteWins, Conflicts::Merge, Conflicts::Crdt]
             }

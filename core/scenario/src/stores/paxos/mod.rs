@@ -20,11 +20,7 @@ impl StoreMode for Paxos {
     }
 
     fn auxiliaries(&self) -> Auxiliaries {
-        Auxiliaries {
-            role: "proposer".to_owned(),
-            count: self.proposers,
-            take_calls: true,
-        }
+        Auxiliaries { role: "proposer".to_owned(), count: self.proposers, take_calls: true }
     }
 
     fn messages(&self) -> &'static [MessageKind] {

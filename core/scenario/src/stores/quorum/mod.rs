@@ -30,17 +30,9 @@ impl StoreMode for Quorum {
 
     fn auxiliaries(&self) -> Auxiliaries {
         if self.spares > 0 {
-            return Auxiliaries {
-                role: "spare".to_owned(),
-                count: self.spares,
-                take_calls: false,
-            };
+            return Auxiliaries { role: "spare".to_owned(), count: self.spares, take_calls: false };
         }
-        Auxiliaries {
-            role: "coordinator".to_owned(),
-            count: self.coordinators,
-            take_calls: true,
-        }
+        Auxiliaries { role: "coordinator".to_owned(), count: self.coordinators, take_calls: true }
     }
 
     fn replica_work(&self) -> ReplicaWork {
@@ -85,14 +77,10 @@ impl StoreMode for Quorum {
     }
 
     fn weaknesses(&self) -> Vec<Weakness> {
-        [
-            self.stale_read_weakness(),
-            self.ordering_weakness(),
-            self.redundancy_weakness(),
-        ]
-        .into_iter()
-        .flatten()
-        .collect()
+        [self.stale_read_weakness(), self.ordering_weakness(), self.redundancy_weakness()]
+            .into_iter()
+            .flatten()
+            .collect()
     }
 
     fn check_zones(&self, zones: &[String], path: &Path, issues: &mut Issues) {
@@ -140,11 +128,7 @@ impl Quorum {
     fn check_regions(&self, ring: Ring, zones: &[String], path: &Path, issues: &mut Issues) {
         let processes = 0..ring.nodes() + self.coordinators;
         let regions: SortedSet<_> = processes.map(|process| region_of(zones, process)).collect();
-        let scope = if ring.is_sharded() {
-            " that some keys have"
-        } else {
-            ""
-        };
+        let scope = if ring.is_sharded() { " that some keys have" } else { "" };
         for region in regions.into_iter().filter(|_| self.local) {
             let is_local = |node: &u32| region_of(zones, *node) == region;
             let counts = (0..ring.nodes())

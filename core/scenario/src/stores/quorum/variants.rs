@@ -64,12 +64,7 @@ pub(crate) fn check_quorum_variants(
             format!("expected from {min} (the number of replicas) to {max} nodes, found {nodes}");
         issues.add(&path.child("nodes"), problem);
     } else if nodes > min && issues.0.is_empty() {
-        mode.check_regions(
-            Ring::new(nodes, min),
-            site.zones_of(site.name),
-            path,
-            issues,
-        );
+        mode.check_regions(Ring::new(nodes, min), site.zones_of(site.name), path, issues);
     }
 }
 
@@ -84,12 +79,8 @@ pub(crate) fn unused_read_routing(
     };
     let keys = NodeKeys::of(site.scenario, site.name).leaderless;
     let path = path.child("replication");
-    let is_fixed = |key| {
-        !is_variable(
-            site.scenario,
-            &[&format!("nodes.{}.replication.{key}", site.name)],
-        )
-    };
+    let is_fixed =
+        |key| !is_variable(site.scenario, &[&format!("nodes.{}.replication.{key}", site.name)]);
     let (key, reason, advice) = if keys.read_all_replicas {
         return None;
     } else if mode.read == mode.replicas && is_fixed("read") && is_fixed("replicas") {
@@ -99,11 +90,7 @@ pub(crate) fn unused_read_routing(
             "lower `read`, or remove this setting",
         )
     } else if keys.speculate_after >= Some(mode.timeout) && is_fixed("timeout") {
-        (
-            "speculate_after",
-            "the read times out first",
-            "set it below `timeout`",
-        )
+        ("speculate_after", "the read times out first", "set it below `timeout`")
     } else {
         return None;
     };

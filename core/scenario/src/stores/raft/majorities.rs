@@ -148,12 +148,7 @@ pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
         let changes = observations.filter(|observation| {
             observation.at > Instant::ZERO && matches!(observation.what, Observed::Configured(_))
         });
-        return Judgement::checked(
-            changes.count(),
-            "membership changes",
-            summary.to_owned(),
-            None,
-        );
+        return Judgement::checked(changes.count(), "membership changes", summary.to_owned(), None);
     };
     let processes_of = |side: u16| {
         let is_on_side = move |replica: &u32| side >> replica & 1 == 1;
@@ -175,11 +170,7 @@ pub(super) fn check_quorum_overlap(facts: &Facts<'_>) -> Judgement {
         at: split.from.as_secs(),
         requests: Vec::new(),
         says: description.clone(),
-        processes: split
-            .sides
-            .iter()
-            .flat_map(|(_, side)| processes_of(*side))
-            .collect(),
+        processes: split.sides.iter().flat_map(|(_, side)| processes_of(*side)).collect(),
     };
     Judgement::failed(description, evidence)
 }
@@ -195,9 +186,7 @@ pub(super) fn membership_timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         rows: timeline_rows(facts, group),
     }
     };
-    reconfigured_groups(facts.plan)
-        .map(group_timeline)
-        .collect()
+    reconfigured_groups(facts.plan).map(group_timeline).collect()
 }
 
 fn timeline_rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> {
@@ -214,24 +203,16 @@ fn timeline_rows(facts: &Facts<'_>, group: &NodeShape) -> Vec<StateTimelineRow> 
     for observation in facts.observations_of(group) {
         if matches!(observation.what, Observed::Configured(_)) {
             let index = (observation.process - group.first) as usize;
-            let previous_span = timeline_span(
-                views.0[index],
-                index,
-                view_start_times[index],
-                observation.at,
-            );
+            let previous_span =
+                timeline_span(views.0[index], index, view_start_times[index], observation.at);
             rows[index].spans.extend(previous_span);
             view_start_times[index] = observation.at;
             views.observe(group, observation);
         }
     }
     for (index, row) in rows.iter_mut().enumerate() {
-        let final_span = timeline_span(
-            views.0[index],
-            index,
-            view_start_times[index],
-            facts.recording.end,
-        );
+        let final_span =
+            timeline_span(views.0[index], index, view_start_times[index], facts.recording.end);
         row.spans.extend(final_span);
     }
     rows

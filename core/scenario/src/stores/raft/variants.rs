@@ -23,10 +23,8 @@ pub(crate) fn with_raft_variants(
     machine: Arc<dyn MachineSettings>,
     site: Site<'_>,
 ) -> Arc<dyn MachineSettings> {
-    let Some((parameters, options)) = machine
-        .as_any()
-        .downcast_ref()
-        .zip(RaftOptions::of(&*machine))
+    let Some((parameters, options)) =
+        machine.as_any().downcast_ref().zip(RaftOptions::of(&*machine))
     else {
         return machine;
     };
@@ -60,13 +58,7 @@ pub(crate) fn fails_over_as_in_paper(plan: &Plan, recording: &Recording, node: u
     let processes = plan.shape.topology.nodes[node].processes();
     let mut elections = recording.observations.iter().filter(|observation| {
         processes.contains(&observation.process)
-            && matches!(
-                observation.what,
-                Observed::Became {
-                    role: ReplicaRole::Leader,
-                    ..
-                }
-            )
+            && matches!(observation.what, Observed::Became { role: ReplicaRole::Leader, .. })
     });
     raft_settings(plan, node).is_some_and(|(parameters, options)| {
         parameters.election_min >= LONG_TIMEOUT
@@ -106,9 +98,7 @@ pub(crate) fn has_random_leader_region(plan: &Plan, _: &Recording, node: usize) 
     let region = |process: u32| topology.processes[process as usize].zone.split('/').next();
     let store = &topology.nodes[node];
     raft_settings(plan, node).is_some_and(|(_, options)| options.first_leader.is_none())
-        && store
-            .processes()
-            .any(|process| region(process) != region(store.first))
+        && store.processes().any(|process| region(process) != region(store.first))
 }
 
 /// True if an fsync has outlasted the election timeout.
@@ -120,10 +110,7 @@ pub(crate) fn has_disk_stall(plan: &Plan, recording: &Recording, node: usize) ->
 
 /// True if followers serve reads.
 pub(crate) fn reads_at_followers(plan: &Plan, node: usize) -> bool {
-    matches!(
-        read_mode(plan, node),
-        Some(ReadMode::Any | ReadMode::Causal)
-    )
+    matches!(read_mode(plan, node), Some(ReadMode::Any | ReadMode::Causal))
 }
 
 /// True if a leader serves reads without confirming its leadership.

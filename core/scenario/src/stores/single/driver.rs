@@ -72,11 +72,7 @@ impl SingleDriver {
                 Output::Persist(record) => self.disk.append(record),
                 Output::Sync => needs_sync = true,
                 Output::Reply { request, answer } => {
-                    let reply = PendingReply {
-                        task: request,
-                        reply: answer,
-                        write,
-                    };
+                    let reply = PendingReply { task: request, reply: answer, write };
                     self.send_reply(reply, needs_sync, run);
                 }
             }
@@ -87,11 +83,7 @@ impl SingleDriver {
     }
 
     fn send_reply(&mut self, reply: PendingReply, needs_sync: bool, run: &mut dyn Runtime) {
-        let ready_reply = if needs_sync {
-            self.disk.wait(reply)
-        } else {
-            Some(reply)
-        };
+        let ready_reply = if needs_sync { self.disk.wait(reply) } else { Some(reply) };
         if let Some(reply) = ready_reply {
             reply.send(self.idempotency_keys.as_mut(), run);
         }
@@ -107,39 +99,26 @@ impl SingleDriver {
 
 impl Driver for SingleDriver {
     fn recover(&mut self, _: u32, run: &mut dyn Runtime) {
-        let log = self
-            .checkpoint
-            .compact(self.disk.durable(), |latest, record| {
-                latest.insert(record.key, record);
-            });
+        let log = self.checkpoint.compact(self.disk.durable(), |latest, record| {
+            latest.insert(record.key, record);
+        });
         self.machine = Single::recover(&log);
         self.report_gauges(run);
     }
 
     fn act(&mut self, task: TaskId, request: &Request, run: &mut dyn Runtime) {
         let key = request.key;
-        let record = Record {
-            key,
-            value: request.written(),
-        };
-        let keys = self
-            .idempotency_keys
-            .as_mut()
-            .filter(|_| request.verb.mutates());
+        let record = Record { key, value: request.written() };
+        let keys = self.idempotency_keys.as_mut().filter(|_| request.verb.mutates());
         if keys.is_some_and(|keys| !keys.admit_write(task, record, run)) {
             return;
         }
         let input = match request.verb {
             Verb::Read => Input::Read { request: task, key },
-            Verb::Write | Verb::Event => Input::Write {
-                request: task,
-                record,
-            },
-            Verb::CompareAndSet => Input::CompareAndSet {
-                request: task,
-                expected: request.expected(),
-                record,
-            },
+            Verb::Write | Verb::Event => Input::Write { request: task, record },
+            Verb::CompareAndSet => {
+                Input::CompareAndSet { request: task, expected: request.expected(), record }
+            }
         };
         self.step(input, run);
     }

@@ -55,9 +55,7 @@ impl<K: Ord + Copy> Deduplicator<K> {
         }
         let retry_response = self.retry_response(outcome);
         // A failed compare-and-set may be retried with another expected value.
-        let expires_at = outcome
-            .is_success()
-            .then(|| run.local_now() + self.settings.lasts);
+        let expires_at = outcome.is_success().then(|| run.local_now() + self.settings.lasts);
         for task in self.known_keys.finish(key, retry_response, expires_at) {
             run.note_seen(task, position);
             run.reply(task, retry_response, 0);
@@ -66,11 +64,7 @@ impl<K: Ord + Copy> Deduplicator<K> {
 
     /// The response to a retry.
     fn retry_response(&self, outcome: Outcome) -> Outcome {
-        if self.settings.answers {
-            outcome
-        } else {
-            Outcome::Conflict
-        }
+        if self.settings.answers { outcome } else { Outcome::Conflict }
     }
 
     /// Checks the retry of a write that committed at local time `at`, before the last recovery. If its idempotency key is still valid, responds and
@@ -94,10 +88,8 @@ impl<K: Ord + Copy> Deduplicator<K> {
     /// Drops the keys that do not survive a crash. `log` holds the durable writes.
     pub(super) fn crash(&mut self, log: &[K]) {
         let log: SortedSet<_> = log.iter().collect();
-        self.acknowledged_writes
-            .retain(|record| log.contains(record));
+        self.acknowledged_writes.retain(|record| log.contains(record));
         let is_durable = self.settings.durable;
-        self.known_keys
-            .crash(|record| is_durable && log.contains(record));
+        self.known_keys.crash(|record| is_durable && log.contains(record));
     }
 }

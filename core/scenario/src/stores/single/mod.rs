@@ -37,10 +37,7 @@ impl StoreMode for Single {
         let can_lose_writes = self.durability == Durability::Memory;
         let reason = "writes are acknowledged before they reach the disk, so a crash can lose them";
         let fix = [("replication.durability", json!("fsync"))];
-        can_lose_writes
-            .then(|| Weakness::new(Promise::Kept, reason, &fix))
-            .into_iter()
-            .collect()
+        can_lose_writes.then(|| Weakness::new(Promise::Kept, reason, &fix)).into_iter().collect()
     }
 
     fn machine(&self) -> Arc<dyn MachineSettings> {

@@ -46,12 +46,7 @@ fn move_slider(session: &mut Session, run: u32, rate: &str) {
     let Response::Amended(Amended::Changed(design)) = next_response(session) else {
         panic!("the rate is valid");
     };
-    session.ask(Request::Run {
-        run,
-        scenario: design.text().to_owned(),
-        seed: 1,
-        at: CURSOR_SECS,
-    });
+    session.ask(Request::Run { run, scenario: design.text().to_owned(), seed: 1, at: CURSOR_SECS });
 }
 
 /// Moves a slider, queries the run and returns all replies. They are formatted as text for comparison, because charts contain NaN.
@@ -63,21 +58,9 @@ fn transcript(session: &mut Session) -> String {
         Request::Frames { run, at: vec![at] },
         Request::Step { run, at, forward },
         Request::Inspect { run, at, node: 2 },
-        Request::Log {
-            run,
-            at,
-            lines: 20,
-            sought: Sought::default(),
-        },
-        Request::Figure {
-            run,
-            at,
-            id: "queue:app".to_owned(),
-        },
-        Request::Write {
-            run,
-            format: Format::Edn,
-        },
+        Request::Log { run, at, lines: 20, sought: Sought::default() },
+        Request::Figure { run, at, id: "queue:app".to_owned() },
+        Request::Write { run, format: Format::Edn },
         breakdown_request(run),
     ] {
         session.ask(request);
@@ -94,11 +77,7 @@ fn a_prefetched_run_answers_like_a_fresh_one() {
     session.hint(hint(&["invalid", "20/s", "25/s", "20/s"]));
     run_until_idle(&mut session);
     assert_eq!(transcript(&mut session), fresh_transcript);
-    let expected = Counters {
-        hits: 1,
-        misses: 0,
-        prefetched: 2,
-    };
+    let expected = Counters { hits: 1, misses: 0, prefetched: 2 };
     assert_eq!(session.counters(), expected);
 }
 
@@ -121,17 +100,11 @@ fn a_request_takes_over_or_interrupts_prefetching() {
 fn a_moving_slider_gets_recordings_only_on_request() {
     let dragging_session = || {
         let mut session = Session::new();
-        session.hint(Hint {
-            expects_move: true,
-            ..hint(&["20/s"])
-        });
+        session.hint(Hint { expects_move: true, ..hint(&["20/s"]) });
         run_until_idle(&mut session);
         session
     };
-    assert_eq!(
-        transcript(&mut dragging_session()),
-        transcript(&mut Session::new())
-    );
+    assert_eq!(transcript(&mut dragging_session()), transcript(&mut Session::new()));
     let mut session = dragging_session();
     move_slider(&mut session, 1, "20/s");
     drain_replies(&mut session);
@@ -164,24 +137,15 @@ fn a_run_that_the_clock_truncated_is_not_reused() {
 fn an_early_frame_equals_the_final_frame_and_changes_no_result() {
     let [with_early_frame, normal_replies] = [true, false].map(|wants_early_frame| {
         let mut session = Session::new();
-        session.hint(Hint {
-            wants_early_frame,
-            ..Hint::default()
-        });
+        session.hint(Hint { wants_early_frame, ..Hint::default() });
         move_slider(&mut session, 1, "200/s");
         drain_replies(&mut session)
     });
-    assert_eq!(
-        format!("{:?}", &with_early_frame[1..]),
-        format!("{normal_replies:?}")
-    );
+    assert_eq!(format!("{:?}", &with_early_frame[1..]), format!("{normal_replies:?}"));
     let (Response::EarlyFrame(early_frame), Response::Ran { summary, frame, .. }) =
         (&with_early_frame[0].answer, &with_early_frame[1].answer)
     else {
         panic!("expected an early frame and a result");
     };
-    assert_eq!(
-        (&early_frame.topology, &early_frame.frame),
-        (&summary.topology, frame)
-    );
+    assert_eq!((&early_frame.topology, &early_frame.frame), (&summary.topology, frame));
 }

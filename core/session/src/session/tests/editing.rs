@@ -38,11 +38,7 @@ fn edited_design(before: &Value, intention: &Intention) -> Result<Design, Issues
 }
 
 fn apply_edit(before: &Value, intention: &Intention) -> Value {
-    edited_design(before, intention)
-        .unwrap()
-        .text()
-        .parse()
-        .unwrap()
+    edited_design(before, intention).unwrap().text().parse().unwrap()
 }
 
 fn set(name: &str, text: &str) -> Intention {
@@ -52,10 +48,8 @@ fn set(name: &str, text: &str) -> Intention {
 #[test]
 fn positions_merge_and_get_no_provenance_mark() {
     let mut expected = scenario_with("provenance", json!({ "nodes.app": "measured" }));
-    let after_first_move = apply_edit(
-        &expected,
-        &set("positions", r#"{"app":[1,2],"db":[3,4],"mail":[0,0]}"#),
-    );
+    let after_first_move =
+        apply_edit(&expected, &set("positions", r#"{"app":[1,2],"db":[3,4],"mail":[0,0]}"#));
     let second_move = set("positions", r#"{"app":[-5.0,6],"mail":null}"#);
     expected["positions"] = json!({ "app": [-5, 6], "db": [3, 4] });
     assert_eq!(apply_edit(&after_first_move, &second_move), expected);
@@ -73,10 +67,8 @@ fn invalid_positions_are_refused_at_their_path() {
         (json!({ "app": [0.5, 2] }), "positions.app.0"),
         (json!({ "app": [0, -100_001] }), "positions.app.1"),
     ] {
-        let edit_result = edited_design(
-            &minimal_scenario(),
-            &set("positions", &positions.to_string()),
-        );
+        let edit_result =
+            edited_design(&minimal_scenario(), &set("positions", &positions.to_string()));
         assert_eq!(edit_result.unwrap_err().0[0].path, path);
         let parse_result = document(&scenario_with("positions", positions)).scenario();
         assert_eq!(parse_result.unwrap_err().0[0].path, path);
@@ -86,12 +78,7 @@ fn invalid_positions_are_refused_at_their_path() {
 #[test]
 fn positions_change_no_result_and_need_no_simulation() {
     let with_moved_node = scenario_with("positions.app", json!([7, -7]));
-    let summary = |value| {
-        format!(
-            "{:?}",
-            experiment::run(&document(value), 1).unwrap().summary
-        )
-    };
+    let summary = |value| format!("{:?}", experiment::run(&document(value), 1).unwrap().summary);
     assert_eq!(summary(&with_moved_node), summary(&minimal_scenario()));
     let mut session = Session::new();
     let invalid = scenario_with("positions.nowhere", json!([0, 0]));
@@ -102,26 +89,14 @@ fn positions_change_no_result_and_need_no_simulation() {
         (4, &invalid, 0.5),
     ] {
         let scenario = value.to_string();
-        session.ask(Request::Run {
-            run,
-            scenario,
-            seed: 1,
-            at,
-        });
-        assert_eq!(
-            matches!(next_response(&mut session), Response::Ran { .. }),
-            run < 4
-        );
+        session.ask(Request::Run { run, scenario, seed: 1, at });
+        assert_eq!(matches!(next_response(&mut session), Response::Ran { .. }), run < 4);
         run_until_idle(&mut session);
     }
     assert_eq!(session.counters().hits, 1);
     let recordings = &session.recordings.0;
     assert_eq!(recordings.len(), 3);
-    assert!(
-        recordings
-            .iter()
-            .all(|run| Arc::ptr_eq(&run.recording, &recordings[0].recording))
-    );
+    assert!(recordings.iter().all(|run| Arc::ptr_eq(&run.recording, &recordings[0].recording)));
 }
 
 #[test]
@@ -140,10 +115,7 @@ fn links_carry_positions() {
 #[test]
 fn tidying_and_removing_drop_positions() {
     let before = scenario_with("positions", json!({ "app": [1, 2], "db": [3, 4] }));
-    assert_eq!(
-        apply_edit(&before, &Intention::Edit(Edit::Tidy)),
-        minimal_scenario()
-    );
+    assert_eq!(apply_edit(&before, &Intention::Edit(Edit::Tidy)), minimal_scenario());
     let without_db = apply_edit(&before, &Intention::Edit(Edit::Remove("db".to_owned())));
     assert_eq!(without_db["positions"], json!({ "app": [1, 2] }));
 }
@@ -180,10 +152,7 @@ fn a_setting_writes_no_defaults() {
 
 #[test]
 fn an_edit_and_its_inverse_leave_no_trace() {
-    let add = |kind: &str, at: &str| Edit::Add {
-        kind: kind.to_owned(),
-        at: Some(at.to_owned()),
-    };
+    let add = |kind: &str, at: &str| Edit::Add { kind: kind.to_owned(), at: Some(at.to_owned()) };
     let remove = |name: &str| Edit::Remove(name.to_owned());
     let control = Edit::Control("nodes.mail.replicas".to_owned());
     for edits in [
@@ -207,14 +176,10 @@ fn an_edit_drops_only_the_parts_that_it_invalidates() {
         kind: "balancer".to_owned(),
         at: Some("app->mail".to_owned()),
     });
-    let with_bad_target = scenario_with(
-        "faults",
-        json!([{ "fault": "crash", "at": "1s", "target": "bd" }]),
-    );
+    let with_bad_target =
+        scenario_with("faults", json!([{ "fault": "crash", "at": "1s", "target": "bd" }]));
     assert!(
-        edited_design(&with_bad_target, &insert).unwrap_err().0[0]
-            .path
-            .starts_with("faults.0")
+        edited_design(&with_bad_target, &insert).unwrap_err().0[0].path.starts_with("faults.0")
     );
     let mut before = scenario_with(
         "calls.app->mail",
@@ -222,8 +187,5 @@ fn an_edit_drops_only_the_parts_that_it_invalidates() {
     );
     before["nodes"]["mail"]["registers"] = json!({ "at": "names" });
     before["nodes"]["names"] = json!({ "kind": "registry" });
-    assert_eq!(
-        apply_edit(&before, &insert)["calls"]["app->balancer"],
-        json!({ "timeout": "1s" })
-    );
+    assert_eq!(apply_edit(&before, &insert)["calls"]["app->balancer"], json!({ "timeout": "1s" }));
 }

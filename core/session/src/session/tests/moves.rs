@@ -13,9 +13,7 @@ fn set_rate(rate: &str) -> Intention {
 }
 
 fn lab_with_rate(rate: &str) -> Document {
-    set_rate(rate)
-        .apply_to(&presets::first().document())
-        .unwrap()
+    set_rate(rate).apply_to(&presets::first().document()).unwrap()
 }
 
 fn move_slider(session: &mut Session, from: &str, to: &str) {
@@ -45,9 +43,7 @@ fn a_move_answers_with_its_design_and_its_result_together() {
     move_slider(&mut session, "20/s", "30/s");
     assert!(session.ready_replies.is_empty());
     assert!(matches!(next_response(&mut session), Response::Amended(_)));
-    let Some(Response::Ran {
-        run: 2, summary, ..
-    }) = session.work(0).map(|reply| reply.answer)
+    let Some(Response::Ran { run: 2, summary, .. }) = session.work(0).map(|reply| reply.answer)
     else {
         panic!("the result needs no more work");
     };
@@ -64,10 +60,7 @@ fn a_resumed_session_has_the_frames_of_the_last_move() {
     while !matches!(next_response(&mut session), Response::Ran { .. }) {}
     resumed.resume(session.checkpoint().unwrap());
     let [expected, actual] = [session, resumed].map(|mut session| {
-        session.ask(Request::Frames {
-            run: 2,
-            at: vec![1.0, 12.5],
-        });
+        session.ask(Request::Frames { run: 2, at: vec![1.0, 12.5] });
         next_response(&mut session)
     });
     assert!(matches!(actual, Response::Frames { run: 2, .. }));
@@ -112,30 +105,13 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
 fn equal_runs_are_explained_as_unchanged() {
     let mut session = Session::new();
     let run = (lab_with_rate("20/s").text(), 1);
-    session.ask(crate::session::Request::Run {
-        run: 2,
-        scenario: run.0.clone(),
-        seed: 1,
-        at: 0.0,
-    });
-    let key = FindingKey {
-        run: 2,
-        before: Some(1),
-        variant: None,
-        brief: Brief::default(),
-    };
+    session.ask(crate::session::Request::Run { run: 2, scenario: run.0.clone(), seed: 1, at: 0.0 });
+    let key = FindingKey { run: 2, before: Some(1), variant: None, brief: Brief::default() };
     while session.work(u32::MAX).is_none() {}
-    session.find(FindingRequest {
-        key: key.clone(),
-        before: Some(run.clone()),
-        run,
-    });
+    session.find(FindingRequest { key: key.clone(), before: Some(run.clone()), run });
     let [Update::Found(finding)] = &drain_updates(&mut session)[..] else {
         panic!("expected one finding");
     };
     assert_eq!(finding.0, key);
-    assert!(
-        finding.1.says.starts_with("Nothing changes:"),
-        "{finding:?}"
-    );
+    assert!(finding.1.says.starts_with("Nothing changes:"), "{finding:?}");
 }

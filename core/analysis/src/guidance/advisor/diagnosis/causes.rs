@@ -38,9 +38,8 @@ pub(super) fn failure_causes(
     if run.truncated.is_none() {
         causes.extend(fault_causes(system, check, run, seed, simulator));
     }
-    let profile = experiment::run(system.document, seed)
-        .ok()
-        .filter(|run| run.recording.truncated.is_none());
+    let profile =
+        experiment::run(system.document, seed).ok().filter(|run| run.recording.truncated.is_none());
     let profile =
         profile.map(|run| Profiler::new(&run.plan, &run.recording, run.summary, seed).finish());
     let profile = profile.as_ref();
@@ -82,10 +81,7 @@ fn fault_causes(
     let effect_of_removing = |removed: &[usize]| {
         let document = without_faults(system.document, removed)?;
         let sample = simulator.run_on_seed(&[document], seed).pop()??;
-        let rerun = sample
-            .runs
-            .first()
-            .filter(|other| other.truncated.is_none())?;
+        let rerun = sample.runs.first().filter(|other| other.truncated.is_none())?;
         match (check.outcome(run)?, check.outcome(rerun)) {
             (_, Some(Holds::Yes)) => Some("the check passes"),
             (Holds::No, Some(Holds::Undecided) | None) => Some("the check does not fail"),
@@ -98,19 +94,15 @@ fn fault_causes(
     };
     let single_causes = fault_indices.iter().take(MAX_FAULTS).filter_map(|origin| {
         let result = effect_of_removing(&[*origin])?;
-        Some(format!(
-            "{}; without this fault, {result}",
-            describe_fault(system, run, *origin)
-        ))
+        Some(format!("{}; without this fault, {result}", describe_fault(system, run, *origin)))
     });
     let single_causes: Vec<_> = single_causes.take(MAX_CAUSES_PER_KIND).collect();
     if !single_causes.is_empty() {
         return single_causes;
     }
     let listed_faults = fault_indices.iter().take(MAX_CAUSES_PER_KIND);
-    let descriptions: Vec<_> = listed_faults
-        .map(|origin| describe_fault(system, run, *origin))
-        .collect();
+    let descriptions: Vec<_> =
+        listed_faults.map(|origin| describe_fault(system, run, *origin)).collect();
     vec![format!(
         "{}; with all {} faults removed, {combined_effect}",
         descriptions.join(", "),
@@ -141,11 +133,7 @@ fn describe_fault(system: &System<'_>, run: &Summary, origin: usize) -> String {
         0 => String::new(),
         repeats => format!(", and {repeats} more"),
     };
-    format!(
-        "the fault {} ({}{suffix})",
-        path.as_str(),
-        first_occurrence.unwrap_or_default()
-    )
+    format!("the fault {} ({}{suffix})", path.as_str(), first_occurrence.unwrap_or_default())
 }
 
 /// Lists the causes of a data anomaly: guarantees that nodes lack, retried writes, and the verdict's evidence.
@@ -153,25 +141,16 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
     let id = check.id();
     let id_contains = |words: &[&str]| words.iter().any(|word| id.contains(word));
     let is_about_loss = id_contains(&["lost", "kept"]);
-    let is_about_reads = id_contains(&[
-        "linearizable",
-        "sequential",
-        "read",
-        "stale",
-        "causal",
-        "monotonic",
-    ]);
+    let is_about_reads =
+        id_contains(&["linearizable", "sequential", "read", "stale", "causal", "monotonic"]);
     let is_about_isolation = id_contains(&["serializable", "anomalies", "rules-hold", "adds-up"]);
     let mut causes = Vec::new();
     for (index, node, kind) in system.nodes() {
-        let weaknesses = kind
-            .weaknesses()
-            .into_iter()
-            .filter(|weakness| match weakness.promise {
-                Promise::Kept => is_about_loss || id == "linearizable" && !run.faults.is_empty(),
-                Promise::Fresh | Promise::InOrder => is_about_reads,
-                Promise::Spare => false,
-            });
+        let weaknesses = kind.weaknesses().into_iter().filter(|weakness| match weakness.promise {
+            Promise::Kept => is_about_loss || id == "linearizable" && !run.faults.is_empty(),
+            Promise::Fresh | Promise::InOrder => is_about_reads,
+            Promise::Spare => false,
+        });
         let isolation = system.parameters(index)["isolation"].as_str();
         let is_weak = |level: &&str| !level.starts_with("serializable") && is_about_isolation;
         causes.extend(
@@ -186,11 +165,7 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
         let retry = &call.settings.retry;
         let retries_unsafely =
             retry.attempts > 1 && !retry.rules.idempotent_only && !call.settings.knows_repetitions;
-        let timeouts = route
-            .outcomes
-            .get(Outcome::Timeout as usize)
-            .copied()
-            .unwrap_or(0);
+        let timeouts = route.outcomes.get(Outcome::Timeout as usize).copied().unwrap_or(0);
         if retries_unsafely && timeouts > 0 && system.has_side_effects(&call) {
             causes.push(format!(
                 "{} retries writes that are not idempotent, and {} of its attempts timed out",
@@ -202,10 +177,7 @@ fn data_causes(system: &System<'_>, check: &Check, run: &Summary) -> Vec<String>
     causes.truncate(MAX_CAUSES_PER_KIND);
     let verdict = run.verdict(id);
     let evidence = verdict.and_then(|verdict| {
-        verdict
-            .evidence
-            .as_ref()
-            .filter(|evidence| !verdict.says.contains(&evidence.says))
+        verdict.evidence.as_ref().filter(|evidence| !verdict.says.contains(&evidence.says))
     });
     causes.extend(evidence.map(|evidence| {
         let at = Unit::Seconds.print(evidence.at);
@@ -234,10 +206,7 @@ fn load_causes(
     profile: Option<&Profile>,
 ) -> Vec<String> {
     let symptoms = Symptoms::of(system, run);
-    let root_failures = symptoms
-        .failed_attempts
-        .iter()
-        .filter(|failed| !failed.is_propagated);
+    let root_failures = symptoms.failed_attempts.iter().filter(|failed| !failed.is_propagated);
     let root_failures: Vec<_> = root_failures.take(MAX_CAUSES_PER_KIND).collect();
     let has_outcome = |outcome| root_failures.iter().any(|failed| failed.outcome == outcome);
     let is_about_time = has_outcome(Some(Outcome::Timeout)) || check.time_limit(run).is_some();
@@ -255,29 +224,18 @@ fn load_causes(
     causes.extend(saturated.map(|node| {
         let assumed_path = Resource::Threads(*node).assumed_value_path(system);
         describe_saturation(run, *node)
-            + &assumed_path
-                .map(|path| format!(" (`{path}` is assumed)"))
-                .unwrap_or_default()
+            + &assumed_path.map(|path| format!(" (`{path}` is assumed)")).unwrap_or_default()
     }));
-    causes.extend(
-        root_failures
-            .iter()
-            .map(|failed| describe_attempts(system, run, failed)),
-    );
+    causes.extend(root_failures.iter().map(|failed| describe_attempts(system, run, failed)));
     let backlog = run.metric("backlog").and_then(|metric| metric.value);
     let is_about_events = ["event_", "chain_", "backlog", "drained"]
         .iter()
         .any(|prefix| check.id().starts_with(prefix));
     causes.extend(backlog.filter(|_| is_about_events).map(|events| {
-        format!(
-            "consumer lag: up to {} events wait to be consumed",
-            Unit::Count.print(events)
-        )
+        format!("consumer lag: up to {} events wait to be consumed", Unit::Count.print(events))
     }));
     // A node's total time includes the network time of its calls, so blame the node only if the traces show that processing is the main delay.
-    let delay = profile
-        .filter(|_| is_slow && !is_about_events)
-        .and_then(Profile::main_delay);
+    let delay = profile.filter(|_| is_slow && !is_about_events).and_then(Profile::main_delay);
     if let Some((_, description)) = delay.filter(|(delay, _)| *delay != Delay::Work) {
         causes.push(description);
         return causes;
@@ -335,25 +293,17 @@ fn describe_attempts(system: &System<'_>, run: &Summary, failed: &FailedAttempts
         }
     };
     let outcome_text = match (failed.outcome, call.max_attempt_duration()) {
-        (None, _) => format!(
-            "got no response{}",
-            missing_policy_note("timeout", "timeout")
-        ),
+        (None, _) => format!("got no response{}", missing_policy_note("timeout", "timeout")),
         (Some(Outcome::Timeout), Some(limit)) => {
             format!("timed out after {}", format_duration(limit))
         }
         (Some(outcome), _) => format!("ended as \"{}\"", outcome.word()),
     };
-    let is_retryable = failed
-        .outcome
-        .is_some_and(|outcome| call.settings.retried.contain(outcome));
+    let is_retryable = failed.outcome.is_some_and(|outcome| call.settings.retried.contain(outcome));
     let retry_note = if is_retryable && call.settings.retry.attempts == 1 {
         missing_policy_note("retry.attempts", "retries")
     } else {
         String::new()
     };
-    format!(
-        "{count} of {total} attempts on {} {outcome_text}{retry_note}",
-        call.name
-    )
+    format!("{count} of {total} attempts on {} {outcome_text}{retry_note}", call.name)
 }

@@ -54,11 +54,7 @@ impl Check {
 
     /// A placeholder check for a degradation that violates no SLO.
     pub(super) fn placeholder() -> Self {
-        Self {
-            name: String::new(),
-            slo_index: None,
-            goal: Goal::Verdict("contained".to_owned()),
-        }
+        Self { name: String::new(), slo_index: None, goal: Goal::Verdict("contained".to_owned()) }
     }
 
     /// The id of the checked metric or verdict.
@@ -94,9 +90,7 @@ impl Check {
             (_, Some(Holds::Yes)) => 0.0,
             (Goal::Metric { id, bound, .. }, Some(Holds::No)) => {
                 let value = run.metric(id).and_then(|metric| metric.value);
-                value.map_or(UNMEASURED_GAP, |value| {
-                    (value - bound).abs().max(f64::MIN_POSITIVE)
-                })
+                value.map_or(UNMEASURED_GAP, |value| (value - bound).abs().max(f64::MIN_POSITIVE))
             }
             _ => UNMEASURED_GAP,
         }
@@ -115,11 +109,8 @@ impl Check {
     pub(super) fn describe_failure(&self, sample: &Sample, seed: u32) -> Failure {
         let (name, run) = (&self.name, &sample.runs[seed as usize - 1]);
         let check = check_results(run).find(|(check_name, ..)| check_name == name);
-        let (_, holds, message) = check.unwrap_or((
-            name,
-            Holds::Undecided,
-            "This SLO or verdict was not evaluated",
-        ));
+        let (_, holds, message) =
+            check.unwrap_or((name, Holds::Undecided, "This SLO or verdict was not evaluated"));
         let (rule, verb) = match (holds, self.slo_index) {
             (Holds::No, Some(_)) => ("slo-failed", "failed"),
             (Holds::No, None) => ("verdict-failed", "failed"),

@@ -83,10 +83,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         };
         let mut failure = check.describe_failure(&baseline, seed);
         let unconfirmed_slos = &baseline.runs[seed as usize - 1].unconfirmed_slos;
-        if check
-            .slo_index
-            .is_some_and(|index| unconfirmed_slos.contains(&index))
-        {
+        if check.slo_index.is_some_and(|index| unconfirmed_slos.contains(&index)) {
             failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
             failures.push(failure);
             continue;
@@ -100,11 +97,7 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
         } else if failure.holds == Holds::No || check.slo_index.is_some() {
             let result = FixSearch::new(&check, &baseline, &failure, simulator).run(&known_fixes);
             let candidate = result.best_fix.as_ref().map(|steps| {
-                assess(
-                    document,
-                    &failure.advice(steps.change.clone(), steps.lab),
-                    simulator,
-                )
+                assess(document, &failure.advice(steps.change.clone(), steps.lab), simulator)
             });
             let candidate = candidate.filter(|assessment| assessment.rating != Rating::Harmful);
             if result.passes && candidate.is_some() {
@@ -150,15 +143,10 @@ pub(in crate::guidance) fn find_incident_fix(
         (failure.rule, failure.path, failure.problem) =
             ("harm", String::new(), incident.title.to_owned());
     }
-    let result = FixSearch::new(&check, sample, &failure, simulator)
-        .for_incident(incident)
-        .run(&[]);
+    let result =
+        FixSearch::new(&check, sample, &failure, simulator).for_incident(incident).run(&[]);
     let steps = result.best_fix?;
-    let mut fix = assess(
-        &sample.document,
-        &failure.advice(steps.change, steps.lab),
-        simulator,
-    );
+    let mut fix = assess(&sample.document, &failure.advice(steps.change, steps.lab), simulator);
     // Keep a working fix even if it is rated harmful: the rating uses totals, in which a rarely used endpoint or a backlog may count for less than the
     // fix's cost.
     if fix.rating == Rating::Harmful {
@@ -172,10 +160,7 @@ pub(in crate::guidance) fn find_incident_fix(
             difference.better.push("the harm ends".to_owned());
         }
         if fix.rating == Rating::TradeOff && !difference.worse.is_empty() {
-            fix.warning = Some(format!(
-                "it is a trade-off: {}",
-                difference.worse.join(", ")
-            ));
+            fix.warning = Some(format!("it is a trade-off: {}", difference.worse.join(", ")));
         }
     }
     Some((fix, result.passes))

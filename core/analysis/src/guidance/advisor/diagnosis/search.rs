@@ -72,16 +72,9 @@ pub(super) struct SearchResult {
 
 impl fmt::Display for SearchResult {
     fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            formatter,
-            "No fix was found (changes tried: {})",
-            self.tried_count
-        )?;
+        write!(formatter, "No fix was found (changes tried: {})", self.tried_count)?;
         if self.is_exhausted {
-            write!(
-                formatter,
-                "; the search stopped because it used up its simulation budget"
-            )?;
+            write!(formatter, "; the search stopped because it used up its simulation budget")?;
         }
         Ok(())
     }
@@ -130,13 +123,7 @@ impl<'a> FixSearch<'a> {
         if self.incident.is_none() {
             return self.check.first_unmet_seed(sample);
         }
-        Some(
-            sample
-                .runs
-                .iter()
-                .find(|run| self.gap_to_passing(run) > 0.0)?
-                .seed,
-        )
+        Some(sample.runs.iter().find(|run| self.gap_to_passing(run) > 0.0)?.seed)
     }
 
     /// Returns the candidates for the next step. If the incident has a bottleneck, the first step must add capacity to it.
@@ -156,17 +143,12 @@ impl<'a> FixSearch<'a> {
                 false,
             );
         };
-        let mut candidates = incident.bottleneck.map_or_else(Vec::new, |resource| {
-            cures::bottleneck_fixes(system, resource)
-        });
+        let mut candidates = incident
+            .bottleneck
+            .map_or_else(Vec::new, |resource| cures::bottleneck_fixes(system, resource));
         if candidates.is_empty() || !is_first {
-            let limit = Check::unmet_in(current)
-                .iter()
-                .find_map(|check| check.time_limit(run));
-            candidates.splice(
-                0..0,
-                cures::candidate_fixes(system, self.check, run, limit, true),
-            );
+            let limit = Check::unmet_in(current).iter().find_map(|check| check.time_limit(run));
+            candidates.splice(0..0, cures::candidate_fixes(system, self.check, run, limit, true));
         }
         candidates
     }
@@ -174,9 +156,8 @@ impl<'a> FixSearch<'a> {
     /// Searches for a fix that loses no requests or data, and falls back to a lossy fix. `known_fixes`, which fixed other checks, are tried first.
     pub(super) fn run(mut self, known_fixes: &[CandidateFix]) -> SearchResult {
         // Allow losses for an incident, because its gap already counts lost requests and data.
-        let max_harm = self
-            .incident
-            .map_or(RegressionSeverity::Overhead, |_| RegressionSeverity::Loss);
+        let max_harm =
+            self.incident.map_or(RegressionSeverity::Overhead, |_| RegressionSeverity::Loss);
         let (mut steps, mut passes) = self.hill_climb(known_fixes, max_harm);
         if passes && self.incident.is_none() && self.has_large_regression(&steps) {
             self.is_strict = true;
@@ -229,16 +210,10 @@ impl<'a> FixSearch<'a> {
             let Ok(system) = System::new(&current_sample.document) else {
                 break;
             };
-            let mut candidates = if steps.is_empty() {
-                known_fixes.to_vec()
-            } else {
-                Vec::new()
-            };
+            let mut candidates = if steps.is_empty() { known_fixes.to_vec() } else { Vec::new() };
             candidates.extend(self.candidates(&system, &current_sample, steps.is_empty()));
-            let fix_sequences: Vec<_> = candidates
-                .into_iter()
-                .map(|cure| cure.appended_to(&steps))
-                .collect();
+            let fix_sequences: Vec<_> =
+                candidates.into_iter().map(|cure| cure.appended_to(&steps)).collect();
             let gap = self.gap_to_passing(&current_sample.runs[0]);
             let Some((path, probe)) = self.pick_best_sequence(&fix_sequences, seed, gap, max_harm)
             else {
@@ -270,17 +245,13 @@ impl<'a> FixSearch<'a> {
     ) -> Option<(Vec<CandidateFix>, Sample)> {
         let before = self.baseline.on_seed(seed);
         let mut best: Option<((f64, RegressionSeverity), &Vec<CandidateFix>, Sample)> = None;
-        let (batch_size, target_gap) = self
-            .incident
-            .map_or((BATCH_SIZE, 0.0), |_| (1, EARLY_ACCEPT_RATIO * gap));
+        let (batch_size, target_gap) =
+            self.incident.map_or((BATCH_SIZE, 0.0), |_| (1, EARLY_ACCEPT_RATIO * gap));
         for batch in paths.chunks(batch_size) {
-            let designs = batch
-                .iter()
-                .filter_map(|path| Some((path, self.design_with_fixes(path)?)));
+            let designs =
+                batch.iter().filter_map(|path| Some((path, self.design_with_fixes(path)?)));
             let (batch, designs): (Vec<_>, Vec<_>) = designs.unzip();
-            let probes = batch
-                .into_iter()
-                .zip(self.simulator.run_on_seed(&designs, seed));
+            let probes = batch.into_iter().zip(self.simulator.run_on_seed(&designs, seed));
             for (path, probe) in probes.filter_map(|(path, probe)| Some((path, probe?))) {
                 self.tried_designs.insert(probe.document.text());
                 let score = (
@@ -300,9 +271,7 @@ impl<'a> FixSearch<'a> {
                 }
             }
             if self.is_over_budget()
-                || best
-                    .as_ref()
-                    .is_some_and(|((gap, _), ..)| *gap <= target_gap)
+                || best.as_ref().is_some_and(|((gap, _), ..)| *gap <= target_gap)
             {
                 break;
             }
@@ -337,10 +306,7 @@ impl<'a> FixSearch<'a> {
     /// Drops the steps that later ones made unnecessary.
     fn prune_redundant_steps(&self, steps: &mut Vec<CandidateFix>) {
         let harm_if_passing = |steps: &[CandidateFix]| {
-            let sample = self
-                .simulator
-                .run_all_seeds(&self.design_with_fixes(steps)?)
-                .ok()?;
+            let sample = self.simulator.run_all_seeds(&self.design_with_fixes(steps)?).ok()?;
             let passes = self.first_unmet_seed(&sample).is_none();
             passes.then(|| MeasuredEffect::from_samples(self.baseline, &sample, &[]).severity)
         };
@@ -379,21 +345,13 @@ fn is_much_worse(before: &Run, after: &Run) -> bool {
 fn count_missing_guarantees(document: &Document) -> Option<usize> {
     let scenario = document.scenario().ok()?;
     let nodes = scenario.nodes.values();
-    Some(
-        nodes
-            .map(|node| node_kinds::of(node).weaknesses().len())
-            .sum(),
-    )
+    Some(nodes.map(|node| node_kinds::of(node).weaknesses().len()).sum())
 }
 
 /// Counts the attempts that timed out or were rejected by a limit or a circuit breaker.
 fn abandoned_attempts(run: &Run) -> u64 {
-    let outcomes = [
-        Outcome::Timeout,
-        Outcome::Rejected,
-        Outcome::BreakerOpen,
-        Outcome::BulkheadFull,
-    ];
+    let outcomes =
+        [Outcome::Timeout, Outcome::Rejected, Outcome::BreakerOpen, Outcome::BulkheadFull];
     let counts = run
         .routes
         .iter()

@@ -40,9 +40,8 @@ impl Symptoms {
     pub(super) fn of(system: &System<'_>, run: &Run) -> Self {
         let failed = failed_attempts(system, run);
         let rejects_requests = |node: u16| {
-            let mut rejections = failed
-                .iter()
-                .filter(|attempts| attempts.outcome == Some(Outcome::Rejected));
+            let mut rejections =
+                failed.iter().filter(|attempts| attempts.outcome == Some(Outcome::Rejected));
             rejections.any(|attempts| system.call(attempts.route).to == node)
         };
         let nodes = || (0u16..).zip(&run.nodes);
@@ -103,9 +102,8 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
     };
     let mut failed = Vec::new();
     for call in system.calls() {
-        let downstream_failures = system
-            .nested_calls(&call)
-            .flat_map(|below| failures(below.route));
+        let downstream_failures =
+            system.nested_calls(&call).flat_map(|below| failures(below.route));
         let downstream_count: u64 = downstream_failures.map(|(_, count)| count).sum();
         failed.extend(failures(call.route).map(|(outcome, count)| FailedAttempts {
             route: call.route,
@@ -124,11 +122,7 @@ fn failed_attempts(system: &System<'_>, run: &Summary) -> Vec<FailedAttempts> {
             });
         }
     }
-    let max_count = failed
-        .iter()
-        .map(|attempts| attempts.count)
-        .max()
-        .unwrap_or(0);
+    let max_count = failed.iter().map(|attempts| attempts.count).max().unwrap_or(0);
     failed.retain(|attempts| 50 * attempts.count >= max_count);
     failed.sort_by_key(|attempts| (attempts.is_propagated, std::cmp::Reverse(attempts.count)));
     failed
@@ -141,11 +135,7 @@ fn unanswered_count(run: &Summary, call: &Call<'_>) -> u64 {
 
 /// Mean time in the queue, by Little's law.
 pub(super) fn queueing_time(load: &NodeSummary) -> f64 {
-    if load.throughput > 0.0 {
-        load.queue_mean / load.throughput
-    } else {
-        0.0
-    }
+    if load.throughput > 0.0 { load.queue_mean / load.throughput } else { 0.0 }
 }
 
 /// Estimates a node's time per request outside queues and callees, from mean times. Parallel calls are treated as sequential.
@@ -164,15 +154,10 @@ fn self_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
     let attempts = |call: &Call<'_>| run.routes[call.route as usize].attempts as f64;
     let incoming_calls = system.calls().filter(|call| call.to == node);
     let received_count: f64 = incoming_calls.map(|call| attempts(&call)).sum();
-    let calls = system
-        .calls()
-        .filter(|call| call.from == node && system.is_waited_for(call.route));
+    let calls = system.calls().filter(|call| call.from == node && system.is_waited_for(call.route));
     let callee_times = calls.map(|call| {
-        let calls_per_request = if is_client {
-            1.0
-        } else {
-            attempts(&call) / received_count.max(1.0)
-        };
+        let calls_per_request =
+            if is_client { 1.0 } else { attempts(&call) / received_count.max(1.0) };
         calls_per_request * run.nodes[call.to as usize].time_in_node.unwrap_or(0.0)
     });
     let min_time = if is_client { total_time / 2.0 } else { 0.0 };

@@ -29,17 +29,10 @@ impl System<'_> {
     /// The downstream flows of one request, each with its mean number of requests.
     fn downstream_flows(&self, flow: Flow) -> Vec<(Flow, f64)> {
         let (node, kind, endpoint, verb) = flow;
-        let inherited_endpoint = if self.traits(node).takes_events {
-            0
-        } else {
-            endpoint
-        };
+        let inherited_endpoint = if self.traits(node).takes_events { 0 } else { endpoint };
         // A subscriber handles an event as a write.
-        let (kind, verb) = if verb == Verb::Event {
-            (RequestKind::default(), Verb::Write)
-        } else {
-            (kind, verb)
-        };
+        let (kind, verb) =
+            if verb == Verb::Event { (RequestKind::default(), Verb::Write) } else { (kind, verb) };
         let mut next_flows: Vec<_> = self.saga_flows(flow).map(|step| (step, 1.0)).collect();
         for (op, usage) in self.happy_path_ops(self.handler_program(flow)) {
             let routes = op.routes();
@@ -55,11 +48,9 @@ impl System<'_> {
                 }
                 Op::Pass { reach, .. } if *reach == Reach::One => (kind, verb, route_weight),
                 // A cross-shard write reads both keys before writing them, which makes four requests.
-                Op::Pass { reach, .. } if *reach == Reach::Two => (
-                    kind,
-                    verb,
-                    route_weight * if verb.mutates() { 4.0 } else { 2.0 },
-                ),
+                Op::Pass { reach, .. } if *reach == Reach::Two => {
+                    (kind, verb, route_weight * if verb.mutates() { 4.0 } else { 2.0 })
+                }
                 Op::Calls(_)
                 | Op::Endpoint { .. }
                 | Op::Async(_)
@@ -80,10 +71,8 @@ impl System<'_> {
                 | Op::Poison(_)
                 | Op::Jump(_) => continue,
             };
-            let (endpoint, times) = (
-                op.endpoint().unwrap_or(inherited_endpoint),
-                times * usage.mean,
-            );
+            let (endpoint, times) =
+                (op.endpoint().unwrap_or(inherited_endpoint), times * usage.mean);
             let to_flow = |route: &u16| ((self.call(*route).to, kind, endpoint, verb), times);
             next_flows.extend(routes.iter().map(to_flow));
         }
@@ -94,9 +83,7 @@ impl System<'_> {
     fn subscriber_flows(&self, topic: RequestKind) -> impl Iterator<Item = Flow> {
         let shape = &self.plan.shape;
         let name = shape.topic_name(topic);
-        let names = self
-            .nodes()
-            .flat_map(move |(.., kind)| kind.subscribers(name));
+        let names = self.nodes().flat_map(move |(.., kind)| kind.subscribers(name));
         names.filter_map(move |name| Some((shape.node(name)?, topic, 0, Verb::Event)))
     }
 
@@ -114,9 +101,7 @@ impl System<'_> {
                     curve.expected(end) / self.plan.duration.as_secs()
                 }
                 // Estimate a closed loop's rate from a lower bound on the response time.
-                Load::Closed {
-                    users, think_mean, ..
-                } => f64::from(*users) / (think_mean + 0.01),
+                Load::Closed { users, think_mean, .. } => f64::from(*users) / (think_mean + 0.01),
             };
             let to = self.call(*route).to;
             for (kind, verb, share) in request_mix(&workload.mix) {
@@ -135,17 +120,12 @@ fn request_mix(mix: &MixSettings) -> Vec<(RequestKind, Verb, f64)> {
             (RequestKind::default(), Verb::Write, 1.0 - reads),
         ],
         MixSettings::Types(types) => {
-            let lower_bounds = [0.0]
-                .into_iter()
-                .chain(types.iter().map(|entry| entry.up_to));
+            let lower_bounds = [0.0].into_iter().chain(types.iter().map(|entry| entry.up_to));
             let types = types.iter().zip(lower_bounds);
             types
                 .map(|(entry, lower_bound)| (entry.kind, entry.verb, entry.up_to - lower_bound))
                 .collect()
         }
     };
-    fractions
-        .into_iter()
-        .filter(|(.., share)| *share > 0.0)
-        .collect()
+    fractions.into_iter().filter(|(.., share)| *share > 0.0).collect()
 }

@@ -86,8 +86,7 @@ impl<'a> System<'a> {
 
     /// The calls that do not close a cycle of services.
     pub(super) fn forward_calls(&self) -> impl Iterator<Item = Call<'_>> {
-        self.calls()
-            .filter(|call| !self.back_edges.contains(&call.route))
+        self.calls().filter(|call| !self.back_edges.contains(&call.route))
     }
 
     /// True if call policies apply to a route. They do not apply to protocol messages, such as saga commands. They do apply to the steps and outbox
@@ -139,10 +138,7 @@ impl<'a> System<'a> {
     pub(super) fn max_replicas(&self, node: u16) -> u64 {
         let parameters = self.parameters(node);
         let replica_counts = [&parameters["autoscale"]["max"], &parameters["replicas"]];
-        replica_counts
-            .into_iter()
-            .find_map(Value::as_u64)
-            .unwrap_or(1)
+        replica_counts.into_iter().find_map(Value::as_u64).unwrap_or(1)
     }
 
     /// The name of the handler that serves a flow. Looks for the flow's endpoint, request type or topic first, then its operation, then `any`.
@@ -370,10 +366,7 @@ impl<'a> System<'a> {
 
     /// The flows into a node, with their requests per second.
     pub(super) fn inbound_flows(&self, node: u16) -> impl Iterator<Item = (Flow, f64)> {
-        let inbound = self
-            .flow_rates
-            .iter()
-            .filter(move |((to, ..), _)| *to == node);
+        let inbound = self.flow_rates.iter().filter(move |((to, ..), _)| *to == node);
         inbound.map(|(flow, rate)| (*flow, *rate))
     }
 

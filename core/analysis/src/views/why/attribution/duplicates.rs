@@ -37,13 +37,9 @@ impl TracedRun<'_> {
     /// The reason why a background call that reached its callee was made again.
     fn resend_cause(&self, journey: &Journey, index: usize) -> Option<Cause> {
         let (shape, call) = (&self.plan.shape, &journey.calls[index]);
-        let first_delivered = call
-            .attempts
-            .iter()
-            .find(|attempt| attempt.task.is_some() && !call.is_awaited)?;
-        let repeat = journey.calls[index + 1..]
-            .iter()
-            .find(|later| later.route == call.route)?;
+        let first_delivered =
+            call.attempts.iter().find(|attempt| attempt.task.is_some() && !call.is_awaited)?;
+        let repeat = journey.calls[index + 1..].iter().find(|later| later.route == call.route)?;
         let is_delivery =
             shape.traits[usize::from(shape.routes[usize::from(call.route)].from)].calls_later;
         let sender = self.first_caller(call.route);

@@ -29,17 +29,11 @@ impl TracedRun<'_> {
     /// Replaces the unknown mechanisms of a harm's parts, and keeps their sum. Each result comes with its original place.
     pub(super) fn attribute(&self, harm: Harm, parts: &[Part]) -> Vec<(Part, Place)> {
         let (mut attributed, mut limits) = (Vec::new(), SortedMap::new());
-        let latest = parts
-            .iter()
-            .map(|part| part.witness.at)
-            .max()
-            .unwrap_or_default();
+        let latest = parts.iter().map(|part| part.witness.at).max().unwrap_or_default();
         for part in parts {
             let (origin, at) = (part.cause.place, part.witness.at);
-            let request = part
-                .witness
-                .request
-                .filter(|_| part.cause.mechanism == Mechanism::Unknown);
+            let request =
+                part.witness.request.filter(|_| part.cause.mechanism == Mechanism::Unknown);
             let Some((request, journey)) =
                 request.and_then(|request| Some((request, self.request_trace(request)?)))
             else {
@@ -65,20 +59,13 @@ impl TracedRun<'_> {
                         broker,
                         at + (latest - at).scaled(0.5),
                     );
-                    outage.or(bottleneck).map(|(delay, place)| Cause {
-                        mechanism: Mechanism::Spent(delay),
-                        place,
-                    })
+                    outage
+                        .or(bottleneck)
+                        .map(|(delay, place)| Cause { mechanism: Mechanism::Spent(delay), place })
                 }
                 _ => self.request_cause(harm, part, request, journey),
             };
-            attributed.push((
-                Part {
-                    cause: cause.unwrap_or(part.cause),
-                    ..*part
-                },
-                origin,
-            ));
+            attributed.push((Part { cause: cause.unwrap_or(part.cause), ..*part }, origin));
         }
         attributed
     }
@@ -87,10 +74,7 @@ impl TracedRun<'_> {
     fn refine_by_network(&self, part: &Part) -> Part {
         let cause = match (part.cause.mechanism, part.cause.place) {
             (Mechanism::ConcurrentWrite, Place::Process(process))
-                if self
-                    .conditions
-                    .unreachable_peer_counts(process, None, part.witness.at)
-                    .0
+                if self.conditions.unreachable_peer_counts(process, None, part.witness.at).0
                     > 0 =>
             {
                 Mechanism::PartitionedWrite.at(process)
@@ -136,10 +120,8 @@ impl TracedRun<'_> {
         let is_delivery = |call: &Call| {
             shape.traits[usize::from(shape.routes[usize::from(call.route)].from)].calls_later
         };
-        let mut calls = journey
-            .calls
-            .iter()
-            .filter(|call| harm == Harm::UnpublishedRows || !is_delivery(call));
+        let mut calls =
+            journey.calls.iter().filter(|call| harm == Harm::UnpublishedRows || !is_delivery(call));
         let failed = calls.find(|call| call.has_failed())?;
         Some(self.call_root_cause(request, journey, failed).cause)
     }
@@ -160,12 +142,7 @@ impl TracedRun<'_> {
         {
             return Some(self.call_root_cause(request, journey, call).cause);
         }
-        let orchestrator = self
-            .observation_index
-            .progress
-            .get(&request)?
-            .first()?
-            .process;
+        let orchestrator = self.observation_index.progress.get(&request)?.first()?.process;
         let (shape, circumstances) = (&self.plan.shape, &self.conditions);
         let [from, to] =
             [orchestrator, participant].map(|process| shape.processes[process as usize].node);
@@ -173,10 +150,7 @@ impl TracedRun<'_> {
             .iter()
             .find(|route| shape.routes[usize::from(**route)].to == to)?;
         let (delay, place) = circumstances.unreachable_callee(*route, orchestrator, at)?;
-        Some(Cause {
-            mechanism: Mechanism::TimedOut(delay),
-            place,
-        })
+        Some(Cause { mechanism: Mechanism::TimedOut(delay), place })
     }
 
     /// The state of the task that holds a lock when its lease expires.
@@ -199,11 +173,9 @@ impl TracedRun<'_> {
             (holder.entered..=at).contains(&outage.from)
                 && (at <= outage.to || outage_delay(outage) == Delay::Downtime)
         });
-        Some(
-            stall.map_or(Mechanism::SlowHolder.at(lock_service), |outage| {
-                Mechanism::Spent(outage_delay(outage)).at(holder.process)
-            }),
-        )
+        Some(stall.map_or(Mechanism::SlowHolder.at(lock_service), |outage| {
+            Mechanism::Spent(outage_delay(outage)).at(holder.process)
+        }))
     }
 
     /// The cause of the first failed call of a request.
@@ -222,15 +194,12 @@ impl TracedRun<'_> {
     ) -> Vec<Part> {
         let (from, mut path) = (part.witness.at, self.path_builder(journey));
         let to = from + Span::from_secs(part.amount);
-        let progress = part
-            .witness
-            .request
-            .and_then(|request| self.observation_index.progress.get(&request));
+        let progress =
+            part.witness.request.and_then(|request| self.observation_index.progress.get(&request));
         let final_event = progress.into_iter().flatten().find(|seen| seen.at == to);
         let mut since = from;
-        for outage in self.conditions.outages[coordinator as usize]
-            .iter()
-            .filter(|_| harm == Harm::InDoubt)
+        for outage in
+            self.conditions.outages[coordinator as usize].iter().filter(|_| harm == Harm::InDoubt)
         {
             if outage.from < to && since < outage.to {
                 path.add_wait(
@@ -253,17 +222,13 @@ impl TracedRun<'_> {
             if segment.delay == Delay::Unknown
                 && segment.duration > half
                 && let Some(cause) =
-                    self.conditions
-                        .unreachable_dependency(coordinator, None, from + half)
+                    self.conditions.unreachable_dependency(coordinator, None, from + half)
             {
                 (segment.delay, segment.place) = cause;
             }
         }
         let parts = path.segments.iter().map(|segment| Part {
-            cause: Cause {
-                mechanism: Mechanism::Spent(segment.delay),
-                place: segment.place,
-            },
+            cause: Cause { mechanism: Mechanism::Spent(segment.delay), place: segment.place },
             amount: segment.duration.as_secs(),
             witness: part.witness,
         });
@@ -283,27 +248,15 @@ impl TracedRun<'_> {
         for event in progress {
             match event.what {
                 Observed::Saga {
-                    change:
-                        SagaChange::Step {
-                            effect: Effect::Refused,
-                            ..
-                        },
-                    ..
+                    change: SagaChange::Step { effect: Effect::Refused, .. }, ..
                 } => return Some(Mechanism::Vetoed.at(event.process)),
-                Observed::Saga {
-                    change: SagaChange::Phase(Phase::Acting { step }),
-                    ..
-                } => {
-                    let sequential_saga = plan
-                        .orchestrator(event.process)
-                        .filter(|saga| !saga.at_once);
+                Observed::Saga { change: SagaChange::Phase(Phase::Acting { step }), .. } => {
+                    let sequential_saga =
+                        plan.orchestrator(event.process).filter(|saga| !saga.at_once);
                     awaited =
                         sequential_saga.and_then(|saga| Some(saga.steps.get(step as usize)?.route));
                 }
-                Observed::Saga {
-                    change: SagaChange::Phase(_),
-                    ..
-                }
+                Observed::Saga { change: SagaChange::Phase(_), .. }
                 | Observed::Commitment {
                     change: CommitmentChange::Decided(Decision::Aborted),
                     ..
@@ -312,9 +265,8 @@ impl TracedRun<'_> {
                         plan.shape.routes[usize::from(call.route)].from == node
                             && call.from < event.at
                     });
-                    let failed = steps
-                        .filter(|call| call.has_failed() && call.to <= event.at)
-                        .last();
+                    let failed =
+                        steps.filter(|call| call.has_failed() && call.to <= event.at).last();
                     let cause =
                         failed.map(|call| self.call_root_cause(request, journey, call).cause);
                     return cause.or_else(|| {
@@ -334,21 +286,15 @@ impl TracedRun<'_> {
     fn missing_votes(&self, progress: &[&Observation], decided: &Observation) -> Option<Vec<u16>> {
         let node = usize::from(self.plan.shape.processes[decided.process as usize].node);
         let coordinator: &CoordinatorSettings = self.plan.settings[0].nodes[node].machine_as()?;
-        let mut routes: Vec<_> = coordinator
-            .parts
-            .iter()
-            .map(|part| Some(part.route))
-            .collect();
+        let mut routes: Vec<_> = coordinator.parts.iter().map(|part| Some(part.route)).collect();
         for event in progress.iter().filter(|seen| seen.at < decided.at) {
             match event.what {
                 Observed::Commitment {
-                    change: CommitmentChange::Routed { part, route },
-                    ..
+                    change: CommitmentChange::Routed { part, route }, ..
                 } => *routes.get_mut(usize::from(part))? = Some(route),
-                Observed::Commitment {
-                    change: CommitmentChange::Part { part, .. },
-                    ..
-                } => *routes.get_mut(usize::from(part))? = None,
+                Observed::Commitment { change: CommitmentChange::Part { part, .. }, .. } => {
+                    *routes.get_mut(usize::from(part))? = None
+                }
                 _ => {}
             }
         }
@@ -358,24 +304,16 @@ impl TracedRun<'_> {
     /// True if other requests for the same key were in doubt at the callee of a route for most of a time range.
     fn is_locked(&self, request: u32, route: u16, from: Instant, to: Instant) -> bool {
         let (shape, key) = (&self.plan.shape, |request: u32| {
-            self.recording
-                .operations
-                .get(request as usize)
-                .map(|operation| operation.key)
+            self.recording.operations.get(request as usize).map(|operation| operation.key)
         });
         let holders =
-            self.observation_index
-                .in_doubt_periods
-                .iter()
-                .filter(|&(&(holder, process), _)| {
-                    holder != request
-                        && key(holder) == key(request)
-                        && shape.processes[process as usize].node
-                            == shape.routes[usize::from(route)].to
-                });
-        let locked_time: u64 = holders
-            .map(|(_, &(since, until))| until.min(to).since(since.max(from)).0)
-            .sum();
+            self.observation_index.in_doubt_periods.iter().filter(|&(&(holder, process), _)| {
+                holder != request
+                    && key(holder) == key(request)
+                    && shape.processes[process as usize].node == shape.routes[usize::from(route)].to
+            });
+        let locked_time: u64 =
+            holders.map(|(_, &(since, until))| until.min(to).since(since.max(from)).0).sum();
         2 * locked_time > (to - from).0
     }
 
@@ -394,18 +332,15 @@ impl TracedRun<'_> {
                 .iter()
                 .find_map(|route| circumstances.unreachable_callee(*route, coordinator, at)),
         };
-        unreachable_at(from)
-            .or_else(|| unreachable_at(to))
-            .unwrap_or_else(|| {
-                let locked_route = awaited
-                    .iter()
-                    .find(|route| self.is_locked(request, **route, from, to));
-                match (locked_route, awaited.first()) {
-                    (Some(route), _) => (Delay::InDoubtLock, Place::Call(*route)),
-                    (None, Some(route)) => (Delay::Unknown, Place::Call(*route)),
-                    (None, None) => (Delay::Timer, Place::Process(coordinator)),
-                }
-            })
+        unreachable_at(from).or_else(|| unreachable_at(to)).unwrap_or_else(|| {
+            let locked_route =
+                awaited.iter().find(|route| self.is_locked(request, **route, from, to));
+            match (locked_route, awaited.first()) {
+                (Some(route), _) => (Delay::InDoubtLock, Place::Call(*route)),
+                (None, Some(route)) => (Delay::Unknown, Place::Call(*route)),
+                (None, None) => (Delay::Timer, Place::Process(coordinator)),
+            }
+        })
     }
 
     /// The message or timer that triggered a decision to roll back. `awaited` has the routes of the missing replies, if they are known.
@@ -431,10 +366,7 @@ impl TracedRun<'_> {
                         awaited,
                         [activity.from, activity.to],
                     );
-                    return Some(Cause {
-                        mechanism: Mechanism::TimedOut(delay),
-                        place,
-                    });
+                    return Some(Cause { mechanism: Mechanism::TimedOut(delay), place });
                 }
                 Trigger::Sync | Trigger::Retransmission(_) => {}
                 Trigger::Work | Trigger::Other => return None,
@@ -501,11 +433,7 @@ impl TracedRun<'_> {
             if attempt.to.is_some() {
                 visit(call.route, cause);
             }
-            for inner in attempt
-                .task
-                .iter()
-                .flat_map(|task| &journey.tasks[*task].calls)
-            {
+            for inner in attempt.task.iter().flat_map(|task| &journey.tasks[*task].calls) {
                 self.visit_attempts((request, journey), &journey.calls[*inner], cause, visit);
             }
         }
@@ -544,17 +472,11 @@ fn reaches_processes(
     attempt: &Attempt,
     processes: &std::ops::Range<u32>,
 ) -> bool {
-    attempt
-        .task
-        .map(|task| &journey.tasks[task])
-        .is_some_and(|task| {
-            let mut nested = task
-                .calls
-                .iter()
-                .flat_map(|call| &journey.calls[*call].attempts);
-            processes.contains(&task.process)
-                || nested.any(|attempt| reaches_processes(journey, attempt, processes))
-        })
+    attempt.task.map(|task| &journey.tasks[task]).is_some_and(|task| {
+        let mut nested = task.calls.iter().flat_map(|call| &journey.calls[*call].attempts);
+        processes.contains(&task.process)
+            || nested.any(|attempt| reaches_processes(journey, attempt, processes))
+    })
 }
 
 /// The client's call, and the calls that a handler waited for.

@@ -34,20 +34,10 @@ pub(super) fn representative_runs<'a>(
     study: &'a ChangeStudy,
     effect: &Effect<'_>,
 ) -> Result<RunPair<'a>, RequiredRun> {
-    let (typical, is_worse) = (
-        effect.typical_seed(study.displayed_seed_count),
-        effect.is_worse(),
-    );
-    let designs = if is_worse {
-        [BEFORE, AFTER]
-    } else {
-        [AFTER, BEFORE]
-    };
+    let (typical, is_worse) = (effect.typical_seed(study.displayed_seed_count), effect.is_worse());
+    let designs = if is_worse { [BEFORE, AFTER] } else { [AFTER, BEFORE] };
     let runs = |seed| -> Result<_, RequiredRun> {
-        Ok([
-            study.profile(designs[0], seed)?,
-            study.profile(designs[1], seed)?,
-        ])
+        Ok([study.profile(designs[0], seed)?, study.profile(designs[1], seed)?])
     };
     let [good, bad] = runs(typical)?;
     let mut pool = [None; MAX_TRACED_SEEDS];
@@ -56,22 +46,13 @@ pub(super) fn representative_runs<'a>(
     for (slot, seed) in pool[1..].iter_mut().zip(others) {
         *slot = Some(runs(seed)?);
     }
-    Ok(RunPair {
-        good,
-        bad,
-        pool,
-        is_brief: false,
-        is_worse,
-        is_single: study.is_single,
-    })
+    Ok(RunPair { good, bad, pool, is_brief: false, is_worse, is_single: study.is_single })
 }
 
 /// The clause for a verdict, from the harm that violates it.
 fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
-    let (harm, statement) = (
-        *pair.bad.harm_by_verdict.get(effect.subject.id())?,
-        describe_effect(effect),
-    );
+    let (harm, statement) =
+        (*pair.bad.harm_by_verdict.get(effect.subject.id())?, describe_effect(effect));
     if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
         && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
     {
@@ -98,17 +79,10 @@ pub(super) fn cause_clause(
         representative_runs(study, effect).map(|pair| RunPair { is_brief, ..pair })
     });
     let may_vanish = study.displayed_seed_count == 1
-        || effect
-            .subject
-            .harm_amount(effect.displayed_means[usize::from(!is_worse)])
-            == 0.0;
+        || effect.subject.harm_amount(effect.displayed_means[usize::from(!is_worse)]) == 0.0;
     if effect.subject.is_verdict() {
         // A verdict can pass on every seed while its harm remains on some.
-        let metric = pair()?
-            .bad
-            .harm_by_verdict
-            .get(id)
-            .and_then(|harm| harm.metric());
+        let metric = pair()?.bad.harm_by_verdict.get(id).and_then(|harm| harm.metric());
         let good = if is_worse { BEFORE } else { AFTER };
         let harm_remains = (0..study.displayed_seed_count)
             .filter_map(|index| study.results(good, index).ok()?.value(metric?))
@@ -140,15 +114,8 @@ pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> String 
         "mean" => "mean response time",
         percentile => percentile,
     });
-    let is_shown_by_type = kind.is_none()
-        && study
-            .focus
-            .iter()
-            .any(|shown| split_metric_id(shown).0 == base);
-    let scope = if is_shown_by_type {
-        " of all requests"
-    } else {
-        ""
-    };
+    let is_shown_by_type =
+        kind.is_none() && study.focus.iter().any(|shown| split_metric_id(shown).0 == base);
+    let scope = if is_shown_by_type { " of all requests" } else { "" };
     format!(" ({name}{scope}: {before} \u{2192} {after})")
 }

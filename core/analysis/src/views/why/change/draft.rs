@@ -130,20 +130,14 @@ impl Draft<'_> {
                 .attribution()
                 .is_some_and(|found| Some(found.cause.mechanism.name()) == self.study.taught_cause)
         });
-        let key = taught
-            .or(self.statements.iter().position(Statement::is_explained))
-            .unwrap_or(0);
+        let key = taught.or(self.statements.iter().position(Statement::is_explained)).unwrap_or(0);
         let mechanism = |index: usize| Some(self.statements[index].attribution()?.cause.mechanism);
         let has_companion = count > 1
             && self.statements[1].effect.is_better() == self.statements[0].effect.is_better();
         let is_repetitive = has_companion && (count > 2 || mechanism(0) == mechanism(1));
         if is_repetitive || !self.fit_all_causes() {
             for (index, statement) in self.statements.iter_mut().enumerate() {
-                statement.detail = if index == key {
-                    Detail::Full
-                } else {
-                    Detail::Values
-                };
+                statement.detail = if index == key { Detail::Full } else { Detail::Values };
             }
         }
         self.shorten(key, Detail::Reason);
@@ -160,11 +154,7 @@ impl Draft<'_> {
         self.shorten(key, Detail::Cause);
         Change {
             says: self.text(),
-            causes: self
-                .statements
-                .iter()
-                .filter_map(Statement::attribution)
-                .collect(),
+            causes: self.statements.iter().filter_map(Statement::attribution).collect(),
             has_second_sentence: self.by_chance.is_some()
                 || self.statements.iter().any(Statement::starts_sentence),
             ..Change::default()

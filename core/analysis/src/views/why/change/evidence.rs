@@ -31,14 +31,8 @@ pub(super) const MIN_TRADE_OFF_SIZE: f64 = 0.25;
 const SEEN_WEIGHT: f64 = 3.0;
 
 /// Metrics without a causal breakdown that are reported even when they are not displayed.
-const GENERAL_METRICS: [&str; 6] = [
-    "mean",
-    "mean_success",
-    "p50_success",
-    "p99_success",
-    "amplification",
-    "cost",
-];
+const GENERAL_METRICS: [&str; 6] =
+    ["mean", "mean_success", "p50_success", "p99_success", "amplification", "cost"];
 
 /// The metric or verdict that is being compared.
 #[derive(Clone, Copy)]
@@ -67,8 +61,7 @@ pub(super) struct Effect<'a> {
 
 /// Splits the id of a metric into its base and its request type.
 pub(super) fn split_metric_id(id: &str) -> (&str, Option<&str>) {
-    id.split_once(" of ")
-        .map_or((id, None), |(base, kind)| (base, Some(kind)))
+    id.split_once(" of ").map_or((id, None), |(base, kind)| (base, Some(kind)))
 }
 
 impl<'a> Subject<'a> {
@@ -103,11 +96,7 @@ impl<'a> Subject<'a> {
     /// The value as an amount of harm: an availability counts by its failures.
     pub(super) fn harm_amount(self, value: f64) -> f64 {
         match self {
-            Self::Metric(Metric {
-                unit: Unit::Share,
-                better: Better::Higher,
-                ..
-            }) => 1.0 - value,
+            Self::Metric(Metric { unit: Unit::Share, better: Better::Higher, .. }) => 1.0 - value,
             _ => value.abs(),
         }
     }
@@ -144,11 +133,7 @@ impl<'a> Subject<'a> {
         // Ratios compare by their odds, so that losing the last successes weighs as much as the first failures.
         let is_ratio = matches!(self, Self::Metric(metric) if Domain::of(&metric.id, metric.unit) == Domain::Ratio);
         let complement = |harm: f64| {
-            if is_ratio {
-                (1.0 - harm).max(0.0) + offset
-            } else {
-                1.0
-            }
+            if is_ratio { (1.0 - harm).max(0.0) + offset } else { 1.0 }
         };
         let [before, after] = values
             .map(|value| self.harm_amount(value))
@@ -180,11 +165,7 @@ impl<'a> Subject<'a> {
             (_, Some(Harm::Fallbacks) | None) => 1.0,
             (_, Some(_)) => 2.0,
         };
-        if is_seen {
-            SEEN_WEIGHT * weight
-        } else {
-            weight
-        }
+        if is_seen { SEEN_WEIGHT * weight } else { weight }
     }
 }
 
@@ -195,14 +176,8 @@ impl Effect<'_> {
 
     pub(super) fn is_better(&self) -> Option<bool> {
         match self.subject {
-            Subject::Metric(Metric {
-                better: Better::Neither,
-                ..
-            }) => None,
-            Subject::Metric(Metric {
-                better: Better::Higher,
-                ..
-            }) => Some(self.has_risen()),
+            Subject::Metric(Metric { better: Better::Neither, .. }) => None,
+            Subject::Metric(Metric { better: Better::Higher, .. }) => Some(self.has_risen()),
             Subject::Metric(_) | Subject::Verdict { .. } => Some(!self.has_risen()),
         }
     }
@@ -216,14 +191,10 @@ impl Effect<'_> {
         let ratio = |[before, after]: [f64; 2]| {
             (after - before) / (self.displayed_means[1] - self.displayed_means[0])
         };
-        let candidates = self
-            .samples
-            .iter()
-            .filter(|(index, values)| *index < shown && ratio(*values) > 0.0);
+        let candidates =
+            self.samples.iter().filter(|(index, values)| *index < shown && ratio(*values) > 0.0);
         let closest = candidates.min_by(|left, right| {
-            (ratio(left.1) - 1.0)
-                .abs()
-                .total_cmp(&(ratio(right.1) - 1.0).abs())
+            (ratio(left.1) - 1.0).abs().total_cmp(&(ratio(right.1) - 1.0).abs())
         });
         closest.map_or(0, |(index, _)| *index)
     }
@@ -247,9 +218,7 @@ impl Effect<'_> {
             .map(|(_, [before, after])| after - before)
             .collect();
         Estimate::of(&differences).is_some_and(|estimate| {
-            estimate
-                .margin
-                .is_some_and(|margin| estimate.mean.abs() > margin)
+            estimate.margin.is_some_and(|margin| estimate.mean.abs() > margin)
         })
     }
 
@@ -257,15 +226,8 @@ impl Effect<'_> {
         let (subject, count) = (self.subject, self.samples.len());
         let values = || self.samples.iter().map(|(_, values)| *values);
         let sign = if self.has_risen() { 1.0 } else { -1.0 };
-        let differences: Vec<_> = values()
-            .map(|[before, after]| sign * (after - before))
-            .collect();
-        let Some(Estimate {
-            mean,
-            margin: Some(margin),
-            ..
-        }) = Estimate::of(&differences)
-        else {
+        let differences: Vec<_> = values().map(|[before, after]| sign * (after - before)).collect();
+        let Some(Estimate { mean, margin: Some(margin), .. }) = Estimate::of(&differences) else {
             return false;
         };
         let is_unanimous = differences.iter().all(|difference| *difference > 0.0);
@@ -316,10 +278,8 @@ pub(super) fn noticeable_effects<'a>(
     focus: &[String],
     slos: &[(String, Goal)],
 ) -> Vec<Effect<'a>> {
-    let verdicts = evaluation::verdicts().map(|verdict| Subject::Verdict {
-        id: verdict.id,
-        name: verdict.name,
-    });
+    let verdicts = evaluation::verdicts()
+        .map(|verdict| Subject::Verdict { id: verdict.id, name: verdict.name });
     let subjects = verdicts.chain(pairs[0][1].metrics.iter().map(Subject::Metric));
     let effect = |subject: Subject<'a>| {
         let samples = pairs
@@ -334,29 +294,11 @@ pub(super) fn noticeable_effects<'a>(
         // Four square roots approximate a logarithm, identically on every platform.
         let size = subject.ranking_weight(is_seen)
             * 16.0
-            * (subject
-                .harm_ratio(displayed_means)
-                .sqrt()
-                .sqrt()
-                .sqrt()
-                .sqrt()
-                - 1.0);
-        let decides_slo = pairs
-            .iter()
-            .all(|runs| flips_slo(subject.id(), slos, *runs));
-        let size = if decides_slo {
-            size.max(MIN_TRADE_OFF_SIZE)
-        } else {
-            size
-        };
-        let mut effect = Effect {
-            subject,
-            displayed_means,
-            samples,
-            size,
-            is_confirmed: false,
-            is_seen,
-        };
+            * (subject.harm_ratio(displayed_means).sqrt().sqrt().sqrt().sqrt() - 1.0);
+        let decides_slo = pairs.iter().all(|runs| flips_slo(subject.id(), slos, *runs));
+        let size = if decides_slo { size.max(MIN_TRADE_OFF_SIZE) } else { size };
+        let mut effect =
+            Effect { subject, displayed_means, samples, size, is_confirmed: false, is_seen };
         effect.is_confirmed = effect.passes_confirmation(pairs.len() >= MAX_SEEDS);
         Some(effect)
     };
@@ -371,10 +313,7 @@ pub(super) fn needs_more_seeds(effects: &[Effect<'_>]) -> bool {
     let opposite = effects.iter().find(|effect| {
         effect.size >= MIN_TRADE_OFF_SIZE && effect.is_better() != effects[0].is_better()
     });
-    [effects.first(), metric, opposite]
-        .into_iter()
-        .flatten()
-        .any(|effect| !effect.is_confirmed)
+    [effects.first(), metric, opposite].into_iter().flatten().any(|effect| !effect.is_confirmed)
 }
 
 #[cfg(test)]
@@ -383,11 +322,7 @@ mod tests {
 
     #[test]
     fn a_flipped_slo_counts_for_its_metric_in_any_spelling() {
-        for expression in [
-            "availability >= 99%",
-            "availability ≥ 99%",
-            "error rate < 1%",
-        ] {
+        for expression in ["availability >= 99%", "availability ≥ 99%", "error rate < 1%"] {
             let goal = Goal::parse(expression, &netsplit_model::runner::catalogue()).unwrap();
             let slos = [(expression.to_owned(), goal)];
             let [passed, failed] = [Holds::Yes, Holds::No].map(|holds| Answers {

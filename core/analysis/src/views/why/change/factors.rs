@@ -46,10 +46,9 @@ impl Profile {
         let node = main.cause.place.node(shape);
         let largest = |times: &[CauseTotals]| {
             let time = &times[usize::from(node)];
-            time.largest_growth_since(&CauseTotals::default())
-                .filter(|part| {
-                    2.0 * part.high_amount > time.total() && part.cause.place.node(shape) != node
-                })
+            time.largest_growth_since(&CauseTotals::default()).filter(|part| {
+                2.0 * part.high_amount > time.total() && part.cause.place.node(shape) != node
+            })
         };
         // A few stalled requests can hold every thread, and the uniform sample may miss them.
         let stall = largest(&self.stalled_thread_times).filter(|part| {
@@ -71,10 +70,7 @@ impl Profile {
         };
         Some((
             Factor::HeldThreads(holder.cause),
-            format!(
-                "its threads spend their time {}",
-                holder.fill_in_place(&activity, shape)
-            ),
+            format!("its threads spend their time {}", holder.fill_in_place(&activity, shape)),
         ))
     }
 
@@ -114,11 +110,8 @@ impl TracedRun<'_> {
             let route = &shape.routes[usize::from(call.route)];
             let callee = &shape.topology.nodes[usize::from(route.to)];
             let is_up = |process| self.downtime(process, call.from, call.to).0 == 0;
-            let mut tried_replicas: Vec<_> = call
-                .attempts
-                .iter()
-                .filter_map(|attempt| attempt.to)
-                .collect();
+            let mut tried_replicas: Vec<_> =
+                call.attempts.iter().filter_map(|attempt| attempt.to).collect();
             tried_replicas.dedup();
             let mut replicas = callee.first + route.endpoints.0..callee.first + route.endpoints.1;
             (call.attempts.last()?.outcome != Some(Outcome::Success)
@@ -128,10 +121,7 @@ impl TracedRun<'_> {
                 })
                 && replicas.any(|process| !tried_replicas.contains(&process) && is_up(process))
                 && !shape.traits[usize::from(route.to)].is_led
-                && self
-                    .plan
-                    .led_stores()
-                    .all(|(store, _)| store.name != callee.name))
+                && self.plan.led_stores().all(|(store, _)| store.name != callee.name))
             .then_some(call.route)
         })
     }

@@ -40,10 +40,7 @@ fn scales_with_load(pair: RunPair<'_>, harm: Harm) -> bool {
 pub(super) fn main_growth(low: &CauseTotals, high: &CauseTotals) -> Option<CauseGrowth> {
     let (growth, total) = (high.largest_growth_since(low)?, high.total() - low.total());
     let mechanism = growth.cause.mechanism;
-    let is_known = !matches!(
-        mechanism,
-        Mechanism::Unknown | Mechanism::Spent(Delay::Unknown)
-    );
+    let is_known = !matches!(mechanism, Mechanism::Unknown | Mechanism::Spent(Delay::Unknown));
     (is_known
         && total > 0.0
         && high.origin_total(mechanism) - low.origin_total(mechanism)
@@ -106,10 +103,7 @@ pub(super) fn change_clause(
     } else if scales_with_load(pair, harm) {
         text += ", roughly in proportion to the request rate";
     }
-    Some(Clause {
-        text,
-        cause: Some((growth.cause, pair.bad.witnesses(harm, kind, growth.cause))),
-    })
+    Some(Clause { text, cause: Some((growth.cause, pair.bad.witnesses(harm, kind, growth.cause))) })
 }
 
 /// The main cause of a harm in one run. `link` joins its victims to their fate, as "that " does in "reads that return stale data".
@@ -123,15 +117,11 @@ pub(super) fn main_cause_clause(
         .totals_by_cause(harm, kind)
         .largest_growth_since(&CauseTotals::default())?
         .with_retries(&run.retries, &run.plan.shape);
-    let ((victims, consequence), predicate) = (
-        words::victims(harm),
-        words::predicate(harm, main.cause.mechanism)?,
-    );
+    let ((victims, consequence), predicate) =
+        (words::victims(harm), words::predicate(harm, main.cause.mechanism)?);
     Some(Clause {
-        text: main.fill_in_place(
-            &format!("{victims} {link}{consequence}{predicate}"),
-            &run.plan.shape,
-        ),
+        text: main
+            .fill_in_place(&format!("{victims} {link}{consequence}{predicate}"), &run.plan.shape),
         cause: Some((main.cause, run.witnesses(harm, kind, main.cause))),
     })
 }
@@ -144,10 +134,8 @@ fn describe(
 ) -> Option<String> {
     let ((victims, consequence), shape) = (words::victims(harm), &pair.bad.plan.shape);
     let is_absolute = may_vanish && is_absent(pair.good, (harm, kind), growth);
-    let (now, more) = (
-        pair.pick_by_direction("now", "no longer"),
-        pair.pick_by_direction("more", "fewer"),
-    );
+    let (now, more) =
+        (pair.pick_by_direction("now", "no longer"), pair.pick_by_direction("more", "fewer"));
     let duration_phrase = words::duration(
         harm,
         growth.cause.mechanism,
@@ -157,21 +145,16 @@ fn describe(
     let phrase = match (harm, growth.cause.mechanism) {
         _ if duration_phrase.is_some() => duration_phrase?,
         (Harm::Backlog, mechanism) => {
-            let (_, route) = pair
-                .bad
-                .harms
-                .get(&harm)?
-                .iter()
-                .find(|(part, _)| part.cause == growth.cause)?;
+            let (_, route) =
+                pair.bad.harms.get(&harm)?.iter().find(|(part, _)| part.cause == growth.cause)?;
             let subscriber = words::locate("@", *route, false, shape);
             let predicate = growth.fill_in_place(&words::predicate(harm, mechanism)?, shape);
             return Some(format!("{more} events for {subscriber} {predicate}"));
         }
         (_, mechanism) => {
             let predicate = words::predicate(harm, mechanism)?;
-            let victims = kind.map_or(victims.to_owned(), |kind| {
-                format!("\u{201c}{kind}\u{201d} {victims}")
-            });
+            let victims =
+                kind.map_or(victims.to_owned(), |kind| format!("\u{201c}{kind}\u{201d} {victims}"));
             if let Some(remedy) = recovery_phrase(pair, growth).filter(|_| harm == Harm::Failures) {
                 let phrase = format!(
                     "{more} {victims} {remedy} after attempts {predicate}",
@@ -180,11 +163,7 @@ fn describe(
                 return Some(growth.fill_in_place(&phrase, shape));
             } else if is_absolute
                 && harm == Harm::Failures
-                && pair
-                    .good
-                    .retries
-                    .iter()
-                    .any(|retry| retry.cause == growth.cause)
+                && pair.good.retries.iter().any(|retry| retry.cause == growth.cause)
             {
                 format!("{victims} {now} fail when their attempts {predicate}")
             } else if is_absolute {
@@ -210,9 +189,7 @@ fn is_absent(run: &Profile, (harm, kind): (Harm, Option<&str>), growth: &CauseGr
 /// The attempts with this outcome on a route, or on all routes to a node.
 fn failed_attempts(run: &Profile, name: &str, outcome: Outcome) -> u64 {
     let routes = run.routes_to(name).into_iter();
-    routes
-        .filter_map(|route| run.summary.routes[route].outcomes.get(outcome as usize))
-        .sum()
+    routes.filter_map(|route| run.summary.routes[route].outcomes.get(outcome as usize)).sum()
 }
 
 /// The clause for retry amplification.
@@ -225,11 +202,7 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
         "{} attempts are repeated after they {predicate}",
         pair.pick_by_direction("more", "fewer")
     );
-    let retries = pair
-        .bad
-        .retries
-        .iter()
-        .filter(|part| part.cause == growth.cause);
+    let retries = pair.bad.retries.iter().filter(|part| part.cause == growth.cause);
     Some(Clause {
         text: growth.fill_in_place(&phrase, &pair.bad.plan.shape)
             + qualifier(pair, growth.amount(), &low, &high),

@@ -37,11 +37,7 @@ impl<'a> LatencyBand<'a> {
         let statistic = id.trim_end_matches("_success");
         let only_successes = statistic != id;
         let is_latency = ["mean", "p50", "p90", "p95", "p99", "p999"].contains(&statistic);
-        is_latency.then_some(Self {
-            statistic,
-            only_successes,
-            request_type: kind,
-        })
+        is_latency.then_some(Self { statistic, only_successes, request_type: kind })
     }
 
     /// The noun phrase for the requests in this band.
@@ -53,26 +49,15 @@ impl<'a> LatencyBand<'a> {
             "p95" => "95th-percentile ",
             _ => "the slowest ",
         };
-        let has_failures = runs
-            .iter()
-            .any(|run| run.metric_value("availability") < Some(1.0));
-        let success = if self.only_successes && has_failures {
-            "successful "
-        } else {
-            ""
-        };
-        let kind = self
-            .request_type
-            .map(|kind| format!("\u{201c}{kind}\u{201d} "))
-            .unwrap_or_default();
+        let has_failures = runs.iter().any(|run| run.metric_value("availability") < Some(1.0));
+        let success = if self.only_successes && has_failures { "successful " } else { "" };
+        let kind =
+            self.request_type.map(|kind| format!("\u{201c}{kind}\u{201d} ")).unwrap_or_default();
         format!("{rank}{success}{kind}requests")
     }
 
     fn with_mean_statistic(self) -> Self {
-        Self {
-            statistic: "mean",
-            ..self
-        }
+        Self { statistic: "mean", ..self }
     }
 
     /// The traces that stand for the metric, whose value is `latency`.
@@ -86,21 +71,15 @@ impl<'a> LatencyBand<'a> {
         });
         if !is_mean {
             let distance = |trace: &Trace| (trace.latency - latency).abs();
-            sort::by(&mut traces, |left, right| {
-                distance(left).total_cmp(&distance(right))
-            });
+            sort::by(&mut traces, |left, right| distance(left).total_cmp(&distance(right)));
             // Requests with a different outcome can have a very different latency.
-            let similar_count = traces
-                .iter()
-                .take_while(|trace| distance(trace) < latency / 4.0)
-                .count();
+            let similar_count =
+                traces.iter().take_while(|trace| distance(trace) < latency / 4.0).count();
             let count = similar_count.clamp(1, TRACES_PER_PERCENTILE);
             // Ties are in time order, so the first of them would represent only the first fault.
             if let Some(limit) = traces.get(count - 1).map(|trace| distance(trace)) {
                 let tied_count = traces.partition_point(|trace| distance(trace) <= limit);
-                traces = (0..count)
-                    .map(|index| traces[index * tied_count / count])
-                    .collect();
+                traces = (0..count).map(|index| traces[index * tied_count / count]).collect();
             }
         }
         traces
@@ -239,17 +218,11 @@ fn traffic_phrase(pair: RunPair<'_>) -> String {
 /// True if the number of calls per request, more than their length, explains the growth of the time at a node.
 fn is_explained_by_call_count(pair: RunPair<'_>, growth: &CauseGrowth) -> bool {
     let [good_calls, bad_calls] = [pair.good, pair.bad].map(|run| {
-        let calls: f64 = run
-            .routes_to(&growth.place_name)
-            .iter()
-            .map(|route| run.attempt_rates[*route].1)
-            .sum();
+        let calls: f64 =
+            run.routes_to(&growth.place_name).iter().map(|route| run.attempt_rates[*route].1).sum();
         calls / run.metric_value("offered").unwrap_or(f64::NAN)
     });
-    bad_calls / good_calls
-        > (growth.high_amount / growth.low_amount)
-            .sqrt()
-            .max(MIN_FACTOR)
+    bad_calls / good_calls > (growth.high_amount / growth.low_amount).sqrt().max(MIN_FACTOR)
 }
 
 /// The reason for timeouts during processing that takes as long as before: the network has used up the rest of the time.
@@ -257,9 +230,8 @@ pub(super) fn slow_network_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Op
     let factor = |delay: Delay| {
         let [short, long] = [pair.good, pair.bad].map(|run| {
             let traces = run.traces.iter().filter(|trace| trace.is_uniform);
-            let segments = traces
-                .flat_map(|trace| &trace.segments)
-                .filter(|segment| segment.delay == delay);
+            let segments =
+                traces.flat_map(|trace| &trace.segments).filter(|segment| segment.delay == delay);
             let (total, count) = segments.fold((0.0, 0.0), |(total, count), segment| {
                 (total + segment.duration.as_secs(), count + 1.0)
             });
@@ -272,10 +244,7 @@ pub(super) fn slow_network_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Op
         && factor(Delay::Network) > MIN_TRANSIT_FACTOR
         && factor(Delay::Work) < MIN_FACTOR;
     applies.then(|| {
-        format!(
-            "the network uses up {} of the timeout",
-            pair.pick_by_direction("more", "less")
-        )
+        format!("the network uses up {} of the timeout", pair.pick_by_direction("more", "less"))
     })
 }
 
@@ -300,7 +269,5 @@ pub(super) fn witnesses(traces: &[&Trace], cause: Cause) -> Vec<Witness> {
             (Mechanism::Spent(segment.delay), segment.place) == (cause.mechanism, cause.place)
         })
     });
-    delayed
-        .map(|trace| cause.hits(trace.request, trace.arrived_at).witness)
-        .collect()
+    delayed.map(|trace| cause.hits(trace.request, trace.arrived_at).witness).collect()
 }

@@ -29,9 +29,7 @@ fn requests<'a>(
     band: LatencyBand<'_>,
 ) -> impl Iterator<Item = &'a MeasuredRequest> + Clone + use<'a> {
     let includes_failures = !band.only_successes;
-    run.latencies
-        .iter()
-        .filter(move |request| request.is_success || includes_failures)
+    run.latencies.iter().filter(move |request| request.is_success || includes_failures)
 }
 
 /// The share of each request type.
@@ -66,10 +64,7 @@ fn weighted_statistic(
     let total: f64 = latencies.clone().map(weight).sum();
     let Some(digits) = band.statistic.strip_prefix('p') else {
         return Some(
-            latencies
-                .map(|request| weight(request) * request.latency_secs)
-                .sum::<f64>()
-                / total,
+            latencies.map(|request| weight(request) * request.latency_secs).sum::<f64>() / total,
         );
     };
     let mut remaining_weight = total * format!("0.{digits}").parse::<f64>().ok()?;
@@ -91,16 +86,10 @@ fn survivorship_bias_ratio(
     band: LatencyBand<'_>,
 ) -> Option<f64> {
     let survivor_ratio = good.metric_value("availability")? / bad.metric_value("availability")?;
-    let good_outcomes: SortedMap<_, _> = good
-        .latencies
-        .iter()
-        .map(|request| (request.arrival_key, request.is_success))
-        .collect();
+    let good_outcomes: SortedMap<_, _> =
+        good.latencies.iter().map(|request| (request.arrival_key, request.is_success)).collect();
     let is_paired = good_outcomes.len() == bad.latencies.len()
-        && bad
-            .latencies
-            .iter()
-            .all(|request| good_outcomes.contains_key(&request.arrival_key));
+        && bad.latencies.iter().all(|request| good_outcomes.contains_key(&request.arrival_key));
     // Moving a fault in time changes which requests fail rather than how many.
     let count_flipped_outcomes = |is_success: bool| {
         bad.latencies
@@ -122,10 +111,8 @@ fn survivorship_bias_ratio(
         "p50" => request.latency_secs <= slowest.latency_secs,
         _ => true,
     };
-    let (low, high) = (
-        weighted_statistic(good, band, &|_| 1.0)?,
-        weighted_statistic(bad, band, &|_| 1.0)?,
-    );
+    let (low, high) =
+        (weighted_statistic(good, band, &|_| 1.0)?, weighted_statistic(bad, band, &|_| 1.0)?);
     Some(
         (high - weighted_statistic(bad, band, &|request| f64::from(survives(request)))?)
             / (high - low),
@@ -139,15 +126,10 @@ pub(super) fn explains_extra_failures(RunPair { good, bad, .. }: RunPair<'_>) ->
     else {
         return false;
     };
-    let (good_mix, bad_mix) = (
-        request_type_ratios(good, band),
-        request_type_ratios(bad, band),
-    );
+    let (good_mix, bad_mix) = (request_type_ratios(good, band), request_type_ratios(bad, band));
     let ratio = |run: &Profile, weight: &dyn Fn(usize) -> f64| {
         let failed = run.latencies.iter().filter(|request| !request.is_success);
-        failed
-            .map(|request| weight(usize::from(request.kind.0)))
-            .sum::<f64>()
+        failed.map(|request| weight(usize::from(request.kind.0))).sum::<f64>()
             / run.latencies.len() as f64
     };
     let (low, high) = (ratio(good, &|_| 1.0), ratio(bad, &|_| 1.0));
@@ -156,9 +138,7 @@ pub(super) fn explains_extra_failures(RunPair { good, bad, .. }: RunPair<'_>) ->
 }
 
 fn has_shifted(old: &[f64], new: &[f64]) -> bool {
-    old.iter()
-        .zip(new)
-        .any(|(old, new)| (old - new).abs() >= MIN_SHIFT)
+    old.iter().zip(new).any(|(old, new)| (old - new).abs() >= MIN_SHIFT)
 }
 
 /// The growth of each request type's statistic, weighted by the type's share in `mix`.
@@ -188,14 +168,9 @@ pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Opti
     if good.plan.request_types != bad.plan.request_types {
         return None;
     }
-    let (good_mix, bad_mix) = (
-        request_type_ratios(good, band),
-        request_type_ratios(bad, band),
-    );
-    let (low, high) = (
-        reweighted_statistic(good, band, &good_mix)?,
-        reweighted_statistic(bad, band, &bad_mix)?,
-    );
+    let (good_mix, bad_mix) = (request_type_ratios(good, band), request_type_ratios(bad, band));
+    let (low, high) =
+        (reweighted_statistic(good, band, &good_mix)?, reweighted_statistic(bad, band, &bad_mix)?);
     let mut explained_by_mix = high - reweighted_statistic(bad, band, &good_mix)?;
     // A median between a fast and a slow type jumps on noise, even with the mix restored. The medians of the types do not.
     if band.only_successes && band.statistic == "p50" {
@@ -206,11 +181,7 @@ pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Opti
         && high > low
         && explained_by_mix >= MIN_EXPLAINED_RATIO * (high - low))
         .then(|| {
-            let success = if band.only_successes {
-                "successful "
-            } else {
-                ""
-            };
+            let success = if band.only_successes { "successful " } else { "" };
             format!(
                 "the slower request types make up a {} share of {success}requests",
                 pair.pick_by_direction("larger", "smaller")

@@ -75,20 +75,14 @@ struct Clause {
 
 impl Clause {
     fn rephrase(self, phrase: impl FnOnce(String) -> String) -> Self {
-        Self {
-            text: phrase(self.text),
-            ..self
-        }
+        Self { text: phrase(self.text), ..self }
     }
 }
 
 impl Change {
     /// A single sentence that claims no effect.
     pub fn neutral(says: &str) -> Self {
-        Self {
-            says: says.to_owned(),
-            ..Self::default()
-        }
+        Self { says: says.to_owned(), ..Self::default() }
     }
 
     /// The explanation, followed by a further sentence if there is room for it.

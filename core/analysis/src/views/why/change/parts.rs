@@ -28,16 +28,13 @@ impl Profile {
     /// The parts of the metric `id`, largest first. Their ratios add up to 1. A verdict has those of the harm that violates it.
     pub(crate) fn cause_parts(&self, id: &str) -> Vec<CausePart> {
         let ((base, kind), shape) = (split_metric_id(id), &self.plan.shape);
-        let traces = LatencyBand::of(base, kind)
-            .zip(self.metric_value(id))
-            .map_or_else(Vec::new, |(band, value)| {
+        let traces = LatencyBand::of(base, kind).zip(self.metric_value(id)).map_or_else(
+            Vec::new,
+            |(band, value)| {
                 let traces = band.representative_traces(self, value);
-                if band.statistic == "mean" {
-                    traces
-                } else {
-                    near_percentile(traces, value)
-                }
-            });
+                if band.statistic == "mean" { traces } else { near_percentile(traces, value) }
+            },
+        );
         let harm = self.harm_of(id);
         let mut totals = match harm {
             Some(harm) => self.totals_by_cause(harm, kind),
@@ -48,10 +45,9 @@ impl Profile {
             totals.remove(&next);
             let (cause, amount) = (next.cause, next.high_amount);
             let (phrase, witnesses): (_, Vec<Witness>) = match harm {
-                Some(harm) => (
-                    words::predicate(harm, cause.mechanism),
-                    self.witnesses(harm, kind, cause),
-                ),
+                Some(harm) => {
+                    (words::predicate(harm, cause.mechanism), self.witnesses(harm, kind, cause))
+                }
                 None => (
                     cause.mechanism.delay().map(words::activity),
                     latency::witnesses(&traces, cause),
@@ -63,9 +59,7 @@ impl Profile {
                 ratio: amount / total,
                 seconds: harm.is_none().then_some(amount),
                 times: witnesses.iter().map(|witness| witness.at).collect(),
-                phrase: next
-                    .with_retries(&self.retries, shape)
-                    .fill_in_place(phrase, shape),
+                phrase: next.with_retries(&self.retries, shape).fill_in_place(phrase, shape),
             });
         }
         parts.sort_by(|left, right| right.ratio.total_cmp(&left.ratio));

@@ -20,13 +20,7 @@ const EXHAUSTED_RATIO: f64 = 0.9;
 pub(super) fn policy_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
     let shape = &pair.bad.plan.shape;
     let on_route = |route: usize| {
-        let routes = [
-            *pair
-                .good
-                .routes_to(&shape.topology.routes[route].name)
-                .first()?,
-            route,
-        ];
+        let routes = [*pair.good.routes_to(&shape.topology.routes[route].name).first()?, route];
         let phrase = match growth.cause.mechanism {
             Mechanism::Spent(Delay::Work) => hedge_budget_reason(pair, routes),
             Mechanism::Spent(Delay::Backoff | Delay::Queue)
@@ -36,21 +30,10 @@ pub(super) fn policy_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<S
             }
             _ => None,
         };
-        Some(words::locate(
-            phrase?,
-            Place::Call(route as u16),
-            false,
-            shape,
-        ))
+        Some(words::locate(phrase?, Place::Call(route as u16), false, shape))
     };
-    let found = pair
-        .bad
-        .routes_to(&growth.place_name)
-        .into_iter()
-        .find_map(on_route);
-    found
-        .or_else(|| queue_order_reason(pair, growth))
-        .filter(|_| pair.is_single)
+    let found = pair.bad.routes_to(&growth.place_name).into_iter().find_map(on_route);
+    found.or_else(|| queue_order_reason(pair, growth)).filter(|_| pair.is_single)
 }
 
 /// The extra attempts per original attempt on a route.
@@ -79,16 +62,12 @@ fn jitter_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static 
 fn hedge_budget_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
     let is_exhausted = |run: &Profile, route: usize| {
         let settings = &run.plan.settings[0].routes[route];
-        let hedge = settings
-            .hedge
-            .filter(|hedge| settings.retry.attempts <= 1 && hedge.budget < 1000)?;
+        let hedge =
+            settings.hedge.filter(|hedge| settings.retry.attempts <= 1 && hedge.budget < 1000)?;
         Some(extra_attempts(run, route) * 1000.0 >= EXHAUSTED_RATIO * f64::from(hedge.budget))
     };
     (is_exhausted(pair.bad, bad)? && !is_exhausted(pair.good, good)?).then(|| {
-        pair.pick_by_direction(
-            "the hedge budget for @ runs out",
-            "the hedge budget for @ suffices",
-        )
+        pair.pick_by_direction("the hedge budget for @ runs out", "the hedge budget for @ suffices")
     })
 }
 

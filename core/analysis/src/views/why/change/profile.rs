@@ -125,10 +125,7 @@ impl Profiler {
         ];
         let (mut followed, mut harms) = (samples.concat(), Vec::new());
         followed.extend(stalled_request(recording));
-        let has_violation = summary
-            .verdicts
-            .iter()
-            .any(|verdict| verdict.evidence.is_some());
+        let has_violation = summary.verdicts.iter().any(|verdict| verdict.evidence.is_some());
         for (harm, id) in Harm::ALL {
             if !id.map_or(has_violation, |id| summary.metric(id).is_some()) {
                 continue;
@@ -143,11 +140,7 @@ impl Profiler {
             MeasuredRequest {
                 arrival_key: (*id, request.arrived),
                 latency_secs: request.latency_until(recording.end).as_secs(),
-                kind: recording
-                    .kinds
-                    .get(*id as usize)
-                    .copied()
-                    .unwrap_or(RequestKind(0)),
+                kind: recording.kinds.get(*id as usize).copied().unwrap_or(RequestKind(0)),
                 is_success: request.is_success(),
             }
         };
@@ -172,29 +165,19 @@ impl Profiler {
     fn harm_by_verdict(&self) -> SortedMap<String, Harm> {
         let violations = self.summary.verdicts.iter().filter_map(|verdict| {
             let requests = &verdict.evidence.as_ref()?.requests;
-            let is_named = |part: &Part| {
-                part.witness
-                    .request
-                    .is_some_and(|id| requests.contains(&id))
-            };
+            let is_named =
+                |part: &Part| part.witness.request.is_some_and(|id| requests.contains(&id));
             if verdict.id == "nobody-in-doubt" {
-                let (harm, parts, _) = self
-                    .harms
-                    .iter()
-                    .find(|(harm, ..)| *harm == Harm::InDoubt)?;
+                let (harm, parts, _) =
+                    self.harms.iter().find(|(harm, ..)| *harm == Harm::InDoubt)?;
                 // The longest period in doubt explains the verdict only if it is still open.
                 return parts
                     .iter()
                     .any(|period| period.lasts_until(self.recording.end))
                     .then(|| (verdict.id.clone(), *harm));
             }
-            let mut of_data = self
-                .harms
-                .iter()
-                .filter(|(harm, ..)| *harm < Harm::Failures);
-            let mut suffered = of_data
-                .clone()
-                .filter(|(_, parts, _)| parts.iter().any(is_named));
+            let mut of_data = self.harms.iter().filter(|(harm, ..)| *harm < Harm::Failures);
+            let mut suffered = of_data.clone().filter(|(_, parts, _)| parts.iter().any(is_named));
             // The counterexample may suffer a far rarer harm by coincidence, which cannot explain the other violations.
             let max_count = suffered.clone().map(|(_, parts, _)| parts.len()).max();
             let has_known_harms = !Harm::violating(&verdict.id).is_empty();
@@ -221,20 +204,15 @@ impl Profiler {
             .with_lineage(self.lineage, rerun.annotations());
         let seconds = Facts::new(plan, recording).seconds().max(1e-9);
         let attempt_rates = recording.routes.iter().map(|route| {
-            (
-                route.window.attempts as f64 / seconds,
-                route.window.originals as f64 / seconds,
-            )
+            (route.window.attempts as f64 / seconds, route.window.originals as f64 / seconds)
         });
         let [uniform, slowest @ ..] = &self.sampled_requests;
         let traced_requests = uniform
             .iter()
             .map(|id| (id, true))
             .chain(slowest.iter().flatten().map(|id| (id, false)));
-        let sampled_harms = self
-            .harms
-            .iter()
-            .filter(|(_, parts, sample)| sample.len() < parts.len());
+        let sampled_harms =
+            self.harms.iter().filter(|(_, parts, sample)| sample.len() < parts.len());
         let stalled = stalled_request(recording);
         let of_harm = |wanted| self.harms.iter().find(|(harm, ..)| *harm == wanted);
         let failures = of_harm(Harm::Failures).map_or(&[][..], |(.., sample)| sample);
@@ -280,72 +258,53 @@ impl Profiler {
 
 /// The parts whose mechanism is known, and a weighted sample of at most `max` others.
 fn sample_parts(parts: &[Part], max: usize) -> Vec<Part> {
-    let (unknown, mut known): (Vec<Part>, Vec<Part>) = parts
-        .iter()
-        .partition(|part| part.cause.mechanism == Mechanism::Unknown);
+    let (unknown, mut known): (Vec<Part>, Vec<Part>) =
+        parts.iter().partition(|part| part.cause.mechanism == Mechanism::Unknown);
     let sample = stratified_sample(&unknown, max);
     let weight = unknown.len() as f64 / sample.len() as f64;
-    known.extend(sample.iter().map(|part| Part {
-        amount: part.amount * weight,
-        ..*part
-    }));
+    known.extend(sample.iter().map(|part| Part { amount: part.amount * weight, ..*part }));
     known
 }
 
 /// The requests whose traces must show the mechanisms of these parts.
 fn untraced_witnesses(parts: &[Part]) -> Vec<u32> {
-    let unknown = parts
-        .iter()
-        .filter(|part| part.cause.mechanism == Mechanism::Unknown);
+    let unknown = parts.iter().filter(|part| part.cause.mechanism == Mechanism::Unknown);
     unknown.filter_map(|part| part.witness.request).collect()
 }
 
 /// The mean number of threads of each node, over a measurement window of `seconds`.
 fn thread_counts(summary: &Summary, recording: &Recording, seconds: f64) -> Vec<Option<f64>> {
-    let threads = summary
-        .nodes
-        .iter()
-        .zip(&recording.windows)
-        .map(|(node, window)| {
-            let utilisation = node.utilisation.filter(|ratio| *ratio > 0.0)?;
-            Some(window.slot_area as f64 / 1e9 / seconds / utilisation)
-        });
+    let threads = summary.nodes.iter().zip(&recording.windows).map(|(node, window)| {
+        let utilisation = node.utilisation.filter(|ratio| *ratio > 0.0)?;
+        Some(window.slot_area as f64 / 1e9 / seconds / utilisation)
+    });
     threads.collect()
 }
 
 fn holding_times(recording: &Recording) -> Vec<f64> {
     let windows = recording.windows.iter();
-    windows
-        .map(|window| window.slot_area as f64 / window.left as f64)
-        .collect()
+    windows.map(|window| window.slot_area as f64 / window.left as f64).collect()
 }
 
 /// The request that most likely met a stall first: the first that timed out, or else the slowest.
 fn stalled_request(recording: &Recording) -> Option<u32> {
     let requests = (0..).zip(&recording.operations);
-    let timed_out = requests
-        .clone()
-        .find(|(_, request)| request.outcome == Some(Outcome::Timeout));
+    let timed_out = requests.clone().find(|(_, request)| request.outcome == Some(Outcome::Timeout));
     let (id, _) = timed_out
         .or_else(|| requests.max_by_key(|(_, request)| request.latency_until(recording.end)))?;
     Some(id)
 }
 
 fn peak_attempts(route: &RouteSeries) -> f64 {
-    let sent = route
-        .attempts
-        .iter()
-        .zip(&route.refused)
-        .map(|(attempts, refused)| attempts - refused);
+    let sent =
+        route.attempts.iter().zip(&route.refused).map(|(attempts, refused)| attempts - refused);
     f64::from(sent.max().unwrap_or(0))
 }
 
 impl TracedRun<'_> {
     fn trace(&self, request: u32, is_uniform: bool) -> Trace {
         let operation = &self.recording.operations[request as usize];
-        let calls = self
-            .request_trace(request)
-            .map_or(&[][..], |journey| &journey.calls);
+        let calls = self.request_trace(request).map_or(&[][..], |journey| &journey.calls);
         Trace {
             request,
             arrived_at: operation.arrived,
@@ -369,9 +328,8 @@ impl TracedRun<'_> {
         let mut routes = self.recording.routes.iter();
         let most_amplified_route = routes
             .position(|route| share(route.window.attempts, route.window.originals) == Some(factor));
-        for (request, journey) in requests
-            .iter()
-            .filter_map(|id| Some((*id, self.request_trace(*id)?)))
+        for (request, journey) in
+            requests.iter().filter_map(|id| Some((*id, self.request_trace(*id)?)))
         {
             for call in journey.calls.iter().filter(|call| !call.is_awaited) {
                 self.visit_attempts((request, journey), call, None, &mut |route, cause| {
@@ -388,10 +346,7 @@ impl TracedRun<'_> {
     fn thread_times(&self, requests: &[u32], end: Instant) -> Vec<CauseTotals> {
         let shape = &self.plan.shape;
         let mut nodes = vec![(Vec::new(), 0); shape.topology.nodes.len()];
-        for journey in requests
-            .iter()
-            .filter_map(|request| self.request_trace(*request))
-        {
+        for journey in requests.iter().filter_map(|request| self.request_trace(*request)) {
             for task in journey
                 .tasks
                 .iter()
@@ -424,18 +379,14 @@ impl TracedRun<'_> {
     }
 
     fn recovered_attempts(&self, requests: &[u32]) -> Vec<(u16, Outcome, bool)> {
-        let journeys = requests
-            .iter()
-            .filter_map(|request| self.request_trace(*request));
+        let journeys = requests.iter().filter_map(|request| self.request_trace(*request));
         let recovered =
-            journeys
-                .flat_map(awaited_calls)
-                .filter_map(|call| match &call.attempts[..] {
-                    [first, .., last] if last.outcome == Some(Outcome::Success) => {
-                        Some((call.route, first.outcome?, first.to != last.to))
-                    }
-                    _ => None,
-                });
+            journeys.flat_map(awaited_calls).filter_map(|call| match &call.attempts[..] {
+                [first, .., last] if last.outcome == Some(Outcome::Success) => {
+                    Some((call.route, first.outcome?, first.to != last.to))
+                }
+                _ => None,
+            });
         recovered.collect()
     }
 }
@@ -453,11 +404,7 @@ impl Profile {
 
     /// The parts of a harm. They add up to its metric.
     pub fn parts(&self, harm: Harm) -> impl Iterator<Item = &Part> {
-        self.harms
-            .get(&harm)
-            .into_iter()
-            .flatten()
-            .map(|(part, _)| part)
+        self.harms.get(&harm).into_iter().flatten().map(|(part, _)| part)
     }
 
     /// The harm that a metric measures, or that violates a verdict.
@@ -474,12 +421,7 @@ impl Profile {
         };
         let (cause, witnesses) = clause.cause?;
         Some((
-            Attribution {
-                subject: id.to_owned(),
-                cause,
-                witnesses,
-                is_before: false,
-            },
+            Attribution { subject: id.to_owned(), cause, witnesses, is_before: false },
             clause.text,
         ))
     }
@@ -516,9 +458,7 @@ impl Profile {
     /// The parts of a harm to requests of one type, or to all.
     fn parts_of(&self, harm: Harm, kind: Option<&str>) -> impl Iterator<Item = &Part> {
         self.parts(harm).filter(move |part| {
-            part.witness
-                .request
-                .is_none_or(|request| self.has_request_type(request, kind))
+            part.witness.request.is_none_or(|request| self.has_request_type(request, kind))
         })
     }
 
@@ -541,9 +481,7 @@ impl Profile {
             .and_then(|kind| usize::from(kind.0).checked_sub(1));
         kind.is_none()
             || kind
-                == index
-                    .and_then(|index| self.plan.request_types.get(index))
-                    .map(String::as_str)
+                == index.and_then(|index| self.plan.request_types.get(index)).map(String::as_str)
     }
 
     pub(super) fn metric_value(&self, id: &str) -> Option<f64> {

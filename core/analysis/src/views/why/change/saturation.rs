@@ -44,39 +44,20 @@ pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str)
 fn queue_limit_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
     let limit = |run: &Profile| {
         let node = usize::from(run.plan.shape.node(&queue.place_name)?);
-        Some(
-            run.plan.settings[0].nodes[node]
-                .pool
-                .queue
-                .unwrap_or(u32::MAX),
-        )
+        Some(run.plan.settings[0].nodes[node].pool.queue.unwrap_or(u32::MAX))
     };
     let (good, bad) = (limit(pair.good)?, limit(pair.bad)?);
     let shorter_queue_run = if bad < good { pair.bad } else { pair.good };
     let has_rejections = |route: &usize| {
-        shorter_queue_run.summary.routes[*route]
-            .outcomes
-            .get(Outcome::Rejected as usize)
-            > Some(&0)
+        shorter_queue_run.summary.routes[*route].outcomes.get(Outcome::Rejected as usize) > Some(&0)
     };
     let rejects = queue.cause.mechanism == Mechanism::Failed(Outcome::Rejected);
     let applies = good != bad
         && rejects == (bad < good)
-        && shorter_queue_run
-            .routes_to(&queue.place_name)
-            .iter()
-            .any(has_rejections);
-    let size = if pair.pick_by_direction(bad < good, good < bad) {
-        "fewer"
-    } else {
-        "more"
-    };
-    applies.then(|| {
-        queue.fill_in_place(
-            &format!("@ can queue {size} requests"),
-            &pair.bad.plan.shape,
-        )
-    })
+        && shorter_queue_run.routes_to(&queue.place_name).iter().any(has_rejections);
+    let size = if pair.pick_by_direction(bad < good, good < bad) { "fewer" } else { "more" };
+    applies
+        .then(|| queue.fill_in_place(&format!("@ can queue {size} requests"), &pair.bad.plan.shape))
 }
 
 fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
@@ -86,10 +67,8 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
         usize::from(shape.node(&queue.place_name)?),
     );
     let arrivals = |run: &Profile| {
-        let rates = run
-            .routes_to(&queue.place_name)
-            .into_iter()
-            .map(|route| run.attempt_rates[route]);
+        let rates =
+            run.routes_to(&queue.place_name).into_iter().map(|route| run.attempt_rates[route]);
         rates.fold((0.0, 0.0), |sum, rate| (sum.0 + rate.0, sum.1 + rate.1))
     };
     let ((all_low, first_low), (all_high, first_high)) = (arrivals(good), arrivals(bad));
@@ -110,18 +89,13 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
     let causes = (0..factors.len())
         .filter(|index| factors[*index].is_finite() && factors[*index] > MIN_FACTORS[*index]);
     let peak = |run: &Profile| -> f64 {
-        run.routes_to(&queue.place_name)
-            .iter()
-            .map(|route| run.peak_attempt_rates[*route])
-            .sum()
+        run.routes_to(&queue.place_name).iter().map(|route| run.peak_attempt_rates[*route]).sum()
     };
     let largest = causes.max_by(|left, right| factors[*left].total_cmp(&factors[*right]));
     // Contention lengthens each request when there are too few replicas, so their number comes first.
     let is_capacity = pair.is_single && largest == Some(0) && factors[2] > MIN_FACTORS[2];
-    let bursts = format!(
-        "attempts reach @ in {} bursts",
-        pair.pick_by_direction("larger", "smaller")
-    );
+    let bursts =
+        format!("attempts reach @ in {} bursts", pair.pick_by_direction("larger", "smaller"));
     let phrase = match if is_capacity { Some(2) } else { largest } {
         Some(0) => return thread_holder_clause(pair, queue, &long.largest_growth_since(short)?),
         Some(1) if peak(bad) > SPIKE_FACTOR * all_high && peak(bad) > peak(good) => bursts,
@@ -132,16 +106,10 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
                 pair.pick_by_direction("rises", "falls")
             )
         }
-        Some(_) => format!(
-            "there are {} threads at @",
-            pair.pick_by_direction("fewer", "more")
-        ),
+        Some(_) => format!("there are {} threads at @", pair.pick_by_direction("fewer", "more")),
         // Retries are also an effect of saturation, so any other cause comes first.
         None if all_high / all_low > load_ratio * MIN_FACTORS[1] => {
-            format!(
-                "retries add {} load to @",
-                pair.pick_by_direction("more", "less")
-            )
+            format!("retries add {} load to @", pair.pick_by_direction("more", "less"))
         }
         None if peak(bad) > peak(good) * MIN_BURST_FACTOR => bursts,
         None => return None,
@@ -182,14 +150,9 @@ fn thread_holder_clause(
 
 /// Finds a request type that reaches `node` only in the worse run, where it holds a thread for more than twice the average time.
 fn moved_request_type<'a>(RunPair { good, bad, .. }: RunPair<'a>, node: &str) -> Option<&'a str> {
-    let (low, high) = (
-        usize::from(good.plan.shape.node(node)?),
-        usize::from(bad.plan.shape.node(node)?),
-    );
-    let mut types = good
-        .thread_times_by_type
-        .iter()
-        .zip(&bad.thread_times_by_type);
+    let (low, high) =
+        (usize::from(good.plan.shape.node(node)?), usize::from(bad.plan.shape.node(node)?));
+    let mut types = good.thread_times_by_type.iter().zip(&bad.thread_times_by_type);
     let index = types.position(|(apart, shared)| {
         shared[high].total() > 2.0 * bad.thread_times[high].total()
             && apart[low].total() == 0.0
@@ -202,24 +165,15 @@ fn moved_request_type<'a>(RunPair { good, bad, .. }: RunPair<'a>, node: &str) ->
 /// The reason for a queue at a lock, if the only change is a longer partition and more transactions stall on it.
 fn partition_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
     let duration = |run: &Profile| -> f64 {
-        let partitions = run
-            .plan
-            .faults
-            .iter()
-            .filter(|fault| fault.effect == Some(Effect::Cut));
-        partitions
-            .map(|fault| fault.to.since(fault.from).as_secs())
-            .sum()
+        let partitions = run.plan.faults.iter().filter(|fault| fault.effect == Some(Effect::Cut));
+        partitions.map(|fault| fault.to.since(fault.from).as_secs()).sum()
     };
     let stalled = |run: &Profile| {
         run.totals_by_cause(Harm::CommitAborts, None)
             .mechanism_total(Mechanism::TimedOut(Delay::Partition))
     };
     let applies = pair.is_single
-        && matches!(
-            growth.cause.mechanism.delay(),
-            Some(Delay::Lock | Delay::InDoubtLock)
-        )
+        && matches!(growth.cause.mechanism.delay(), Some(Delay::Lock | Delay::InDoubtLock))
         && duration(pair.bad) > duration(pair.good)
         && stalled(pair.bad) > stalled(pair.good);
     applies.then(|| {

@@ -20,14 +20,9 @@ const MIN_TIE_RATIO: f64 = 0.9;
 pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
     let mut pairs = Vec::new();
     let effects = loop {
-        let runs = [
-            study.results(BEFORE, pairs.len())?,
-            study.results(AFTER, pairs.len())?,
-        ];
+        let runs = [study.results(BEFORE, pairs.len())?, study.results(AFTER, pairs.len())?];
         if runs.iter().any(|run| run.is_truncated()) {
-            return Ok(Change::neutral(
-                "A run was truncated, so the comparison is inconclusive.",
-            ));
+            return Ok(Change::neutral("A run was truncated, so the comparison is inconclusive."));
         }
         pairs.push(runs);
         if pairs.len() >= study.displayed_seed_count {
@@ -43,9 +38,7 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
         }
     };
     if effects.is_empty() {
-        let is_same = pairs
-            .iter()
-            .all(|[before, after]| before.metrics == after.metrics);
+        let is_same = pairs.iter().all(|[before, after]| before.metrics == after.metrics);
         return Ok(Change::neutral(if is_same {
             "Nothing changes: every result is the same as before."
         } else {
@@ -70,9 +63,8 @@ fn describe(
                 || effect.is_significant())
     });
     let violation = doubtful.iter().find(|effect| effect.has_risen());
-    let by_chance = violation
-        .or(doubtful.first())
-        .and_then(|effect| seed_dependent_verdict(study, effect));
+    let by_chance =
+        violation.or(doubtful.first()).and_then(|effect| seed_dependent_verdict(study, effect));
     if confirmed.is_empty() {
         return Ok(Change::neutral(&by_chance.unwrap_or_else(|| {
             inconclusive_sentence(effects, study.displayed_seed_count, seeds)
@@ -85,17 +77,14 @@ fn describe(
     let mut statements = vec![Statement::new(study, lead, Connective::None)?];
     statements[0].suffix = credit;
     let is_explained = statements[0].is_explained();
-    let is_steady = !effects
-        .iter()
-        .any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
+    let is_steady =
+        !effects.iter().any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
     if let Some(effect) = companion(study, &confirmed, is_explained)? {
         statements.push(Statement::new(study, effect, Connective::And)?);
     } else if !is_explained && is_steady && lead.subject.is_minor() && !lead.is_seen {
         statements[0].suffix += ", while availability and median latency barely change";
     }
-    let trade_off = confirmed
-        .iter()
-        .find(|effect| is_trade_off(lead, effect, &confirmed));
+    let trade_off = confirmed.iter().find(|effect| is_trade_off(lead, effect, &confirmed));
     let by_chance = by_chance
         .filter(|_| violation.is_some() || !lead.subject.is_verdict() && trade_off.is_none());
     if let (Some(effect), None) = (trade_off, &by_chance) {
@@ -103,11 +92,7 @@ fn describe(
     } else if let ([_, second], None, true) = (&mut statements[..], &by_chance, is_explained) {
         second.connective = Connective::Also;
     }
-    let draft = Draft {
-        study,
-        statements,
-        by_chance,
-    };
+    let draft = Draft { study, statements, by_chance };
     Ok(Change {
         is_better: lead.is_better(),
         subject: Some(lead.subject.id().to_owned()),
@@ -129,10 +114,7 @@ fn companion<'a>(
         }
         let is_distinct = !is_same_symptom(lead, effect);
         let is_wanted = if is_lead_explained {
-            let is_topic = study
-                .topics
-                .first()
-                .is_some_and(|id| id == effect.subject.id());
+            let is_topic = study.topics.first().is_some_and(|id| id == effect.subject.id());
             (is_distinct || split_metric_id(effect.subject.id()).0 == "availability")
                 && !lead.subject.is_verdict()
                 && (is_topic || effect.is_seen && !lead.is_seen)
@@ -202,14 +184,10 @@ fn inconclusive_sentence(effects: &[Effect<'_>], displayed: usize, seeds: usize)
 
 /// The index of the largest effect that a step asks about, if it opposes the effect at `lead` or is nearly the same for another request type; otherwise `lead`.
 fn prefer_topic(study: &ChangeStudy, confirmed: &[&Effect<'_>], lead: usize) -> usize {
-    let topic_index = confirmed
-        .iter()
-        .position(|effect| study.topics.iter().any(|id| id == effect.subject.id()));
+    let topic_index =
+        confirmed.iter().position(|effect| study.topics.iter().any(|id| id == effect.subject.id()));
     let tied_index = confirmed.iter().position(|effect| {
-        study
-            .topics
-            .first()
-            .is_some_and(|id| id == effect.subject.id())
+        study.topics.first().is_some_and(|id| id == effect.subject.id())
             && split_metric_id(effect.subject.id()).0
                 == split_metric_id(confirmed[lead].subject.id()).0
             && effect.size >= MIN_TIE_RATIO * confirmed[lead].size
@@ -223,9 +201,8 @@ fn prefer_topic(study: &ChangeStudy, confirmed: &[&Effect<'_>], lead: usize) -> 
 /// The index of the effect to report first. Among verdicts that change together, the verdict with the root harm wins. Availability wins over a latency
 /// change that is only survivorship bias.
 fn lead_index(study: &ChangeStudy, confirmed: &[&Effect<'_>]) -> Result<usize, RequiredRun> {
-    let failures = confirmed
-        .iter()
-        .position(|effect| Harm::of(effect.subject.id()) == Some(Harm::Failures));
+    let failures =
+        confirmed.iter().position(|effect| Harm::of(effect.subject.id()) == Some(Harm::Failures));
     if let (Some(band), Some(index)) = (LatencyBand::of(confirmed[0].subject.id(), None), failures)
         && mix::is_survivorship_bias(representative_runs(study, confirmed[0])?, band)
     {
@@ -262,12 +239,9 @@ fn skip_shared_cause(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
 ) -> Result<Option<usize>, RequiredRun> {
-    let (lead, is_harm) = (confirmed[0], |effect: &Effect<'_>| {
-        Harm::of(effect.subject.id()).is_some()
-    });
-    let opposite = confirmed
-        .iter()
-        .find(|effect| is_trade_off(lead, effect, confirmed));
+    let (lead, is_harm) =
+        (confirmed[0], |effect: &Effect<'_>| Harm::of(effect.subject.id()).is_some());
+    let opposite = confirmed.iter().find(|effect| is_trade_off(lead, effect, confirmed));
     let Some(opposite) = opposite
         .filter(|effect| lead.is_seen && effect.is_seen && is_harm(lead) && is_harm(effect))
     else {
@@ -312,9 +286,7 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
     };
     effect.size >= MIN_TRADE_OFF_SIZE
         && !is_flip_side
-        && effect
-            .is_better()
-            .is_some_and(|is_better| lead.is_better() == Some(!is_better))
+        && effect.is_better().is_some_and(|is_better| lead.is_better() == Some(!is_better))
 }
 
 /// The sentence for a verdict that differs without a confirmed effect.
@@ -322,17 +294,10 @@ fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<St
     let Subject::Verdict { name, .. } = effect.subject else {
         return None;
     };
-    let [before, after] = [0, 1].map(|side| {
-        effect
-            .samples
-            .iter()
-            .filter(|(_, values)| values[side] > 0.0)
-            .count()
-    });
+    let [before, after] =
+        [0, 1].map(|side| effect.samples.iter().filter(|(_, values)| values[side] > 0.0).count());
     let was_checked = |(index, _): &(usize, [f64; 2])| {
-        study
-            .results(BEFORE, *index)
-            .is_ok_and(|run| effect.subject.value(run).is_some())
+        study.results(BEFORE, *index).is_ok_and(|run| effect.subject.value(run).is_some())
     };
     if !effect.samples.iter().any(was_checked) {
         return Some(format!(
@@ -340,10 +305,8 @@ fn seed_dependent_verdict(study: &ChangeStudy, effect: &Effect<'_>) -> Option<St
             effect.samples.len()
         ));
     }
-    let counts = format!(
-        "fails on {after} of {} seeds, against {before} before",
-        effect.samples.len()
-    );
+    let counts =
+        format!("fails on {after} of {} seeds, against {before} before", effect.samples.len());
     Some(match (study.displayed_seed_count, effect.has_risen()) {
         (1, true) => {
             format!("\u{201c}{name}\u{201d} fails in this run, which may be chance: it {counts}.")
@@ -369,18 +332,12 @@ fn setting_influences(
                 .before_and_after([study.results(BEFORE, index)?, study.results(AFTER, index)?]);
             let reverted_value = subject.value(study.results(design, index)?);
             samples.extend(
-                values
-                    .zip(reverted_value)
-                    .map(|([before, after], undone)| [before, after, undone]),
+                values.zip(reverted_value).map(|([before, after], undone)| [before, after, undone]),
             );
         }
         Ok(SettingInfluence::of(&samples))
     };
-    study
-        .reverted_designs
-        .iter()
-        .map(|(_, design)| influence(*design))
-        .collect()
+    study.reverted_designs.iter().map(|(_, design)| influence(*design)).collect()
 }
 
 /// Undoes each of several settings. Returns the paths of those that produce an effect, and the words that name them.
@@ -392,12 +349,7 @@ fn responsible_settings(
     let mut by_setting =
         setting_influences(study, effect.subject, effect.samples.len().min(MAX_SEEDS))?;
     // A harmless setting reshuffles events, and so may seem needed on a few seeds.
-    if by_setting
-        .iter()
-        .filter(|influence| **influence != Dispensable)
-        .count()
-        != 1
-    {
+    if by_setting.iter().filter(|influence| **influence != Dispensable).count() != 1 {
         by_setting = setting_influences(study, effect.subject, MAX_SEEDS)?;
     }
     // Undoing one of two settings leaves the other alone.

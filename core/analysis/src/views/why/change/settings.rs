@@ -14,15 +14,8 @@ const MAX_SETTINGS: usize = 4;
 const MIN_INFLUENCE_RATIO: f64 = 0.3;
 
 /// The top-level keys that cannot change a metric.
-const PRESENTATION_KEYS: [&str; 7] = [
-    "id",
-    "title",
-    "story",
-    "controls",
-    "objectives",
-    "challenge",
-    POSITIONS,
-];
+const PRESENTATION_KEYS: [&str; 7] =
+    ["id", "title", "story", "controls", "objectives", "challenge", POSITIONS];
 
 /// The keys that select an object's variant. If the variant changes, the whole object counts as one difference.
 const VARIANT_KEYS: [&str; 4] = ["kind", "mode", "fault", "loop"];
@@ -37,9 +30,7 @@ pub(super) fn revert_each_setting(
     collect_differences(&mut Vec::new(), &old.write(), &new.write(), &mut changed);
     let undo = |(path, value): (String, Value)| {
         let mut document = after.clone();
-        let is_set = document
-            .set(&path, before.get(&path).cloned().unwrap_or(value))
-            .is_ok();
+        let is_set = document.set(&path, before.get(&path).cloned().unwrap_or(value)).is_ok();
         (standard_path(&path), is_set.then_some(document))
     };
     // A group that only one design has lists its defaults too.
@@ -52,9 +43,8 @@ pub(super) fn revert_each_setting(
 
 /// True if a single control accounts for the whole change, which the user then sees as one setting.
 fn is_one_control(before: &Document, after: &Document) -> bool {
-    let mut changed_controls = controls(after, before)
-        .into_iter()
-        .filter(|control| control.text != control.original);
+    let mut changed_controls =
+        controls(after, before).into_iter().filter(|control| control.text != control.original);
     changed_controls.any(|control| {
         let mut document = before.clone();
         apply(&mut document, &control.name, &control.text).is_ok()
@@ -76,10 +66,8 @@ fn collect_differences(
     {
         return;
     }
-    let is_container = matches!(
-        keys[..],
-        ["global" | "calls"] | ["calls", _,] | ["calls", _, "retry"]
-    );
+    let is_container =
+        matches!(keys[..], ["global" | "calls"] | ["calls", _,] | ["calls", _, "retry"]);
     let mut children = Vec::new();
     if let (Value::Array(old), Value::Array(new)) = (old, new)
         && old.len() == new.len()
@@ -95,12 +83,8 @@ fn collect_differences(
     } else if is_container
         || old.is_object() && new.is_object() && VARIANT_KEYS.iter().all(|tag| old[tag] == new[tag])
     {
-        let [old_keys, new_keys] = [old, new].map(|value| {
-            value
-                .as_object()
-                .into_iter()
-                .flat_map(serde_json::Map::keys)
-        });
+        let [old_keys, new_keys] =
+            [old, new].map(|value| value.as_object().into_iter().flat_map(serde_json::Map::keys));
         let keys = old_keys.chain(new_keys.filter(|key| old.get(key).is_none()));
         children.extend(keys.map(|key| (key.clone(), &old[key], &new[key])));
     } else {
@@ -127,22 +111,15 @@ pub(super) enum SettingInfluence {
 impl SettingInfluence {
     /// Each sample has the values before, after, and with the setting undone.
     pub(super) fn of(samples: &[[f64; 3]]) -> Self {
-        let effect = samples
-            .iter()
-            .map(|[before, after, _]| after - before)
-            .sum::<f64>()
+        let effect = samples.iter().map(|[before, after, _]| after - before).sum::<f64>()
             / samples.len() as f64;
-        let removed_ratios: Vec<_> = samples
-            .iter()
-            .map(|[_, after, undone]| (after - undone) / effect)
-            .collect();
+        let removed_ratios: Vec<_> =
+            samples.iter().map(|[_, after, undone]| (after - undone) / effect).collect();
         match Estimate::of(&removed_ratios).filter(|_| effect != 0.0) {
             Some(ratio) if ratio.mean <= MIN_INFLUENCE_RATIO => Self::Dispensable,
             Some(ratio)
                 if ratio.is_clear()
-                    || removed_ratios
-                        .iter()
-                        .all(|ratio| *ratio > MIN_INFLUENCE_RATIO) =>
+                    || removed_ratios.iter().all(|ratio| *ratio > MIN_INFLUENCE_RATIO) =>
             {
                 Self::Needed
             }

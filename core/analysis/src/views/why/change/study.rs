@@ -119,10 +119,8 @@ impl ChangeStudy {
         self.is_single = undone.as_ref().is_some_and(Vec::is_empty);
         for (path, document) in undone.unwrap_or_default() {
             let design = document.and_then(|document| runs(&document).ok());
-            self.reverted_designs.push((
-                path,
-                design.is_some().then_some(DesignId(self.designs.len())),
-            ));
+            self.reverted_designs
+                .push((path, design.is_some().then_some(DesignId(self.designs.len()))));
             self.designs.extend(design);
         }
         self.designs.extend(
@@ -142,8 +140,7 @@ impl ChangeStudy {
             }
         }
         for runs in &mut self.designs {
-            runs.profiles
-                .retain(|seed, _| self.first_seeds.contains(seed));
+            runs.profiles.retain(|seed, _| self.first_seeds.contains(seed));
         }
         Ok(())
     }
@@ -189,12 +186,8 @@ impl ChangeStudy {
 
     /// Continues the run in progress, and returns false if there is none.
     fn resume_run(&mut self, events: u32) -> bool {
-        let runs = self
-            .running_design
-            .map(|design| &mut self.designs[design.0]);
-        runs.filter(|runs| runs.task.is_some())
-            .map(|runs| runs.advance(events))
-            .is_some()
+        let runs = self.running_design.map(|design| &mut self.designs[design.0]);
+        runs.filter(|runs| runs.task.is_some()).map(|runs| runs.advance(events)).is_some()
     }
 
     fn start_run(&mut self, need: RequiredRun, recorded: &dyn Fn(usize) -> Option<Arc<Recording>>) {
@@ -202,11 +195,7 @@ impl ChangeStudy {
         let is_shown = self.first_seeds.get(index) == Some(&seed);
         let (runs, is_traced) = (&mut self.designs[index], need.is_traced || is_shown);
         runs.task.get_or_insert_with(|| {
-            let level = if is_traced {
-                Level::Full
-            } else {
-                Level::Totals
-            };
+            let level = if is_traced { Level::Full } else { Level::Totals };
             let simulate = || {
                 Task::Simulate(Box::new(Simulation::at_level(
                     Arc::clone(&runs.plan),
@@ -215,10 +204,7 @@ impl ChangeStudy {
                 )))
             };
             let recording = is_shown.then(|| recorded(index)).flatten();
-            (
-                RequiredRun { is_traced, ..need },
-                recording.map_or_else(simulate, Task::Evaluate),
-            )
+            (RequiredRun { is_traced, ..need }, recording.map_or_else(simulate, Task::Evaluate))
         });
         self.running_design = Some(need.design);
     }
@@ -259,26 +245,20 @@ impl ChangeStudy {
 
     pub(super) fn results(&self, design: DesignId, index: usize) -> Result<&Answers, RequiredRun> {
         let seed = self.seed(design, index);
-        self.designs[design.0]
-            .results
-            .get(&seed)
-            .ok_or(RequiredRun {
-                design,
-                seed,
-                is_traced: false,
-            })
+        self.designs[design.0].results.get(&seed).ok_or(RequiredRun {
+            design,
+            seed,
+            is_traced: false,
+        })
     }
 
     pub(super) fn profile(&self, design: DesignId, index: usize) -> Result<&Profile, RequiredRun> {
         let seed = self.seed(design, index);
-        self.designs[design.0]
-            .profiles
-            .get(&seed)
-            .ok_or(RequiredRun {
-                design,
-                seed,
-                is_traced: true,
-            })
+        self.designs[design.0].profiles.get(&seed).ok_or(RequiredRun {
+            design,
+            seed,
+            is_traced: true,
+        })
     }
 }
 
@@ -299,13 +279,10 @@ impl DesignRuns {
                     .iter()
                     .map(|verdict| (verdict.name.clone(), verdict.holds))
                     .collect();
-                self.results.entry(need.seed).or_insert_with(|| Answers {
-                    metrics: summary.metrics.clone(),
-                    holds,
-                });
-                Task::Trace(Box::new(Profiler::new(
-                    &self.plan, &recording, summary, need.seed,
-                )))
+                self.results
+                    .entry(need.seed)
+                    .or_insert_with(|| Answers { metrics: summary.metrics.clone(), holds });
+                Task::Trace(Box::new(Profiler::new(&self.plan, &recording, summary, need.seed)))
             }
             Task::Evaluate(recording) => {
                 self.results.insert(

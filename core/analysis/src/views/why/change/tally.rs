@@ -54,12 +54,7 @@ impl CauseTotals {
             }
             Place::Call(route) => &shape.topology.routes[usize::from(route)].name,
         };
-        *self
-            .0
-            .entry((mechanism, name.clone()))
-            .or_default()
-            .entry(place)
-            .or_default() += amount;
+        *self.0.entry((mechanism, name.clone())).or_default().entry(place).or_default() += amount;
     }
 
     pub(super) fn merge(&mut self, other: &Self, shape: &Shape) {
@@ -86,10 +81,7 @@ impl CauseTotals {
     ) -> Self {
         let mut tally = Self::default();
         for segment in segments {
-            let cause = Cause {
-                mechanism: Mechanism::Spent(segment.delay),
-                place: segment.place,
-            };
+            let cause = Cause { mechanism: Mechanism::Spent(segment.delay), place: segment.place };
             tally.add(cause, segment.duration.as_secs() / count as f64, shape);
         }
         tally
@@ -97,32 +89,23 @@ impl CauseTotals {
 
     /// Removes a mechanism at one node or route.
     pub(super) fn remove(&mut self, part: &CauseGrowth) {
-        self.0
-            .remove(&(part.cause.mechanism, part.place_name.clone()));
+        self.0.remove(&(part.cause.mechanism, part.place_name.clone()));
     }
 
     /// The sum of all amounts. `Iterator::sum` would give -0.0 for none, which flips the sign of a ratio.
     pub(super) fn total(&self) -> f64 {
-        self.0
-            .values()
-            .flat_map(SortedMap::values)
-            .fold(0.0, |sum, amount| sum + amount)
+        self.0.values().flat_map(SortedMap::values).fold(0.0, |sum, amount| sum + amount)
     }
 
     /// The total at a node and on the calls to it.
     pub(super) fn total_at(&self, node: u16, shape: &Shape) -> f64 {
         let amounts = self.0.values().flat_map(SortedMap::iter);
-        amounts
-            .filter(|(place, _)| place.node(shape) == node)
-            .map(|(_, amount)| amount)
-            .sum()
+        amounts.filter(|(place, _)| place.node(shape) == node).map(|(_, amount)| amount).sum()
     }
 
     /// The amount of a cause at its node or route.
     pub(super) fn amount_of(&self, growth: &CauseGrowth) -> f64 {
-        let places = self
-            .0
-            .get(&(growth.cause.mechanism, growth.place_name.clone()));
+        let places = self.0.get(&(growth.cause.mechanism, growth.place_name.clone()));
         places.map_or(0.0, |places| places.values().sum())
     }
 
@@ -147,16 +130,11 @@ impl CauseTotals {
     /// The mechanism that has grown most since `low` within the origin that has grown most, at the place where it has grown most.
     pub(super) fn largest_growth_since(&self, low: &Self) -> Option<CauseGrowth> {
         let growths = self.0.iter().filter_map(|(key, places)| {
-            let (place, largest) = places
-                .iter()
-                .max_by(|left, right| left.1.total_cmp(right.1))?;
+            let (place, largest) = places.iter().max_by(|left, right| left.1.total_cmp(right.1))?;
             let high = places.values().sum::<f64>();
             let low = low.0.get(key).map_or(0.0, |places| places.values().sum());
             (high > low).then(|| CauseGrowth {
-                cause: Cause {
-                    mechanism: key.0,
-                    place: *place,
-                },
+                cause: Cause { mechanism: key.0, place: *place },
                 place_name: key.1.clone(),
                 is_exact: *largest >= DOMINANT_SHARE * high,
                 low_amount: low,
@@ -171,13 +149,7 @@ impl CauseTotals {
                 growth.amount(),
             ]
         };
-        growths.reduce(|best, growth| {
-            if rank(&growth) >= rank(&best) {
-                growth
-            } else {
-                best
-            }
-        })
+        growths.reduce(|best, growth| if rank(&growth) >= rank(&best) { growth } else { best })
     }
 }
 

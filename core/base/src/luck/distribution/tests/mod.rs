@@ -22,14 +22,9 @@ const EXAMPLE_DISTRIBUTIONS: [&str; 11] = [
 ];
 
 fn parse_distribution(text: &str) -> Distribution {
-    text.parse()
-        .unwrap_or_else(|error| panic!("{text}: {error}"))
+    text.parse().unwrap_or_else(|error| panic!("{text}: {error}"))
 }
 
 fn draw(ordinal: u64) -> Draw {
-    Luck::new(Seed(42)).draw(
-        Entity::named("orders/2"),
-        Purpose::Work,
-        DrawKey::ordinal(ordinal),
-    )
+    Luck::new(Seed(42)).draw(Entity::named("orders/2"), Purpose::Work, DrawKey::ordinal(ordinal))
 }

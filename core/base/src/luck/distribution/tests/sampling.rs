@@ -7,14 +7,10 @@ const SAMPLE_COUNT: u64 = 200_000;
 /// The mean of samples is within five standard deviations of the computed mean.
 #[test]
 fn sample_means_match_the_computed_mean() {
-    for text in EXAMPLE_DISTRIBUTIONS
-        .into_iter()
-        .filter(|text| !text.contains("1.5"))
-    {
+    for text in EXAMPLE_DISTRIBUTIONS.into_iter().filter(|text| !text.contains("1.5")) {
         let sampler = parse_distribution(text).sampler();
-        let samples: Vec<f64> = (0..SAMPLE_COUNT)
-            .map(|n| sampler.sample(draw(n)).as_secs())
-            .collect();
+        let samples: Vec<f64> =
+            (0..SAMPLE_COUNT).map(|n| sampler.sample(draw(n)).as_secs()).collect();
         let count = SAMPLE_COUNT as f64;
         let mean = samples.iter().sum::<f64>() / count;
         let variance = samples.iter().map(|x| (x - mean) * (x - mean)).sum::<f64>() / count;
@@ -32,10 +28,7 @@ fn means_match_closed_forms() {
         ("uniform(5ms, 10ms)", 0.0075),
         ("exp(5ms)", 0.005),
         ("pareto(50ms, 1.5)", 0.15),
-        (
-            "mix(95%: exp(5ms), 5%: pareto(50ms, 1.5))",
-            0.95 * 0.005 + 0.05 * 0.15,
-        ),
+        ("mix(95%: exp(5ms), 5%: pareto(50ms, 1.5))", 0.95 * 0.005 + 0.05 * 0.15),
         ("75ms + exp(5ms)", 0.08),
         ("quantiles(0%: 1ms, 50%: 5ms, 100%: 7ms)", 0.0045),
         // The mean of a normal clamped at zero, with mean near zero and deviation s, is s / sqrt(2 pi).
@@ -45,19 +38,13 @@ fn means_match_closed_forms() {
         assert!((mean - expected).abs() < 1e-9, "{text}: {mean}");
     }
     assert_eq!(parse_distribution("pareto(50ms, 1)").mean(), None);
-    assert_eq!(
-        parse_distribution("mix(99%: 1ms, 1%: pareto(50ms, 0.9))").mean(),
-        None
-    );
+    assert_eq!(parse_distribution("mix(99%: 1ms, 1%: pareto(50ms, 0.9))").mean(), None);
 }
 
 /// The fraction of samples below the p-quantile is p, within five standard deviations.
 #[test]
 fn sample_percentiles_match_the_computed_percentiles() {
-    for text in EXAMPLE_DISTRIBUTIONS
-        .into_iter()
-        .filter(|text| *text != "250ms")
-    {
+    for text in EXAMPLE_DISTRIBUTIONS.into_iter().filter(|text| *text != "250ms") {
         let distribution = parse_distribution(text);
         let sampler = distribution.sampler();
         let samples: Vec<Span> = (0..SAMPLE_COUNT).map(|n| sampler.sample(draw(n))).collect();
@@ -111,15 +98,9 @@ fn cdf_and_quantile_are_inverse() {
             let Span(nanos) = distribution.quantile(p);
             let (before, after) = (Span(nanos.saturating_sub(1)), Span(nanos + 1));
             assert!(distribution.cdf(after) >= p - 1e-12, "{text} at {p}");
-            assert!(
-                nanos == 0 || distribution.cdf(before) <= p + 1e-12,
-                "{text} at {p}"
-            );
+            assert!(nanos == 0 || distribution.cdf(before) <= p + 1e-12, "{text} at {p}");
         }
-        assert!(
-            (distribution.cdf(Span(3600 * SECOND)) - 1.0).abs() < f64::EPSILON,
-            "{text}"
-        );
+        assert!((distribution.cdf(Span(3600 * SECOND)) - 1.0).abs() < f64::EPSILON, "{text}");
     }
 }
 
@@ -127,23 +108,16 @@ fn cdf_and_quantile_are_inverse() {
 fn samples_are_monotonic_in_the_uniform_draw() {
     for text in EXAMPLE_DISTRIBUTIONS {
         let distribution = parse_distribution(text);
-        let quantiles: Vec<Span> = (0..=2000)
-            .map(|step| distribution.quantile(f64::from(step) / 2000.0))
-            .collect();
+        let quantiles: Vec<Span> =
+            (0..=2000).map(|step| distribution.quantile(f64::from(step) / 2000.0)).collect();
         assert!(quantiles.is_sorted(), "{text}");
     }
 }
 
 #[test]
 fn samples_are_capped_at_one_hour() {
-    assert_eq!(
-        parse_distribution("pareto(1s, 0.1)").quantile(1.0),
-        Span(3600 * SECOND)
-    );
-    assert_eq!(
-        parse_distribution("1h + exp(1h)").quantile(0.5),
-        Span(3600 * SECOND)
-    );
+    assert_eq!(parse_distribution("pareto(1s, 0.1)").quantile(1.0), Span(3600 * SECOND));
+    assert_eq!(parse_distribution("1h + exp(1h)").quantile(0.5), Span(3600 * SECOND));
     assert_eq!(parse_distribution("exp(5ms)").quantile(0.0), Span::ZERO);
 }
 
@@ -154,23 +128,11 @@ fn unchecked_parameters_give_samples_without_panic() {
         Distribution::Mixture(Vec::new()),
         Distribution::Quantiles(Vec::new()),
         Distribution::Mixture(vec![(f64::NAN, Distribution::Constant(Span(1)))]),
-        Distribution::Pareto {
-            minimum: Span(7200 * SECOND),
-            alpha: 0.0,
-        },
-        Distribution::Lognormal {
-            p50: Span::ZERO,
-            p99: Span::ZERO,
-        },
-        Distribution::Uniform {
-            low: Span(9),
-            high: Span(3),
-        },
+        Distribution::Pareto { minimum: Span(7200 * SECOND), alpha: 0.0 },
+        Distribution::Lognormal { p50: Span::ZERO, p99: Span::ZERO },
+        Distribution::Uniform { low: Span(9), high: Span(3) },
     ] {
-        assert!(
-            invalid_distribution.check().is_err(),
-            "{invalid_distribution:?}"
-        );
+        assert!(invalid_distribution.check().is_err(), "{invalid_distribution:?}");
         assert!(invalid_distribution.sampler().sample(draw(0)) <= Span(3600 * SECOND));
     }
 }

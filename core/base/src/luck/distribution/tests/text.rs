@@ -13,11 +13,7 @@ fn canonical_text_round_trips() {
             (weight, Distribution::Constant(Span(1))),
             (1.0 - weight, Distribution::Constant(Span(2))),
         ]);
-        assert_eq!(
-            parse_distribution(&mixture.to_string()),
-            mixture,
-            "{mixture}"
-        );
+        assert_eq!(parse_distribution(&mixture.to_string()), mixture, "{mixture}");
     }
 }
 
@@ -25,10 +21,7 @@ fn canonical_text_round_trips() {
 fn parsing_ignores_whitespace() {
     for (input, canonical) in [
         (" uniform( 5 ms,10ms ) ", "uniform(5ms, 10ms)"),
-        (
-            "lognormal(p50 = 20ms,p99= 90ms)",
-            "lognormal(p50=20ms, p99=90ms)",
-        ),
+        ("lognormal(p50 = 20ms,p99= 90ms)", "lognormal(p50=20ms, p99=90ms)"),
         ("75ms+exp (5ms)", "75ms + exp(5ms)"),
         ("mix(7 %:exp(5ms),93%:1ms)", "mix(7%: exp(5ms), 93%: 1ms)"),
         ("mix(050.0%: 1ms, 50%: 2ms)", "mix(50%: 1ms, 50%: 2ms)"),
@@ -74,30 +67,19 @@ fn invalid_distributions_are_rejected_with_an_explanation() {
         ("quantiles(0%: 1ms)", "from 0% to 100%"),
         ("quantiles(0%: 1ms, 99%: 2ms)", "from 0% to 100%"),
         ("quantiles(0%: 1ms, 50%: 9ms, 100%: 2ms)", "non-decreasing"),
-        (
-            "quantiles(0%: 1ms, 50%: 2ms, 50%: 3ms, 100%: 4ms)",
-            "increase",
-        ),
+        ("quantiles(0%: 1ms, 50%: 2ms, 50%: 3ms, 100%: 4ms)", "increase"),
         ("é(5ms)", "250ms"),
     ] {
         let error = text.parse::<Distribution>().unwrap_err();
-        assert!(
-            error.starts_with("expected ") && error.contains(", found "),
-            "{text}: {error}"
-        );
+        assert!(error.starts_with("expected ") && error.contains(", found "), "{text}: {error}");
         assert!(error.contains(expected_fragment), "{text}: {error}");
     }
 }
 
 #[test]
 fn size_and_depth_are_limited() {
-    let nested_mixture = |levels| {
-        format!(
-            "{}exp(1ms){}",
-            "mix(100%: ".repeat(levels),
-            ")".repeat(levels)
-        )
-    };
+    let nested_mixture =
+        |levels| format!("{}exp(1ms){}", "mix(100%: ".repeat(levels), ")".repeat(levels));
     assert_eq!(
         parse_distribution(&nested_mixture(4)).quantile(0.5),
         parse_distribution("exp(1ms)").quantile(0.5)
@@ -115,10 +97,7 @@ fn size_and_depth_are_limited() {
             .contains("nested at most 4 levels deep")
     );
     let wide_mixture = |parts: usize| {
-        format!(
-            "mix({})",
-            vec![format!("{}%: 1ms", 100.0 / parts as f64); parts].join(", ")
-        )
+        format!("mix({})", vec![format!("{}%: 1ms", 100.0 / parts as f64); parts].join(", "))
     };
     assert_eq!(parse_distribution(&wide_mixture(32)).component_count(), 32);
     assert!(
@@ -127,9 +106,7 @@ fn size_and_depth_are_limited() {
             .unwrap_err()
             .contains("components or quantiles, found 33")
     );
-    let error = format!("exp({})", "é".repeat(1000))
-        .parse::<Distribution>()
-        .unwrap_err();
+    let error = format!("exp({})", "é".repeat(1000)).parse::<Distribution>().unwrap_err();
     assert!(error.len() < 300, "{error}");
 }
 

@@ -21,17 +21,12 @@ impl Rng {
 /// Generates two to eight operations by three clients on two keys. Written values are unique, and a read returns a written value or nil.
 fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
     let operation_count = 2 + rng.next_below(7);
-    let kinds: Vec<(usize, u32)> = (0..operation_count)
-        .map(|_| (rng.next_below(6), rng.next_below(2) as u32))
-        .collect();
+    let kinds: Vec<(usize, u32)> =
+        (0..operation_count).map(|_| (rng.next_below(6), rng.next_below(2) as u32)).collect();
     let value = |index: usize| Value::Int((index as u64).cast_signed() + 1);
     // Picks a read's result: a value written to its key, usually by an earlier operation.
     let pick_read_value = |rng: &mut Rng, key: u32, index: usize| {
-        let end = if rng.next_below(5) == 0 {
-            operation_count
-        } else {
-            index
-        };
+        let end = if rng.next_below(5) == 0 { operation_count } else { index };
         let writers = (0..end).filter(|writer| kinds[*writer].0 < 4 && kinds[*writer].1 == key);
         let writers: Vec<usize> = writers.filter(|writer| *writer != index).collect();
         match rng.next_below(writers.len() + 1) {
@@ -47,10 +42,7 @@ fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
                 let (expected, new) = (pick_read_value(rng, key, index), value(index));
                 (Call::CompareAndSet { expected, new }, Completion::Done)
             }
-            _ => (
-                Call::Read,
-                Completion::Returned(pick_read_value(rng, key, index)),
-            ),
+            _ => (Call::Read, Completion::Returned(pick_read_value(rng, key, index))),
         };
         let is_unknown = has_unknown && rng.next_below(4) == 0;
         let at = 2 * index as u64;
@@ -60,11 +52,7 @@ fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
             call,
             invoked: Moment::nanos(at),
             completed: (!is_unknown).then_some(Moment::nanos(at + 1)),
-            outcome: if is_unknown {
-                Completion::Unknown
-            } else {
-                outcome
-            },
+            outcome: if is_unknown { Completion::Unknown } else { outcome },
             source: index as u32,
         });
     }
@@ -111,15 +99,10 @@ fn has_valid_order(
     is_before: &impl Fn(usize, usize) -> bool,
     checks_result: &impl Fn(usize) -> bool,
 ) -> bool {
-    remaining_indices
-        .iter()
-        .all(|index| operations[*index].known().is_none())
+    remaining_indices.iter().all(|index| operations[*index].known().is_none())
         || remaining_indices.iter().any(|index| {
-            let rest: Vec<usize> = remaining_indices
-                .iter()
-                .copied()
-                .filter(|other| other != index)
-                .collect();
+            let rest: Vec<usize> =
+                remaining_indices.iter().copied().filter(|other| other != index).collect();
             !rest.iter().any(|other| is_before(*other, *index))
                 && state_after(values, &operations[*index], checks_result(*index)).is_some_and(
                     |next| has_valid_order(operations, &rest, &next, is_before, checks_result),
@@ -133,9 +116,7 @@ const INITIAL_VALUES: [Value; 2] = [Value::Nil, Value::Nil];
 fn precedes_in_session(operations: &[Operation], earlier: usize, later: usize) -> bool {
     earlier < later
         && operations[earlier].process == operations[later].process
-        && operations[earlier]
-            .known()
-            .is_some_and(|end| end <= operations[later].invoked)
+        && operations[earlier].known().is_some_and(|end| end <= operations[later].invoked)
 }
 
 fn is_sequential(operations: &[Operation]) -> bool {
@@ -200,9 +181,7 @@ fn causal_order(operations: &[Operation]) -> Relation {
 /// causal past.
 fn is_convergent(operations: &[Operation]) -> bool {
     let (happens_before, any_operation) =
-        (causal_order(operations), |test: &dyn Fn(usize) -> bool| {
-            (0..operations.len()).any(test)
-        });
+        (causal_order(operations), |test: &dyn Fn(usize) -> bool| (0..operations.len()).any(test));
     let sees = |read: usize, write: usize| {
         value_written(&operations[write]).is_some()
             && operations[write].key == operations[read].key
@@ -226,9 +205,8 @@ fn satisfies_session_guarantee(
     guarantee: Guarantee,
     order: WriteOrder,
 ) -> bool {
-    let (happens_before, exists) = (causal_order(operations), |test: &dyn Fn(usize) -> bool| {
-        (0..operations.len()).any(test)
-    });
+    let (happens_before, exists) =
+        (causal_order(operations), |test: &dyn Fn(usize) -> bool| (0..operations.len()).any(test));
     let had_read = |write, later| {
         exists(&|read| {
             is_source(operations, write, read) && precedes_in_session(operations, read, later)
@@ -315,10 +293,7 @@ fn sequential_consistency_matches_brute_force() {
         assert_eq!(actual, expected, "seed {seed}: {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(
-        outcome_counts.iter().all(|count| *count > 300),
-        "{outcome_counts:?}"
-    );
+    assert!(outcome_counts.iter().all(|count| *count > 300), "{outcome_counts:?}");
 }
 
 #[test]
@@ -331,10 +306,7 @@ fn causal_consistency_is_causal_memory_or_convergence() {
         assert_eq!(actual, expected, "seed {seed}: {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(
-        outcome_counts.iter().all(|count| *count > 300),
-        "{outcome_counts:?}"
-    );
+    assert!(outcome_counts.iter().all(|count| *count > 300), "{outcome_counts:?}");
 }
 
 fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {

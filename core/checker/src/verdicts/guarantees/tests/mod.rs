@@ -11,18 +11,13 @@ type TestOperation = (u32, &'static str, &'static str, &'static str);
 /// A history of operations that follow one another in time.
 fn sequential_history(operations: &[TestOperation]) -> History {
     let event = |(process, function, key, value): &TestOperation, kind: &str| {
-        let value = if kind == "invoke" && *function == "read" {
-            "nil"
-        } else {
-            value
-        };
+        let value = if kind == "invoke" && *function == "read" { "nil" } else { value };
         format!(
             "{{:process {process}, :type :{kind}, :f :{function}, :key {key}, :value {value}}}\n"
         )
     };
-    let event_pairs = operations
-        .iter()
-        .map(|operation| event(operation, "invoke") + &event(operation, "ok"));
+    let event_pairs =
+        operations.iter().map(|operation| event(operation, "invoke") + &event(operation, "ok"));
     crate::history::read(event_pairs.collect::<String>().as_bytes()).unwrap()
 }
 
@@ -41,11 +36,7 @@ fn violated_guarantees(operations: &[TestOperation]) -> Vec<&'static str> {
 }
 
 fn verdict_message(operations: &[TestOperation], guarantee: Guarantee) -> String {
-    let finding = check(
-        &sequential_history(operations),
-        &Options::default(),
-        guarantee,
-    );
+    let finding = check(&sequential_history(operations), &Options::default(), guarantee);
     finding.unwrap().says
 }
 
@@ -78,25 +69,16 @@ const STORE_BUFFERING: [TestOperation; 4] = [
 fn each_guarantee_detects_its_anomaly() {
     let strong_models = ["linearizable", "sequential", "causal"];
     let strong_models_and = |others: &[&'static str]| [&strong_models[..], others].concat();
-    assert_eq!(
-        violated_guarantees(&MISSED_OWN_WRITE),
-        strong_models_and(&["read-your-writes"])
-    );
+    assert_eq!(violated_guarantees(&MISSED_OWN_WRITE), strong_models_and(&["read-your-writes"]));
     let monotonic_guarantees = ["monotonic-reads", "monotonic-writes"];
-    assert_eq!(
-        violated_guarantees(&NON_MONOTONIC_READS),
-        strong_models_and(&monotonic_guarantees)
-    );
+    assert_eq!(violated_guarantees(&NON_MONOTONIC_READS), strong_models_and(&monotonic_guarantees));
     let two_keys = [
         (0, "write", ":x", "1"),
         (0, "write", ":y", "1"),
         (1, "read", ":y", "1"),
         (1, "read", ":x", "nil"),
     ];
-    assert_eq!(
-        violated_guarantees(&two_keys),
-        strong_models_and(&["monotonic-writes"])
-    );
+    assert_eq!(violated_guarantees(&two_keys), strong_models_and(&["monotonic-writes"]));
     let violations = violated_guarantees(&REPLY_WITHOUT_QUESTION);
     assert_eq!(violations, strong_models_and(&["writes-follow-reads"]));
     let unwritten_read = [(0, "read", ":x", "7")];
@@ -105,10 +87,7 @@ fn each_guarantee_detects_its_anomaly() {
 
 #[test]
 fn weaker_guarantees_accept_more_histories() {
-    assert_eq!(
-        violated_guarantees(&STORE_BUFFERING),
-        ["linearizable", "sequential"]
-    );
+    assert_eq!(violated_guarantees(&STORE_BUFFERING), ["linearizable", "sequential"]);
     let stale_read = [(0, "write", ":x", "1"), (1, "read", ":x", "nil")];
     assert_eq!(violated_guarantees(&stale_read), ["linearizable"]);
     // The writes are concurrent, so clients may see them in different orders, but no client may see both orders.
@@ -116,10 +95,7 @@ fn weaker_guarantees_accept_more_histories() {
     let read = |client, value| (client, "read", ":x", value);
     let opposite_orders = [read(2, "1"), read(2, "2"), read(3, "2"), read(3, "1")];
     let opposite_orders = [&writes[..], &opposite_orders].concat();
-    assert_eq!(
-        violated_guarantees(&opposite_orders),
-        ["linearizable", "sequential"]
-    );
+    assert_eq!(violated_guarantees(&opposite_orders), ["linearizable", "sequential"]);
     let flip_flop = [&writes[..], &[read(2, "1"), read(2, "2"), read(2, "1")]].concat();
     let expected = ["linearizable", "sequential", "causal", "monotonic-reads"];
     assert_eq!(violated_guarantees(&flip_flop), expected);
@@ -139,10 +115,7 @@ fn last_writer_wins_is_causally_consistent() {
         (1, "read", ":y", "1"),
         (1, "read", ":x", "2"),
     ];
-    assert_eq!(
-        violated_guarantees(&operations),
-        ["linearizable", "sequential"]
-    );
+    assert_eq!(violated_guarantees(&operations), ["linearizable", "sequential"]);
 }
 
 #[test]
@@ -153,14 +126,9 @@ fn in_real_time_order_a_write_replaces_every_acknowledged_write() {
         (1, "read", ":x", "1"),
     ]);
     let holds = |history: &History, order| {
-        check_with_write_order(
-            history,
-            &Options::default(),
-            Guarantee::ReadYourWrites,
-            order,
-        )
-        .unwrap()
-        .holds
+        check_with_write_order(history, &Options::default(), Guarantee::ReadYourWrites, order)
+            .unwrap()
+            .holds
     };
     assert_eq!(holds(&history, WriteOrder::Causal), Holds::Yes);
     assert_eq!(holds(&history, WriteOrder::RealTime), Holds::No);
@@ -185,20 +153,11 @@ fn a_session_continues_in_another_process() {
 fn compare_and_set_counts_as_a_read_and_a_write() {
     let cas = |client, pair| (client, "cas", ":x", pair);
     let competing_cas = [(0, "write", ":x", "1"), cas(1, "[1 2]"), cas(2, "[1 3]")];
-    assert_eq!(
-        violated_guarantees(&competing_cas),
-        ["linearizable", "sequential"]
-    );
-    let reversed_reads = [
-        &competing_cas[..2],
-        &[(2, "read", ":x", "2"), (2, "read", ":x", "1")],
-    ]
-    .concat();
+    assert_eq!(violated_guarantees(&competing_cas), ["linearizable", "sequential"]);
+    let reversed_reads =
+        [&competing_cas[..2], &[(2, "read", ":x", "2"), (2, "read", ":x", "1")]].concat();
     let violations = violated_guarantees(&reversed_reads);
-    assert!(
-        violations.contains(&"writes-follow-reads"),
-        "{violations:?}"
-    );
+    assert!(violations.contains(&"writes-follow-reads"), "{violations:?}");
 }
 
 #[test]
@@ -226,17 +185,9 @@ fn counterexamples_are_minimal() {
     let noise = ["20", "21", "22", "23", "24"].map(|value| (3, "write", ":z", value));
     let pairs = noise.iter().zip(&REPLY_WITHOUT_QUESTION);
     let operations: Vec<TestOperation> = pairs.flat_map(|(noise, done)| [*noise, *done]).collect();
-    for guarantee in [
-        Guarantee::Sequential,
-        Guarantee::Causal,
-        Guarantee::WritesFollowReads,
-    ] {
-        let finding = check(
-            &sequential_history(&operations),
-            &Options::default(),
-            guarantee,
-        )
-        .unwrap();
+    for guarantee in [Guarantee::Sequential, Guarantee::Causal, Guarantee::WritesFollowReads] {
+        let finding =
+            check(&sequential_history(&operations), &Options::default(), guarantee).unwrap();
         let violation = finding.violation.expect("it is broken");
         // The read of the first value proves that it was written, so the write is redundant.
         assert_eq!(violation.operations, [3, 5, 7, 9], "{guarantee:?}");
@@ -246,17 +197,10 @@ fn counterexamples_are_minimal() {
 
 #[test]
 fn duplicate_writes_are_rejected_if_reads_need_a_unique_source() {
-    let duplicate_writes = [
-        (0, "write", ":x", "1"),
-        (1, "write", ":x", "1"),
-        (2, "read", ":x", "1"),
-    ];
+    let duplicate_writes =
+        [(0, "write", ":x", "1"), (1, "write", ":x", "1"), (2, "read", ":x", "1")];
     let check_operations = |operations: &[TestOperation], guarantee| {
-        check(
-            &sequential_history(operations),
-            &Options::default(),
-            guarantee,
-        )
+        check(&sequential_history(operations), &Options::default(), guarantee)
     };
     let error = check_operations(&duplicate_writes, Guarantee::Causal).unwrap_err();
     assert_eq!(
@@ -264,9 +208,7 @@ fn duplicate_writes_are_rejected_if_reads_need_a_unique_source() {
         "line 3: expected a unique value for each write to a key for the causal check, found another write of 1, which repeats the write on line 1, and an operation observed that value; check sequential or linearizable consistency instead"
     );
     assert_eq!(
-        check_operations(&duplicate_writes, Guarantee::Sequential)
-            .unwrap()
-            .holds,
+        check_operations(&duplicate_writes, Guarantee::Sequential).unwrap().holds,
         Holds::Yes
     );
     let without_read = check_operations(&duplicate_writes[..2], Guarantee::Causal).unwrap();
@@ -286,26 +228,15 @@ fn failed_cas_constrains_only_total_order_models() {
     assert_eq!(finding_for(Guarantee::Sequential).holds, Holds::No);
     let causal = finding_for(Guarantee::Causal);
     assert_eq!(causal.holds, Holds::Yes);
-    assert!(
-        causal
-            .says
-            .ends_with("Failed compare-and-set operations were not checked.")
-    );
+    assert!(causal.says.ends_with("Failed compare-and-set operations were not checked."));
 }
 
 #[test]
 fn an_exhausted_search_is_inconclusive() {
-    let options = Options {
-        steps: 0,
-        ..Options::default()
-    };
+    let options = Options { steps: 0, ..Options::default() };
     let write_then_read = [(0, "write", ":x", "1"), (0, "read", ":x", "1")];
-    let finding = check(
-        &sequential_history(&write_then_read),
-        &options,
-        Guarantee::Sequential,
-    )
-    .unwrap();
+    let finding =
+        check(&sequential_history(&write_then_read), &options, Guarantee::Sequential).unwrap();
     assert_eq!(finding.holds, Holds::Undecided);
     assert!(finding.violation.is_none());
 }
@@ -332,11 +263,7 @@ fn long_histories_of_many_clients_are_decided() {
             let stale_value = (index / 24 * 12).saturating_sub(12) / 2 * 2;
             (Call::Read, Completion::Returned(value(stale_value)))
         };
-        let process = if index % 2 == 0 {
-            0
-        } else {
-            1 + (index / 2 % 6) as u32
-        };
+        let process = if index % 2 == 0 { 0 } else { 1 + (index / 2 % 6) as u32 };
         operations.push(operation((process, index, call, outcome)));
     }
     let history = History {
@@ -346,10 +273,7 @@ fn long_histories_of_many_clients_are_decided() {
         ..History::default()
     };
     let holds = |guarantee| {
-        let options = Options {
-            steps: 200_000,
-            ..Options::default()
-        };
+        let options = Options { steps: 200_000, ..Options::default() };
         check(&history, &options, guarantee).unwrap().holds
     };
     assert_eq!(holds(Guarantee::Linearizable), Holds::No);

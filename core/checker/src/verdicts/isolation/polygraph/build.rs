@@ -74,12 +74,7 @@ pub(super) struct Polygraph {
 }
 
 fn edge(from: u32, to: u32, dependency: Dependency, item: u32) -> Edge {
-    Edge {
-        from,
-        to,
-        dependency,
-        item,
-    }
+    Edge { from, to, dependency, item }
 }
 
 impl KeyVersions {
@@ -115,12 +110,8 @@ impl Polygraph {
         };
         // `NodeLayout::transaction_edges` drops these edges, so their label is arbitrary.
         for commit in 0..layout.start_offset {
-            let start_to_commit = edge(
-                layout.start_node(commit),
-                commit,
-                Dependency::Overwritten,
-                0,
-            );
+            let start_to_commit =
+                edge(layout.start_node(commit), commit, Dependency::Overwritten, 0);
             polygraph.graph.push_edge(start_to_commit);
         }
         for (key, versions) in (0..).zip(&observations.keys) {
@@ -194,9 +185,7 @@ impl Polygraph {
     /// Joins the unordered versions into chains, and adds the rw edges within each chain.
     fn add_chains(&mut self, key: u32, versions: &KeyVersions) -> Vec<VersionChain> {
         let writers = versions.unordered.iter().copied();
-        let updaters = writers
-            .clone()
-            .filter_map(|writer| versions.find_updater(Some(writer)));
+        let updaters = writers.clone().filter_map(|writer| versions.find_updater(Some(writer)));
         let mut updaters: Vec<u32> = updaters.collect();
         updaters.sort_unstable();
         let chain_heads = writers.filter(|writer| updaters.binary_search(writer).is_err());
@@ -263,8 +252,7 @@ impl Polygraph {
                 transactions.partition_point(|other| other.invoked_at <= ack_time);
             for (from, next) in [(invocation, index as usize + 1), (index, first_after_ack)] {
                 if let Some(&to) = invocation_nodes.get(next) {
-                    self.graph
-                        .push_edge(edge(from, to, Dependency::RealTime, 0));
+                    self.graph.push_edge(edge(from, to, Dependency::RealTime, 0));
                 }
             }
         }

@@ -26,10 +26,7 @@ pub(super) struct Digraph {
 
 impl Digraph {
     pub(super) fn new(nodes: u32) -> Self {
-        Self {
-            list_heads: vec![[END_OF_LIST; 2]; nodes as usize],
-            edges: Vec::new(),
-        }
+        Self { list_heads: vec![[END_OF_LIST; 2]; nodes as usize], edges: Vec::new() }
     }
 
     pub(super) fn node_count(&self) -> u32 {
@@ -79,9 +76,8 @@ impl Digraph {
         let side = direction as usize;
         let valid_index = |index: u32| (index != END_OF_LIST).then_some(index);
         let head = valid_index(self.list_heads[node as usize][side]);
-        let indices = successors(head, move |index| {
-            valid_index(self.edges[*index as usize].1[side])
-        });
+        let indices =
+            successors(head, move |index| valid_index(self.edges[*index as usize].1[side]));
         indices.map(move |index| match direction {
             Direction::Forward => (index, self.edge(index).to),
             Direction::Backward => (index, self.edge(index).from),

@@ -55,10 +55,8 @@ impl OrderedGraph {
                 self.reachable_between(edge.to, edge.from, Direction::Forward, steps)?;
             moved_nodes = self.reachable_between(edge.from, edge.to, Direction::Backward, steps)?;
             moved_nodes.extend(descendants);
-            let mut positions: Vec<u32> = moved_nodes
-                .iter()
-                .map(|node| self.position(*node))
-                .collect();
+            let mut positions: Vec<u32> =
+                moved_nodes.iter().map(|node| self.position(*node)).collect();
             positions.sort_unstable();
             for (node, position) in moved_nodes.iter().zip(positions) {
                 self.position[*node as usize] = position;

@@ -179,12 +179,8 @@ impl<T: Copy + Ord> Solver<T> {
             |literal: &Literal| self.decision_level(*literal) == self.decision_positions.len();
         let is_undoable = |literal: &Literal| self.decision_level(*literal) > 0;
         let mut tag = self.max_tag(conflict);
-        let mut literal_set: SortedSet<_> = conflict
-            .literals
-            .iter()
-            .copied()
-            .filter(is_undoable)
-            .collect();
+        let mut literal_set: SortedSet<_> =
+            conflict.literals.iter().copied().filter(is_undoable).collect();
         let mut current_level_count = literal_set.iter().copied().filter(is_current_level).count();
         for literal in self.trail.iter().rev() {
             if current_level_count == 1 {

@@ -88,18 +88,13 @@ struct ChainOrder {
 impl ChainOrder {
     fn new(mut chains: Vec<VersionChain>, layout: NodeLayout, graph: &OrderedGraph) -> Self {
         chains.sort_by_key(|chain| graph.position(chain.first_writer));
-        let positions: Vec<u32> = chains
-            .iter()
-            .map(|chain| graph.position(chain.first_writer))
-            .collect();
+        let positions: Vec<u32> =
+            chains.iter().map(|chain| graph.position(chain.first_writer)).collect();
         let mut ends = Vec::new();
         for (index, chain) in chains.iter().enumerate() {
-            let nodes = [
-                chain.first_writer,
-                layout.start_node(chain.first_writer),
-                chain.last_writer,
-            ]
-            .into_iter();
+            let nodes =
+                [chain.first_writer, layout.start_node(chain.first_writer), chain.last_writer]
+                    .into_iter();
             ends.extend(nodes.chain(chain.reader_junction).map(|node| (node, index)));
         }
         ends.sort_unstable();
@@ -121,10 +116,7 @@ impl ChainOrder {
     }
 
     fn previous_chain(&self, index: usize) -> Option<usize> {
-        let (key, _, previous) = self
-            .sorted_entries
-            .range(..self.sort_entry(index))
-            .next_back()?;
+        let (key, _, previous) = self.sorted_entries.range(..self.sort_entry(index)).next_back()?;
         (*key == self.chains[index].key).then_some(*previous)
     }
 
@@ -168,11 +160,8 @@ impl ChainOrder {
             let previous_pair = self.previous_chain(index).map(|previous| (previous, index));
             let next_pair = self.next_chain(index).map(|next| (index, next));
             let mut pairs = previous_pair.into_iter().chain(next_pair);
-            let overlapping_pair = pairs.find(|pair| {
-                !self
-                    .ordering_edges(*pair)
-                    .all(|edge| graph.points_forward(&edge))
-            });
+            let overlapping_pair = pairs
+                .find(|pair| !self.ordering_edges(*pair).all(|edge| graph.points_forward(&edge)));
             if overlapping_pair.is_some() {
                 return overlapping_pair;
             }
@@ -242,19 +231,12 @@ impl Search {
 
     fn ordered_pair(&self, literal: Literal) -> ChainPair {
         let (earlier, later) = self.pair_by_variable[literal.variable()];
-        if literal.is_positive() {
-            (earlier, later)
-        } else {
-            (later, earlier)
-        }
+        if literal.is_positive() { (earlier, later) } else { (later, earlier) }
     }
 
     /// Adds the edges that a true literal implies. If an edge would close a cycle, returns that cycle's literals as the error.
     fn add_edges(&mut self, literal: Literal, steps: &mut u64) -> Result<(), Nogood<CycleTag>> {
-        let edges: Vec<Edge> = self
-            .chains
-            .ordering_edges(self.ordered_pair(literal))
-            .collect();
+        let edges: Vec<Edge> = self.chains.ordering_edges(self.ordered_pair(literal)).collect();
         for edge in edges {
             *steps = steps.saturating_sub(1);
             let insertion = self.graph.insert_edge(edge, steps);
@@ -290,16 +272,10 @@ impl Search {
                 edges[edge_index].dependency = Dependency::ReadBefore;
             }
         }
-        let mut cycle = Cycle::new(
-            self.chains.layout.transaction_edges(&edges),
-            self.precedence,
-        );
+        let mut cycle = Cycle::new(self.chains.layout.transaction_edges(&edges), self.precedence);
         cycle.assumes_order = true;
         let tag = (cycle.rank(), self.cycles.len());
         self.cycles.push(cycle);
-        Nogood {
-            literals: literals.into_iter().flatten().collect(),
-            tag,
-        }
+        Nogood { literals: literals.into_iter().flatten().collect(), tag }
     }
 }

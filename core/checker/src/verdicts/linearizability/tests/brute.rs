@@ -14,10 +14,9 @@ pub(super) fn apply(state: &Value, call: &Call) -> (Value, Completion) {
         Call::Acquire if *state == Value::Nil => (Value::Int(1), Completion::Done),
         Call::Release if *state != Value::Nil => (Value::Nil, Completion::Done),
         Call::Acquire | Call::Release => (state.clone(), Completion::Failed),
-        Call::Append(piece) => (
-            Value::Text(value_text(state) + &value_text(piece)),
-            Completion::Done,
-        ),
+        Call::Append(piece) => {
+            (Value::Text(value_text(state) + &value_text(piece)), Completion::Done)
+        }
     }
 }
 
@@ -41,18 +40,11 @@ fn has_valid_order(
     remaining_indices: &[usize],
     state: &Value,
 ) -> bool {
-    remaining_indices
-        .iter()
-        .all(|index| operations[*index].known().is_none())
+    remaining_indices.iter().all(|index| operations[*index].known().is_none())
         || remaining_indices.iter().any(|index| {
-            let rest: Vec<usize> = remaining_indices
-                .iter()
-                .copied()
-                .filter(|other| other != index)
-                .collect();
-            !rest
-                .iter()
-                .any(|other| precedes(operations, *other, *index))
+            let rest: Vec<usize> =
+                remaining_indices.iter().copied().filter(|other| other != index).collect();
+            !rest.iter().any(|other| precedes(operations, *other, *index))
                 && state_after(options, state, &operations[*index])
                     .is_some_and(|next| has_valid_order(operations, options, &rest, &next))
         })

@@ -22,11 +22,7 @@ fn expected_verdicts(csv: &Path, column: usize) -> Vec<(String, Holds)> {
     let text = fs::read_to_string(csv).unwrap();
     let parse_row = |line: &str| {
         let cells: Vec<&str> = line.split(',').collect();
-        let holds = if cells[column] == "true" {
-            Holds::Yes
-        } else {
-            Holds::No
-        };
+        let holds = if cells[column] == "true" { Holds::Yes } else { Holds::No };
         (cells[0].to_owned(), holds)
     };
     text.lines().skip(1).map(parse_row).collect()
@@ -39,11 +35,7 @@ fn shared_data_etcd_verdicts_match() {
     let rows = expected_verdicts(&folder.join("expected.csv"), 1);
     assert_eq!(rows.len(), 52);
     for (file, expected) in rows {
-        assert_eq!(
-            check_file(&folder.join(&file), &Options::default()),
-            expected,
-            "{file}"
-        );
+        assert_eq!(check_file(&folder.join(&file), &Options::default()), expected, "{file}");
     }
 }
 
@@ -52,10 +44,7 @@ fn shared_data_etcd_verdicts_match() {
 #[ignore = "needs the shared data"]
 fn shared_data_linearizable_etcd_histories_are_sequential() {
     let folder = shared_data::path("porcupine");
-    let options = Options {
-        steps: 100_000,
-        ..Options::default()
-    };
+    let options = Options { steps: 100_000, ..Options::default() };
     let rows = expected_verdicts(&folder.join("expected.csv"), 1);
     let linearizable = rows.iter().filter(|(_, expected)| *expected == Holds::Yes);
     let verdicts = linearizable.map(|(file, _)| {
@@ -74,16 +63,9 @@ fn shared_data_linearizable_etcd_histories_are_sequential() {
 #[ignore = "needs the shared data"]
 fn shared_data_key_value_verdicts_match() {
     let folder = shared_data::path("porcupine/kv");
-    let options = Options {
-        model: Model::KeyValue,
-        ..Options::default()
-    };
+    let options = Options { model: Model::KeyValue, ..Options::default() };
     for file in ["c01-ok.txt", "c01-bad.txt", "c10-ok.txt", "c10-bad.txt"] {
-        let expected = if file.ends_with("ok.txt") {
-            Holds::Yes
-        } else {
-            Holds::No
-        };
+        let expected = if file.ends_with("ok.txt") { Holds::Yes } else { Holds::No };
         assert_eq!(check_file(&folder.join(file), &options), expected, "{file}");
     }
 }
@@ -101,10 +83,6 @@ fn shared_data_knossos_verdicts_match() {
     let rows = expected_verdicts(&folder.join("expected.csv"), 3);
     assert!(rows.len() >= 60);
     for (file, expected) in rows {
-        assert_eq!(
-            check_file(&folder.join(&file), &options),
-            expected,
-            "{file}"
-        );
+        assert_eq!(check_file(&folder.join(&file), &options), expected, "{file}");
     }
 }

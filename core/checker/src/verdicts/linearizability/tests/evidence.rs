@@ -41,10 +41,7 @@ fn evidence_is_a_violation_and_minimal() {
             brute::is_linearizable(&operations, &options)
         };
         assert!(violation.minimal);
-        assert!(
-            !is_linearizable(&violation.operations),
-            "seed {seed}: it is a violation"
-        );
+        assert!(!is_linearizable(&violation.operations), "seed {seed}: it is a violation");
         for removed_index in &violation.operations {
             let rest: Vec<_> = violation
                 .operations
@@ -52,19 +49,13 @@ fn evidence_is_a_violation_and_minimal() {
                 .copied()
                 .filter(|index| index != removed_index)
                 .collect();
-            assert!(
-                is_linearizable(&rest),
-                "seed {seed}: {removed_index} is needed"
-            );
+            assert!(is_linearizable(&rest), "seed {seed}: {removed_index} is needed");
         }
         let end = history.operations[violation.last].known();
         let earlier_indices: Vec<_> = (0..history.operations.len())
             .filter(|index| history.operations[*index].known() < end)
             .collect();
-        assert!(
-            is_linearizable(&earlier_indices),
-            "seed {seed}: it did not show earlier"
-        );
+        assert!(is_linearizable(&earlier_indices), "seed {seed}: it did not show earlier");
     }
     assert!(violations > 1000, "{violations}");
 }
@@ -79,10 +70,7 @@ fn a_small_step_budget_gives_a_non_minimal_counterexample() {
     let shrink_with_steps = |steps| shrink_within(steps, &Options::default(), &timeline, 17);
     let minimal_result = shrink_with_steps(20_000);
     let expected = vec![0, 7, 16, 17];
-    assert_eq!(
-        (minimal_result.operations, minimal_result.is_minimal),
-        (expected, true)
-    );
+    assert_eq!((minimal_result.operations, minimal_result.is_minimal), (expected, true));
     let non_minimal = shrink_with_steps(10);
     assert!(non_minimal.operations.into_iter().eq(0..18));
     assert!(!non_minimal.is_minimal);
@@ -91,10 +79,7 @@ fn a_small_step_budget_gives_a_non_minimal_counterexample() {
 /// The verdict message for a history in JSON lines.
 fn verdict_message(lines: &str) -> String {
     let history = crate::history::read(lines.as_bytes()).unwrap();
-    let options = Options {
-        model: Model::of(&history),
-        ..Options::default()
-    };
+    let options = Options { model: Model::of(&history), ..Options::default() };
     check(&history, &options).unwrap().says
 }
 
@@ -180,10 +165,7 @@ fn each_kind_of_violation_has_its_message() {
         ),
     ];
     for (text, expected) in cases {
-        assert_eq!(
-            verdict_message(&text),
-            format!("Not linearizable: {expected}")
-        );
+        assert_eq!(verdict_message(&text), format!("Not linearizable: {expected}"));
     }
 }
 
@@ -194,9 +176,7 @@ fn concurrent_cas(process: u32, values: &str) -> String {
 }
 
 fn concurrent_cas_history(swaps: &[&str]) -> String {
-    let event_pairs = (0..)
-        .zip(swaps)
-        .map(|(process, values)| concurrent_cas(process, values));
+    let event_pairs = (0..).zip(swaps).map(|(process, values)| concurrent_cas(process, values));
     let lines: Vec<String> = event_pairs
         .flat_map(|text| text.lines().map(ToOwned::to_owned).collect::<Vec<_>>())
         .collect();
@@ -223,10 +203,7 @@ fn message_lists_concurrent_operations_if_no_earlier_operation_conflicts() {
         "from nil to value 1 by client 5 at 0.016 s succeeded, which conflicts with the",
         "from nil to value 1 by client 4 at 0.015 s; the proof involves 4 operations.",
     ];
-    assert!(
-        expected_parts.iter().all(|part| message.contains(part)),
-        "{message}"
-    );
+    assert!(expected_parts.iter().all(|part| message.contains(part)), "{message}");
 }
 
 #[test]
@@ -255,9 +232,7 @@ fn message_treats_touching_operations_as_concurrent() {
         operation_in_ms(2, Call::Read, (2, 3), returned(2)),
         operation_in_ms(3, Call::Read, (3, 4), returned(1)),
     ];
-    let says = check(&single_key_history(operations), &Options::default())
-        .unwrap()
-        .says;
+    let says = check(&single_key_history(operations), &Options::default()).unwrap().says;
     assert_eq!(
         says,
         "Not linearizable: the read by client 3 at 0.004 s returned value 1, but the write of value 2 by client 1 had completed at 0.001 s; the proof involves 4 operations."
@@ -278,14 +253,9 @@ fn timestamps_get_enough_decimals_to_differ() {
             + &json_event(1, "invoke", "read", "null", at_step(2))
             + &json_event(1, "ok", "read", "null", at_step(3));
         let message = verdict_message(&text);
-        let expected_fragments = [
-            format!("at {read_time} s returned"),
-            format!("at {write_time} s."),
-        ];
-        assert!(
-            expected_fragments.iter().all(|part| message.contains(part)),
-            "{message}"
-        );
+        let expected_fragments =
+            [format!("at {read_time} s returned"), format!("at {write_time} s.")];
+        assert!(expected_fragments.iter().all(|part| message.contains(part)), "{message}");
     }
 }
 
@@ -390,10 +360,7 @@ fn a_simulated_proof_labels_requests_and_values_and_hides_the_sentinel() {
     let finding = check(&history, &Options::default()).unwrap();
     let evidence = verdict(&history, &finding).evidence.unwrap();
     assert_eq!(evidence.requests, [7]);
-    for part in [
-        "read by request #7",
-        "write of value 3 by a background task",
-    ] {
+    for part in ["read by request #7", "write of value 3 by a background task"] {
         assert!(evidence.says.contains(part), "{}", evidence.says);
     }
 }

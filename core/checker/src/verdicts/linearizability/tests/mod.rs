@@ -16,9 +16,7 @@ fn single_key_history(operations: Vec<Operation>) -> History {
     let max_process = operations.iter().map(|operation| operation.process).max();
     History {
         clock: Clock::Nanoseconds,
-        processes: (0..=max_process.unwrap_or(0))
-            .map(|p| p.to_string())
-            .collect(),
+        processes: (0..=max_process.unwrap_or(0)).map(|p| p.to_string()).collect(),
         keys: vec![Value::Nil],
         operations,
     }
@@ -70,16 +68,10 @@ fn linearizability_matches_brute_force() {
         let expected = brute::is_linearizable(&history.operations, &options);
         let finding = check(&history, &options).unwrap();
         let expected_verdict = if expected { Holds::Yes } else { Holds::No };
-        assert_eq!(
-            finding.holds, expected_verdict,
-            "seed {seed}: {options:?} {history:#?}"
-        );
+        assert_eq!(finding.holds, expected_verdict, "seed {seed}: {options:?} {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(
-        outcome_counts.iter().all(|count| *count > 2000),
-        "{outcome_counts:?}"
-    );
+    assert!(outcome_counts.iter().all(|count| *count > 2000), "{outcome_counts:?}");
 }
 
 /// The linear scan leaves overlapping or inconsistent operations to the other checks.
@@ -112,10 +104,7 @@ fn fast_path_accepts_only_valid_non_overlapping_operations() {
     assert!(!is_valid_sequence(&[write(1, 3), read(3, 1)], &defaults));
     assert!(!is_valid_sequence(&[write(1, 2), read(3, 2)], &defaults));
     let nil_read = operation(1, Call::Read, 3, 4, Completion::Returned(Value::Nil));
-    let options = Options {
-        nil: Nil::Unknown,
-        ..Options::default()
-    };
+    let options = Options { nil: Nil::Unknown, ..Options::default() };
     assert!(is_valid_sequence(&[write(1, 2), nil_read], &options));
 }
 
@@ -129,10 +118,7 @@ fn a_small_step_budget_never_gives_a_wrong_verdict() {
         let expected = check(&history, &options).unwrap().holds;
         options.steps = rng.next_below(12);
         let actual = check(&history, &options).unwrap().holds;
-        assert!(
-            actual == expected || actual == Holds::Undecided,
-            "seed {seed}"
-        );
+        assert!(actual == expected || actual == Holds::Undecided, "seed {seed}");
         undecided_count += u32::from(actual == Holds::Undecided);
     }
     assert!(undecided_count > 500, "{undecided_count}");
@@ -192,11 +178,7 @@ fn unobserved_append_orders_are_pruned() {
         .collect();
     let returned = Completion::Returned(text(&pieces.concat()));
     operations.push(operation(50, Call::Read, 200, 201, returned));
-    let options = Options {
-        model: Model::KeyValue,
-        steps: 200,
-        ..Options::default()
-    };
+    let options = Options { model: Model::KeyValue, steps: 200, ..Options::default() };
     let finding = check(&single_key_history(operations), &options).unwrap();
     assert_eq!(finding.holds, Holds::Yes);
 }
@@ -213,11 +195,8 @@ fn identical_indeterminate_operations_are_interchangeable() {
     let backward = (20..29).map(|process| cas(process, 2, 1));
     let write = Call::Write(Value::Int(1));
     let initial_write = operation(40, write, 0, 1, Completion::Done);
-    let mut operations: Vec<_> = [initial_write]
-        .into_iter()
-        .chain(forward)
-        .chain(backward)
-        .collect();
+    let mut operations: Vec<_> =
+        [initial_write].into_iter().chain(forward).chain(backward).collect();
     // The value alternates more often than the compare-and-sets allow.
     for round in 0..20 {
         let returned = Completion::Returned(Value::Int(1 + round % 2));
@@ -233,11 +212,7 @@ fn many_concurrent_reads_fit_the_step_budget() {
     let write = Call::Write(Value::Int(1));
     let mut operations = vec![operation(0, write, 0, 100, Completion::Done)];
     for process in 1..60 {
-        let value = if process % 2 == 0 {
-            Value::Nil
-        } else {
-            Value::Int(1)
-        };
+        let value = if process % 2 == 0 { Value::Nil } else { Value::Int(1) };
         let read_result = Completion::Returned(value);
         operations.push(operation(process, Call::Read, 0, 100, read_result));
     }
@@ -279,11 +254,7 @@ fn memo_distinguishes_repeated_rounds() {
         }
     }
     let options = Options::default();
-    let holds = |operations| {
-        check(&single_key_history(operations), &options)
-            .unwrap()
-            .holds
-    };
+    let holds = |operations| check(&single_key_history(operations), &options).unwrap().holds;
     assert_eq!(holds(operations.clone()), Holds::Yes);
     operations[255].outcome = Completion::Returned(Value::Int(2));
     assert_eq!(holds(operations), Holds::No);
@@ -310,10 +281,7 @@ fn memo_distinguishes_which_indeterminate_operations_remain() {
         operation(3, Call::Write(Value::Int(5)), 20, 21, Completion::Done),
         read(2, 30),
     ];
-    let options = Options {
-        initial: Value::Int(0),
-        ..Options::default()
-    };
+    let options = Options { initial: Value::Int(0), ..Options::default() };
     let finding = check(&single_key_history(operations), &options).unwrap();
     assert_eq!(finding.holds, Holds::Yes);
 }
@@ -322,10 +290,7 @@ fn memo_distinguishes_which_indeterminate_operations_remain() {
 #[test]
 fn memo_distinguishes_how_many_indeterminate_operations_remain() {
     let write = |value| Call::Write(Value::Int(value));
-    let cas = |new| Call::CompareAndSet {
-        expected: Value::Int(0),
-        new: Value::Int(new),
-    };
+    let cas = |new| Call::CompareAndSet { expected: Value::Int(0), new: Value::Int(new) };
     let returned = |value| Completion::Returned(Value::Int(value));
     let operations = vec![
         // This operation changes nothing, so an indeterminate operation always remains unused.
@@ -340,10 +305,7 @@ fn memo_distinguishes_how_many_indeterminate_operations_remain() {
         operation(7, Call::Read, 8, 8, returned(0)),
         operation(8, Call::Read, 13, 16, returned(0)),
     ];
-    let options = Options {
-        initial: Value::Int(0),
-        ..Options::default()
-    };
+    let options = Options { initial: Value::Int(0), ..Options::default() };
     assert!(brute::is_linearizable(&operations, &options));
     let finding = check(&single_key_history(operations), &options).unwrap();
     assert_eq!(finding.holds, Holds::Yes);
@@ -360,33 +322,18 @@ fn program_order_holds_at_equal_timestamps() {
             operation(reader, Call::Read, 2, 3, read_result(1)),
         ])
     };
-    let holds = |reader| {
-        check(&history_of(reader), &Options::default())
-            .unwrap()
-            .holds
-    };
+    let holds = |reader| check(&history_of(reader), &Options::default()).unwrap().holds;
     assert_eq!(holds(0), Holds::No);
     assert_eq!(holds(1), Holds::Yes);
 }
 
 #[test]
 fn operations_outside_the_model_are_rejected() {
-    let operations = vec![operation(
-        0,
-        Call::Append(Value::Int(1)),
-        0,
-        1,
-        Completion::Done,
-    )];
+    let operations = vec![operation(0, Call::Append(Value::Int(1)), 0, 1, Completion::Done)];
     let issue = check(&single_key_history(operations), &Options::default()).unwrap_err();
     assert_eq!(
         issue.to_string(),
         "operation 0: expected read, write or compare-and-set for model cas-register, found append of 1"
     );
-    assert!(
-        "sequential"
-            .parse::<Model>()
-            .unwrap_err()
-            .contains("register or cas-register or kv")
-    );
+    assert!("sequential".parse::<Model>().unwrap_err().contains("register or cas-register or kv"));
 }

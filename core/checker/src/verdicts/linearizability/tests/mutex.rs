@@ -9,10 +9,7 @@ fn verdict_and_message(events: &[(u32, &str, &str)]) -> (Holds, String) {
     };
     let text: String = events.iter().map(line).collect();
     let history = crate::history::read(text.as_bytes()).unwrap();
-    let options = Options {
-        model: Model::of(&history),
-        ..Options::default()
-    };
+    let options = Options { model: Model::of(&history), ..Options::default() };
     assert_eq!(options.model, Model::Mutex);
     let finding = check(&history, &options).unwrap();
     (finding.holds, finding.says)
@@ -20,10 +17,7 @@ fn verdict_and_message(events: &[(u32, &str, &str)]) -> (Holds, String) {
 
 #[test]
 fn mutex_verdicts_match_brute_force() {
-    let options = Options {
-        model: Model::Mutex,
-        ..Options::default()
-    };
+    let options = Options { model: Model::Mutex, ..Options::default() };
     let mut outcome_counts = [0, 0];
     for seed in 0..3000 {
         let history = random::history(&mut Rng::new(seed), &options);
@@ -32,10 +26,7 @@ fn mutex_verdicts_match_brute_force() {
         assert_eq!(actual == Holds::Yes, expected, "seed {seed}: {history:#?}");
         outcome_counts[usize::from(expected)] += 1;
     }
-    assert!(
-        outcome_counts.iter().all(|count| *count > 300),
-        "{outcome_counts:?}"
-    );
+    assert!(outcome_counts.iter().all(|count| *count > 300), "{outcome_counts:?}");
 }
 
 const FIRST_ACQUIRE: [(u32, &str, &str); 2] = [(0, "invoke", "acquire"), (0, "ok", "acquire")];
@@ -54,13 +45,7 @@ fn a_lock_handover_is_linearizable() {
         Holds::Yes
     );
     // The release may take effect before its response arrives.
-    let overlapping = [
-        &FIRST_ACQUIRE[..],
-        &RELEASE[..1],
-        &SECOND_ACQUIRE,
-        &RELEASE[1..],
-    ]
-    .concat();
+    let overlapping = [&FIRST_ACQUIRE[..], &RELEASE[..1], &SECOND_ACQUIRE, &RELEASE[1..]].concat();
     assert_eq!(verdict_and_message(&overlapping).0, Holds::Yes);
     let indeterminate_release = [(0, "invoke", "release"), (0, "info", "release")];
     assert_eq!(
@@ -78,10 +63,7 @@ fn violation_message_names_the_lock_holder() {
         "Not linearizable: the acquire by client 1 completed on line 4, but client 0 had acquired the lock on line 2 and did not release it."
     );
     let (_, text) = verdict_and_message(&[FIRST_ACQUIRE, SECOND_ACQUIRE, RELEASE].concat());
-    assert!(
-        text.ends_with("on line 2; its release was invoked only on line 5."),
-        "{text}"
-    );
+    assert!(text.ends_with("on line 2; its release was invoked only on line 5."), "{text}");
 }
 
 #[test]
@@ -95,10 +77,7 @@ fn a_double_release_is_a_violation() {
         "{text}"
     );
     let (_, text) = verdict_and_message(&RELEASE);
-    assert!(
-        text.ends_with("but the lock cannot have been held."),
-        "{text}"
-    );
+    assert!(text.ends_with("but the lock cannot have been held."), "{text}");
 }
 
 /// Jepsen tests record the owner in the invocation, and a fencing token in the completion.

@@ -28,21 +28,9 @@ pub(super) fn options(rng: &mut Rng) -> Options {
     let model = models[rng.next_below(3) as usize];
     Options {
         model,
-        initial: if rng.one_in(2) {
-            Value::Nil
-        } else {
-            random_value(rng, model)
-        },
-        nil: if rng.one_in(3) {
-            Nil::Unknown
-        } else {
-            Nil::Absent
-        },
-        failed_cas: if rng.one_in(3) {
-            FailedCas::NoEffect
-        } else {
-            FailedCas::Observed
-        },
+        initial: if rng.one_in(2) { Value::Nil } else { random_value(rng, model) },
+        nil: if rng.one_in(3) { Nil::Unknown } else { Nil::Absent },
+        failed_cas: if rng.one_in(3) { FailedCas::NoEffect } else { FailedCas::Observed },
         ..Options::default()
     }
 }
@@ -68,11 +56,8 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
         free_at[process] = completed_at;
         let effect_time = invoked_at + rng.next_below(completed_at - invoked_at + 1);
         let is_indeterminate = rng.one_in(4);
-        let effect_time = if is_indeterminate {
-            invoked_at + rng.next_below(20)
-        } else {
-            effect_time
-        };
+        let effect_time =
+            if is_indeterminate { invoked_at + rng.next_below(20) } else { effect_time };
         schedule.push((
             effect_time,
             is_indeterminate,
@@ -94,19 +79,12 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
         }
         let (next, outcome) = brute::apply(&state, &operation.call);
         state = next;
-        operation.outcome = if *is_indeterminate {
-            Completion::Unknown
-        } else {
-            outcome
-        };
+        operation.outcome = if *is_indeterminate { Completion::Unknown } else { outcome };
         if rng.one_in(8) {
             corrupt_outcome(rng, options.model, operation);
         }
     }
-    let mut operations: Vec<_> = schedule
-        .into_iter()
-        .map(|(.., operation)| operation)
-        .collect();
+    let mut operations: Vec<_> = schedule.into_iter().map(|(.., operation)| operation).collect();
     operations.sort_by_key(|operation| (operation.invoked, operation.completed));
     super::single_key_history(operations)
 }
@@ -117,10 +95,7 @@ fn random_call(rng: &mut Rng, model: Model) -> Call {
         (Model::Mutex, 0 | 1) => Call::Acquire,
         (Model::Mutex, _) => Call::Release,
         (_, 0 | 1) => Call::Read,
-        (Model::CasRegister, 2) => Call::CompareAndSet {
-            expected: argument,
-            new: new_value,
-        },
+        (Model::CasRegister, 2) => Call::CompareAndSet { expected: argument, new: new_value },
         (Model::KeyValue, 2) => Call::Append(argument),
         _ => Call::Write(argument),
     }

@@ -37,11 +37,7 @@ fn zone_check_matches_brute_force() {
         let mut rng = Rng::new(seed);
         let options = Options {
             initial: Value::Nil,
-            model: if seed % 2 == 0 {
-                Model::Register
-            } else {
-                Model::CasRegister
-            },
+            model: if seed % 2 == 0 { Model::Register } else { Model::CasRegister },
             ..random::options(&mut rng)
         };
         let mut history = random::history(&mut rng, &options);
@@ -57,10 +53,7 @@ fn zone_check_matches_brute_force() {
         let holds = check(&history, &options).unwrap().holds;
         assert_eq!(holds == Holds::Yes, expected, "seed {seed}");
     }
-    assert!(
-        outcome_counts.iter().all(|count| *count > 500),
-        "{outcome_counts:?}"
-    );
+    assert!(outcome_counts.iter().all(|count| *count > 500), "{outcome_counts:?}");
     assert!(undecided_count < 3000, "{undecided_count}");
 }
 
@@ -95,10 +88,7 @@ fn reading_an_overwritten_value_is_a_violation() {
 #[test]
 fn two_successful_cas_of_the_same_value_are_a_violation() {
     let cas_to = |process, new| cas_operation(process, (1, new), 3, Completion::Done);
-    assert_eq!(
-        check_zones(vec![write(0, 1, 1, 2), cas_to(1, 2)]),
-        Some(true)
-    );
+    assert_eq!(check_zones(vec![write(0, 1, 1, 2), cas_to(1, 2)]), Some(true));
     let competing_cas = vec![write(0, 1, 1, 2), cas_to(1, 2), cas_to(2, 3)];
     assert_eq!(check_zones(competing_cas), Some(false));
 }
@@ -127,23 +117,15 @@ fn ambiguous_histories_are_left_to_the_search() {
 #[test]
 fn many_concurrent_writes_need_no_search_steps() {
     let count = 1000;
-    let mut operations: Vec<Operation> = (0..count)
-        .map(|value| write(value as u32, value, 0, 1_000_000))
-        .collect();
+    let mut operations: Vec<Operation> =
+        (0..count).map(|value| write(value as u32, value, 0, 1_000_000)).collect();
     let reads = (0..count).map(|index| {
         let at = 10 * index.cast_unsigned() + 10;
         read(2000, count - 1 - index, at, at + 1)
     });
     operations.extend(reads);
-    let options = Options {
-        steps: 0,
-        ..Options::default()
-    };
-    let holds = |operations| {
-        check(&single_key_history(operations), &options)
-            .unwrap()
-            .holds
-    };
+    let options = Options { steps: 0, ..Options::default() };
+    let holds = |operations| check(&single_key_history(operations), &options).unwrap().holds;
     assert_eq!(holds(operations.clone()), Holds::Yes);
     operations.push(read(2001, 500, 900_000, 900_001));
     assert_eq!(holds(operations), Holds::No);

@@ -9,12 +9,8 @@ use crate::simulation::state::listings::Unlisted;
 /// The time after which Kubernetes marks the pods of a silent node as not ready (`node-monitor-grace-period`).
 const NODE_GRACE_PERIOD: Span = Span::from_millis(50_000);
 
-const UNLIST_REASONS: [Unlisted; 4] = [
-    Unlisted::Absent,
-    Unlisted::NotReady,
-    Unlisted::Terminating,
-    Unlisted::Idle,
-];
+const UNLIST_REASONS: [Unlisted; 4] =
+    [Unlisted::Absent, Unlisted::NotReady, Unlisted::Terminating, Unlisted::Idle];
 
 /// Whether each of [`UNLIST_REASONS`] applies.
 type ReasonFlags = [bool; 4];
@@ -45,9 +41,7 @@ impl Replica {
 
     /// Iterates over the reasons for removal from load balancing, each with whether callers currently see it as applying.
     pub(crate) fn published_reasons(&self) -> impl Iterator<Item = (Unlisted, bool)> + use<> {
-        UNLIST_REASONS
-            .into_iter()
-            .zip(self.endpoint.published_reasons)
+        UNLIST_REASONS.into_iter().zip(self.endpoint.published_reasons)
     }
 
     pub(super) fn update_endpoint(&mut self, cx: &mut Context<'_>) {
@@ -58,20 +52,11 @@ impl Replica {
         let unlists_on_exit = self.settings.remove_exited || cx.node.readiness.is_some();
         let has_exited = unlists_on_exit && !self.has_started();
         let is_unready = !self.passes_readiness();
-        let reasons = [
-            self.is_new,
-            is_unready || has_exited,
-            is_leaving,
-            self.is_idle,
-        ];
+        let reasons = [self.is_new, is_unready || has_exited, is_leaving, self.is_idle];
         if self.is_listed() && reasons != NO_REASONS && !self.is_idle {
             let is_detected_at_once =
                 self.is_new || is_unready || is_leaving || !cx.condition.host_down;
-            let detection_delay = if is_detected_at_once {
-                Span::ZERO
-            } else {
-                NODE_GRACE_PERIOD
-            };
+            let detection_delay = if is_detected_at_once { Span::ZERO } else { NODE_GRACE_PERIOD };
             let removal_delay = detection_delay + self.settings.endpoint_delay;
             if cx.now + removal_delay < self.endpoint.removal_visible_at {
                 self.endpoint.removal_visible_at = cx.now + removal_delay;

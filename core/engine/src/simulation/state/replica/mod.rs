@@ -304,19 +304,13 @@ impl Replica {
     /// True if the replica's process runs but does not listen yet.
     #[inline]
     pub(crate) fn is_starting(&self) -> bool {
-        matches!(
-            self.container,
-            ContainerState::Booting | ContainerState::Connecting
-        )
+        matches!(self.container, ContainerState::Booting | ContainerState::Connecting)
     }
 
     /// True if the replica's process runs but does not listen, because it is starting or draining.
     #[inline]
     pub(crate) fn refuses_connections(&self) -> bool {
-        !matches!(
-            self.container,
-            ContainerState::Down | ContainerState::Serving
-        )
+        !matches!(self.container, ContainerState::Down | ContainerState::Serving)
     }
 
     /// True if the replica's process runs and awaits no startup probe.

@@ -32,11 +32,7 @@ pub(super) struct Prober {
 
 impl Prober {
     pub(super) fn new() -> Self {
-        Self {
-            state: Probe::new(true),
-            sequence: 0,
-            started_at: Instant::ZERO,
-        }
+        Self { state: Probe::new(true), sequence: 0, started_at: Instant::ZERO }
     }
 }
 
@@ -78,11 +74,7 @@ impl Replica {
     }
 
     fn current_probe(&self, kind: ProbeKind) -> ProbeId {
-        ProbeId {
-            process: self.process,
-            kind,
-            number: self.probers[kind as usize].sequence,
-        }
+        ProbeId { process: self.process, kind, number: self.probers[kind as usize].sequence }
     }
 
     /// Starts the probes of a process that was running before the run began. The process begins as ready, and each probe starts at a random offset.
@@ -96,11 +88,7 @@ impl Replica {
             }
             let key = DrawKey::ordinal(kind as u64);
             let interval_fraction = cx.rng.draw(cx.entity, Purpose::Probe, key).uniform();
-            self.schedule_probe(
-                kind,
-                cx.now + settings.interval.scaled(interval_fraction),
-                cx,
-            );
+            self.schedule_probe(kind, cx.now + settings.interval.scaled(interval_fraction), cx);
         }
     }
 
@@ -202,9 +190,6 @@ impl Replica {
 
     fn record_health(&self, change: HealthChange, cx: &mut Context<'_>) {
         let process = self.process;
-        cx.emit(Effect::Observe(Observed::Health {
-            of: process,
-            change,
-        }));
+        cx.emit(Effect::Observe(Observed::Health { of: process, change }));
     }
 }

@@ -60,10 +60,7 @@ impl Replica {
         else {
             return;
         };
-        if !matches!(
-            self.container,
-            ContainerState::Serving | ContainerState::Draining
-        ) {
+        if !matches!(self.container, ContainerState::Serving | ContainerState::Draining) {
             return self.finish_shutdown(cx);
         }
         if cx.must_hand_over == Some(true) && !cx.condition.stands_still() {

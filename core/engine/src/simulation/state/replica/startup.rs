@@ -45,13 +45,8 @@ impl Replica {
         record_startup(StartupChange::Begun, cx);
         let (process, starts) = (self.process, self.start_stop_count);
         let key = DrawKey::ordinal(u64::from(starts));
-        let boot_time = startup
-            .takes
-            .sample(cx.rng.draw(cx.entity, Purpose::Boot, key));
-        cx.emit(Effect::Schedule(
-            boot_time,
-            Event::Booted { process, starts },
-        ));
+        let boot_time = startup.takes.sample(cx.rng.draw(cx.entity, Purpose::Boot, key));
+        cx.emit(Effect::Schedule(boot_time, Event::Booted { process, starts }));
         if self.settings.startup_probe {
             let delay = self.startup.started(cx.now, &startup.probe);
             self.schedule_startup_probe(delay, cx);
@@ -96,10 +91,7 @@ impl Replica {
         }
         let is_responsive =
             self.container == ContainerState::Connecting && !cx.condition.stands_still();
-        match self
-            .startup
-            .probed(is_responsive && connected, cx.now, &settings)
-        {
+        match self.startup.probed(is_responsive && connected, cx.now, &settings) {
             Probed::Serves => {
                 self.finish_startup(cx);
                 self.listen(cx);
@@ -128,9 +120,7 @@ impl Replica {
 
     /// Kills the process, and restarts it after the backoff.
     pub(super) fn kill(&mut self, cx: &mut Context<'_>) {
-        let backoff = self
-            .startup
-            .killed(cx.now - cx.up_since, &probe_settings(cx));
+        let backoff = self.startup.killed(cx.now - cx.up_since, &probe_settings(cx));
         cx.emit(Effect::EndPauses);
         self.restart_after(backoff, cx);
     }

@@ -147,16 +147,12 @@ impl SagaSteps {
         procedure: Procedure,
         (plan, kind): (&Plan, RequestKind),
     ) {
-        let Some(context) = self
-            .context_by_call
-            .get_mut(&id)
-            .filter(|context| context.write.is_none())
+        let Some(context) =
+            self.context_by_call.get_mut(&id).filter(|context| context.write.is_none())
         else {
             return;
         };
-        let StepCall {
-            key, compensates, ..
-        } = context.step;
+        let StepCall { key, compensates, .. } = context.step;
         let pairing = self.pairings.get(plan, key, kind);
         if !pairing.actions.contains(&procedure) && !pairing.compensations.contains_key(&procedure)
         {
@@ -171,11 +167,7 @@ impl SagaSteps {
                 known_lineages.len() - 1
             })
         });
-        let write = WriteId {
-            compensates,
-            procedure,
-            occurrence,
-        };
+        let write = WriteId { compensates, procedure, occurrence };
         barrier.writes.entry(write).or_default();
         context.write = Some(write);
     }
@@ -193,21 +185,15 @@ impl SagaSteps {
         (node, timeline): (u16, u32),
         (plan, kind): (&Plan, RequestKind),
     ) -> Option<Outcome> {
-        let context = self
-            .context_by_call
-            .get(&id)
-            .filter(|context| context.step.step.idempotent)?;
+        let context =
+            self.context_by_call.get(&id).filter(|context| context.step.step.idempotent)?;
         let pairing = self.pairings.get(plan, context.step.key, kind);
         let state = self.steps.get(&context.step.key)?;
         let response = state.skip_outcome(context.write?, pairing, &self.timelines);
         let write = self.write_mut(id)?;
         write.was_skipped |= response == Some(Outcome::Success);
         if response.is_none() {
-            write.in_doubt.push(InDoubtAttempt {
-                task,
-                node,
-                timeline,
-            });
+            write.in_doubt.push(InDoubtAttempt { task, node, timeline });
         }
         response
     }
@@ -258,10 +244,7 @@ impl SagaSteps {
     pub(crate) fn may_have_written(&self, call: &StepCall) -> bool {
         let state = self.steps.get(&call.key);
         state.is_some_and(|state| {
-            state
-                .barrier
-                .count_transactions(&self.timelines, |id| !id.compensates)
-                != (0, 0)
+            state.barrier.count_transactions(&self.timelines, |id| !id.compensates) != (0, 0)
         })
     }
 

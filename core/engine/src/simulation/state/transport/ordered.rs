@@ -27,10 +27,7 @@ impl ConnectionSharing {
     pub(super) fn of_links(plan: &Plan) -> Vec<Self> {
         let shape = &plan.shape;
         let sharing_of = |(profile, &(route, _)): (usize, &(u16, _))| {
-            let routes = plan
-                .settings
-                .iter()
-                .map(|settings| &settings.routes[route as usize]);
+            let routes = plan.settings.iter().map(|settings| &settings.routes[route as usize]);
             let mut gates = routes.flat_map(|route| route.gates.iter().flatten());
             if !plan.settings[0].profiles[profile].stream {
                 Self::Exclusive
@@ -151,8 +148,7 @@ impl Transport {
         let (rng, condition) = path.rng_and_condition(packet, shape);
         let profile = profile_of(shape, path.settings, link);
         let size = || message_size(shape, path.settings, link);
-        self.network
-            .transmit(now, link, (profile, condition), size, (rng, losses))
+        self.network.transmit(now, link, (profile, condition), size, (rng, losses))
     }
 
     /// Handles the arrival or loss of a transmission from the backlog.
@@ -169,10 +165,7 @@ impl Transport {
             return self.start_timeout(id, packet, path.settings, out);
         };
         out.record_sent(packet, arrival_time);
-        let draw = path
-            .rng_and_condition(packet, &self.shape)
-            .0
-            .draw(Purpose::Latency, 1);
+        let draw = path.rng_and_condition(packet, &self.shape).0.draw(Purpose::Latency, 1);
         let latency = &profile_of(&self.shape, path.settings, packet.link).latency;
         let acked_at = arrival_time + path.condition.extra + latency.sample(draw);
         for lost_segment in self.streams.record_arrival(id, arrival_time, acked_at) {

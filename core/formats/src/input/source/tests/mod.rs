@@ -18,11 +18,7 @@ fn assert_edits(prefix: &str, cases: &[(&str, &str)]) {
         {
             let [before, after] = [before, after]
                 .map(|text| format!("{bom}{prefix}{text}{final_newline}").replace('\n', newline));
-            assert_eq!(
-                update_source(&before, &document(&after)),
-                Ok(after),
-                "{before}"
-            );
+            assert_eq!(update_source(&before, &document(&after)), Ok(after), "{before}");
         }
     }
 }
@@ -56,40 +52,22 @@ fn inserts_and_removals_follow_the_surrounding_style() {
             "a:\n    b:\n        c: 1 # c\n    d:\n        kind: x\n        e: 2",
         ),
         ("a:\n# two\n- { b: 2 }", "a:\n- { b: 1 }\n# two\n- { b: 2 }"),
-        (
-            "a:\n- b: 1 # one\n- b: 3 # three",
-            "a:\n- b: 1 # one\n- b: 2\n- b: 3 # three",
-        ),
-        (
-            "\nnodes: {}\n\n# load\nworkload: {}",
-            "\nnodes: {}\n\ncalls: {}\n\n# load\nworkload: {}",
-        ),
+        ("a:\n- b: 1 # one\n- b: 3 # three", "a:\n- b: 1 # one\n- b: 2\n- b: 3 # three"),
+        ("\nnodes: {}\n\n# load\nworkload: {}", "\nnodes: {}\n\ncalls: {}\n\n# load\nworkload: {}"),
         ("nodes: {}", "nodes: {}\ncalls:\n  a->b: { timeout: 1s }"),
     ];
     let json_cases = [
         ("\"v\":1}", "\"v\":1,\"a\":{\"b\":[1,2]}}"),
         ("\n\t\"v\": 1 // c\n}", "\n\t\"v\": 1, // c\n\t\"a\": 2\n}"),
-        (
-            "\n \"v\": 1, /* c\n */\n}",
-            "\n \"v\": 1, /* c\n */\n \"a\": 2,\n}",
-        ),
-        (
-            "\"v\": 1, \"a\": [\n  // c\n]}",
-            "\"v\": 1, \"a\": [\n  // c\n  1\n]}",
-        ),
+        ("\n \"v\": 1, /* c\n */\n}", "\n \"v\": 1, /* c\n */\n \"a\": 2,\n}"),
+        ("\"v\": 1, \"a\": [\n  // c\n]}", "\"v\": 1, \"a\": [\n  // c\n  1\n]}"),
     ];
     for (prefix, cases) in [("v: 1\n", &yaml_cases[..]), ("{", &json_cases)] {
         for (without_entry, with_entry) in cases {
-            assert_edits(
-                prefix,
-                &[(without_entry, with_entry), (with_entry, without_entry)],
-            );
+            assert_edits(prefix, &[(without_entry, with_entry), (with_entry, without_entry)]);
         }
     }
-    assert_edits(
-        "v: 1\n",
-        &[("a:\n- b: 1 # b\n  c: 2 # c", "a:\n- c: 2 # c")],
-    );
+    assert_edits("v: 1\n", &[("a:\n- b: 1 # b\n  c: 2 # c", "a:\n- c: 2 # c")]);
 }
 
 #[test]
@@ -126,14 +104,8 @@ fn expanding_a_merge_key_keeps_its_comments() {
         &[
             ("\n  <<: *s # c\n  r: 3", "\n  # c\n  r: 3\n  q: 2"),
             ("\n  <<: *s # c", "\n  # c\n  q: 2"),
-            (
-                "\n  <<: # c\n    - *s # d\n  r: 3",
-                "\n  # c\n  # d\n  r: 3\n  q: 2",
-            ),
-            (
-                " {\n  <<: *s, # c\n  r: 3\n }",
-                " {\n  # c\n  r: 3,\n  q: 2\n }",
-            ),
+            ("\n  <<: # c\n    - *s # d\n  r: 3", "\n  # c\n  # d\n  r: 3\n  q: 2"),
+            (" {\n  <<: *s, # c\n  r: 3\n }", " {\n  # c\n  r: 3,\n  q: 2\n }"),
         ],
     );
 }
@@ -144,10 +116,7 @@ fn comments_follow_their_list_items() {
         "v: 1\na:",
         &[
             ("\n- t # c\n- r\n- e", "\n- e\n- j\n- r\n- t # c\n- u"),
-            (
-                "\n# one\n- b: 1 # c\n  d: 1\n- b: 2 # e",
-                "\n- b: 2 # e\n# one\n- b: 1 # c\n  d: 1",
-            ),
+            ("\n# one\n- b: 1 # c\n  d: 1\n- b: 2 # e", "\n- b: 2 # e\n# one\n- b: 1 # c\n  d: 1"),
             (" [\n  t, # c\n  r # d\n ]", " [\n  r, # d\n  t # c\n ]"),
             ("\n- t # c\n- r # d", "\n- e\n- j\n- r # d"),
             ("\n- 1s # c", "\n- 2s # c\n- { x: 1 }"),
@@ -159,19 +128,13 @@ fn comments_follow_their_list_items() {
 #[test]
 fn one_pass_edits_every_alias() {
     for alias in ["*s", "{ <<: *s }", "&t { <<: *s }"] {
-        let entries: Vec<_> = (0..300)
-            .map(|index| format!("b{index}: {alias}\n"))
-            .collect();
+        let entries: Vec<_> = (0..300).map(|index| format!("b{index}: {alias}\n")).collect();
         let text = format!("v: 1\na: &s {{ p: 1, q: 2 }}\n{}", entries.concat());
         let mut target = parse_raw(&text.replace("p: 1", "p: 5")).unwrap();
         target["a"]["p"] = 1.into();
         let source = Source::parse(&text).unwrap();
-        let splices = diff::next_pass(
-            &source,
-            Style::infer(&source),
-            &parse_raw(&text).unwrap(),
-            &target,
-        );
+        let splices =
+            diff::next_pass(&source, Style::infer(&source), &parse_raw(&text).unwrap(), &target);
         assert_eq!(splices.len(), 300, "{alias}");
     }
 }

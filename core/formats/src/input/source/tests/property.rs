@@ -23,18 +23,8 @@ struct Generator {
 impl Generator {
     fn generate(seed: u64) -> Self {
         let is_json = seed.is_multiple_of(3);
-        let text = if is_json {
-            "{\"v\": 1, \"a\": "
-        } else {
-            "v: 1\na:"
-        }
-        .to_owned();
-        let mut generator = Self {
-            rng: Rng::with_seed(seed),
-            is_json,
-            text,
-            entries: Vec::new(),
-        };
+        let text = if is_json { "{\"v\": 1, \"a\": " } else { "v: 1\na:" }.to_owned();
+        let mut generator = Self { rng: Rng::with_seed(seed), is_json, text, entries: Vec::new() };
         generator.write_collection("/a", 1 + (seed % 4) as usize, is_json);
         generator.write_line_break(0);
         generator.text += if is_json { "}" } else { "z: 0" };
@@ -44,11 +34,7 @@ impl Generator {
     /// Appends a unique word to the text and returns it.
     fn write_unique_word(&mut self) -> String {
         let word = format!("w{}é", self.text.len());
-        let quote = if self.is_json {
-            "\""
-        } else {
-            ["", "", "'", "\""][self.rng.usize(..4)]
-        };
+        let quote = if self.is_json { "\"" } else { ["", "", "'", "\""][self.rng.usize(..4)] };
         self.text.extend([quote, &word, quote]);
         word
     }
@@ -78,11 +64,7 @@ impl Generator {
                 self.write_line_break(indent);
             }
             let start = self.text.len();
-            let key = if is_map {
-                self.write_unique_word()
-            } else {
-                index.to_string()
-            };
+            let key = if is_map { self.write_unique_word() } else { index.to_string() };
             self.text += if is_map {
                 ":"
             } else if is_flow {
@@ -131,15 +113,9 @@ fn random_value(rng: &mut Rng) -> Value {
     match rng.usize(..7) {
         0 => json!(f64::from(rng.u8(..)) / 4.0),
         1 => (0..rng.usize(..3)).map(|_| random_value(rng)).collect(),
-        2 => (0..rng.usize(..4))
-            .map(|key| (format!("k{key}"), random_value(rng)))
-            .collect(),
+        2 => (0..rng.usize(..4)).map(|key| (format!("k{key}"), random_value(rng))).collect(),
         3 => json!(rng.bool()),
-        _ => json!(
-            (0..rng.usize(..4))
-                .filter_map(|_| rng.choice(pieces))
-                .collect::<String>()
-        ),
+        _ => json!((0..rng.usize(..4)).filter_map(|_| rng.choice(pieces)).collect::<String>()),
     }
 }
 
@@ -154,9 +130,7 @@ enum Edit {
 fn random_edit(rng: &mut Rng, root: &mut Value, pointer: &str) -> Edit {
     let (parent, key) = pointer.rsplit_once('/').unwrap();
     let (value, name) = (random_value(rng), format!("new{}", rng.u32(..)));
-    let edit = rng
-        .choice([Edit::Set, Edit::Insert, Edit::Remove, Edit::Rename])
-        .unwrap();
+    let edit = rng.choice([Edit::Set, Edit::Insert, Edit::Remove, Edit::Rename]).unwrap();
     match (edit, root.pointer_mut(parent).unwrap()) {
         (Edit::Insert, Value::Object(map)) => drop(map.insert(name, value)),
         (Edit::Insert, Value::Array(items)) => items.insert(rng.usize(..=items.len()), value),
@@ -177,10 +151,7 @@ fn random_edit(rng: &mut Rng, root: &mut Value, pointer: &str) -> Edit {
 fn checked_update(text: &str, after: &Value) -> String {
     let edited = update_source(text, &Document::from_value(after.clone()).unwrap());
     let edited = edited.unwrap_or_else(|refusal| panic!("{refusal}\n{text}\n{after}"));
-    assert!(
-        super::approx_equal(document(&edited).value(), after),
-        "{edited}"
-    );
+    assert!(super::approx_equal(document(&edited).value(), after), "{edited}");
     edited
 }
 
@@ -191,12 +162,7 @@ fn is_subsequence(part: &str, whole: &str) -> bool {
 
 fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
     for seed in sample.select(0..SEEDS) {
-        let Generator {
-            mut rng,
-            text,
-            entries,
-            ..
-        } = Generator::generate(seed);
+        let Generator { mut rng, text, entries, .. } = Generator::generate(seed);
         let (pointer, range) = rng.choice(entries).unwrap();
         let mut after = document(&text).value().clone();
         let edit = random_edit(&mut rng, &mut after, &pointer);
@@ -204,17 +170,14 @@ fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
         let (head, tail) = (&text[..range.start], &text[range.end..]);
         // A trailing comment belongs to the entry.
         let (rest_of_line, later_lines) = tail.split_once('\n').unwrap();
-        let is_last_on_line = rest_of_line
-            .trim_start_matches([',', ' '])
-            .starts_with(['#', '/']);
+        let is_last_on_line = rest_of_line.trim_start_matches([',', ' ']).starts_with(['#', '/']);
         let untouched_suffix = if is_last_on_line { later_lines } else { tail };
         let is_local_change = match edit {
             Edit::Set => edited.starts_with(head) && edited.ends_with(untouched_suffix),
             Edit::Insert => is_subsequence(&text, &edited),
             Edit::Rename => {
-                let name = edited
-                    .split(['\'', '"', ':', ' ', '{'])
-                    .find(|word| word.starts_with("new"));
+                let name =
+                    edited.split(['\'', '"', ':', ' ', '{']).find(|word| word.starts_with("new"));
                 edited == text.replace(pointer.rsplit('/').next().unwrap(), name.unwrap())
             }
             Edit::Remove => {
@@ -226,10 +189,7 @@ fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
                 is_subsequence(&preserved_text, &edited) && is_subsequence(&remaining_text, &text)
             }
         };
-        assert!(
-            is_local_change,
-            "seed {seed}: {edit:?} {pointer}\n{text}\n{edited}"
-        );
+        assert!(is_local_change, "seed {seed}: {edit:?} {pointer}\n{text}\n{edited}");
         let edited_crlf = checked_update(&text.replace('\n', "\r\n"), &after);
         assert_eq!(edited_crlf, edited.replace('\n', "\r\n"), "seed {seed}");
     }
@@ -252,11 +212,7 @@ fn series_of_edits_give_the_right_value_with_and_without_anchors(sample: Sample)
         d:\n- *a\n- <<: *b\n- &e\n  s: *q\n- |\n  text\n- ~\ne: *e\nf:\ng: [h: 1, !!str 2]\n# end\n";
     for seed in sample.select(0..SEEDS / 5) {
         let mut rng = Rng::with_seed(seed);
-        let mut text = if rng.bool() {
-            TEXT.to_owned()
-        } else {
-            Generator::generate(seed).text
-        };
+        let mut text = if rng.bool() { TEXT.to_owned() } else { Generator::generate(seed).text };
         let mut value = document(&text).value().clone();
         for _ in 0..8 {
             let pointer = random_pointer(&mut rng, &value).unwrap();

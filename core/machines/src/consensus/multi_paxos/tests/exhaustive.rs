@@ -72,18 +72,9 @@ impl ModelState {
         for (me, host) in (0..).zip(&self.hosts) {
             let is_leader = host.replica.role() == Role::Leader;
             let candidates = [
-                (
-                    !is_leader && self.election_count < bounds.elections,
-                    Action::Stand(me),
-                ),
-                (
-                    is_leader && self.heartbeat_count < bounds.heartbeats,
-                    Action::Heartbeat(me),
-                ),
-                (
-                    is_leader && self.request_count < bounds.requests,
-                    Action::Ask(me),
-                ),
+                (!is_leader && self.election_count < bounds.elections, Action::Stand(me)),
+                (is_leader && self.heartbeat_count < bounds.heartbeats, Action::Heartbeat(me)),
+                (is_leader && self.request_count < bounds.requests, Action::Ask(me)),
                 (!host.unsynced_writes.is_empty(), Action::Sync(me)),
                 (self.crash_count < bounds.crashes, Action::Crash(me)),
             ];
@@ -117,12 +108,7 @@ impl ModelState {
                 self.hosts[me as usize].crash_and_recover(me, bounds.parameters);
             }
         }
-        while bounds.fast_disks
-            && self
-                .hosts
-                .iter()
-                .any(|host| !host.unsynced_writes.is_empty())
-        {
+        while bounds.fast_disks && self.hosts.iter().any(|host| !host.unsynced_writes.is_empty()) {
             (0..bounds.parameters.replicas).for_each(|me| self.sync(me));
         }
         self.check_common_prefix()
@@ -142,9 +128,8 @@ impl ModelState {
         for effect in out {
             if let Output::Send { to, message } = effect {
                 let envelope = (hash(&(me, to, &message)), me, to, message);
-                if let Err(index) = self
-                    .sent_messages
-                    .binary_search_by_key(&envelope.0, |sent| sent.0)
+                if let Err(index) =
+                    self.sent_messages.binary_search_by_key(&envelope.0, |sent| sent.0)
                 {
                     self.sent_messages.insert(index, envelope);
                 }
@@ -213,9 +198,7 @@ fn random_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
             world.apply_action(*action, bounds)?;
         }
         while world.sent_messages.len() > 12 {
-            world
-                .sent_messages
-                .remove(random_below(world.sent_messages.len()));
+            world.sent_messages.remove(random_below(world.sent_messages.len()));
         }
     }
     Ok(world.applied_commands.len())
@@ -224,19 +207,11 @@ fn random_run(bounds: Bounds, seed: u64) -> Result<usize, String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn replicas_apply_the_same_commands_in_the_shortest_runs() {
-    for (parameters, fast_disks) in [
-        (parameters(2, 2, 1), false),
-        (parameters(2, 2, 2), true),
-        (parameters(2, 1, 2), true),
-    ] {
-        let bounds = Bounds {
-            parameters,
-            elections: 2,
-            heartbeats: 0,
-            requests: 2,
-            crashes: 1,
-            fast_disks,
-        };
+    for (parameters, fast_disks) in
+        [(parameters(2, 2, 1), false), (parameters(2, 2, 2), true), (parameters(2, 1, 2), true)]
+    {
+        let bounds =
+            Bounds { parameters, elections: 2, heartbeats: 0, requests: 2, crashes: 1, fast_disks };
         assert!(explore_states(bounds) > 0);
     }
 }

@@ -51,13 +51,7 @@ fn parameters(replicas: u32, election_quorum: u32, commit_quorum: u32) -> Parame
 }
 
 fn write_request(command: u32) -> TestInput {
-    Input::Request {
-        request: command,
-        command: ClientCommand::Execute {
-            stamp: None,
-            command,
-        },
-    }
+    Input::Request { request: command, command: ClientCommand::Execute { stamp: None, command } }
 }
 
 /// A replica and its disk. Outputs after a `Persist` wait for the sync.

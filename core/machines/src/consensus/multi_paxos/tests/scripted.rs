@@ -78,11 +78,7 @@ fn a_leader_skips_phase_one_for_each_command() {
     for command in 1..=10 {
         cluster.feed_input(0, write_request(command));
     }
-    assert_eq!(
-        cluster.message_count,
-        10 * 4,
-        "two are asked, and both answer"
-    );
+    assert_eq!(cluster.message_count, 10 * 4, "two are asked, and both answer");
     assert_eq!(cluster.replies.last(), Some(&(10, ClientReply::Done(10))));
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
     assert_eq!(cluster.journal(2).len(), 10, "others hear of it next");
@@ -131,11 +127,7 @@ fn small_commit_quorums_need_large_elections() {
     assert!(cluster.start_election(0));
     cluster.unreachable = vec![2, 3, 4];
     cluster.feed_input(0, write_request(7));
-    assert_eq!(
-        cluster.replies,
-        [(7, ClientReply::Done(1))],
-        "two are enough"
-    );
+    assert_eq!(cluster.replies, [(7, ClientReply::Done(1))], "two are enough");
     cluster.unreachable = vec![0, 1];
     assert!(!cluster.start_election(2), "three are not");
     cluster.unreachable = vec![0];
@@ -153,10 +145,7 @@ fn disjoint_quorums_apply_conflicting_commands() {
     cluster.feed_input(0, write_request(7));
     assert!(cluster.start_election(1));
     cluster.feed_input(1, write_request(8));
-    assert_eq!(
-        (cluster.journal(0), cluster.journal(1)),
-        (&[7][..], &[8][..])
-    );
+    assert_eq!((cluster.journal(0), cluster.journal(1)), (&[7][..], &[8][..]));
 }
 
 #[test]
@@ -177,10 +166,7 @@ fn a_ballot_from_before_a_restart_elects_no_leader() {
 #[test]
 fn a_follower_serves_reads_once_it_has_the_session_position() {
     let mut cluster = Cluster::new(3, 2, 2);
-    let parameters = Parameters {
-        follower_reads: true,
-        ..parameters(3, 2, 2)
-    };
+    let parameters = Parameters { follower_reads: true, ..parameters(3, 2, 2) };
     cluster.hosts = (0..3).map(|me| Host::new(me, parameters)).collect();
     assert!(cluster.start_election(0));
     cluster.feed_input(0, write_request(7));
@@ -190,19 +176,9 @@ fn a_follower_serves_reads_once_it_has_the_session_position() {
     let chosen_index = cluster.hosts[0].replica.chosen();
     for (request, seen) in [(1, chosen_index), (2, chosen_index + 1)] {
         let query = ();
-        cluster.feed_input(
-            1,
-            Input::Read {
-                request,
-                query,
-                seen,
-            },
-        );
+        cluster.feed_input(1, Input::Read { request, query, seen });
     }
     let hint = Some(0);
-    let expected = [
-        (1, ClientReply::Done(1)),
-        (2, ClientReply::NotLeader { hint }),
-    ];
+    let expected = [(1, ClientReply::Done(1)), (2, ClientReply::NotLeader { hint })];
     assert_eq!(cluster.replies, expected);
 }

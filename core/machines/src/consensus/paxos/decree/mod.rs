@@ -16,10 +16,7 @@ impl Ballot {
     /// Returns the ballot that has the next round number and belongs to `proposer`.
     #[must_use]
     pub const fn next(self, proposer: u32) -> Self {
-        Self {
-            round: self.round + 1,
-            proposer,
-        }
+        Self { round: self.round + 1, proposer }
     }
 }
 

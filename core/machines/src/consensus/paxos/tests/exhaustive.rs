@@ -108,10 +108,7 @@ impl ModelState {
             }
             Action::Ask(me) => {
                 self.request_count += 1;
-                let command = ClientCommand::Execute {
-                    stamp: None,
-                    command: self.request_count,
-                };
+                let command = ClientCommand::Execute { stamp: None, command: self.request_count };
                 let request = self.request_count;
                 self.feed_input(me, Input::Request { request, command });
             }
@@ -133,9 +130,7 @@ impl ModelState {
     }
 
     fn has_unsynced_writes(&self) -> bool {
-        self.hosts
-            .iter()
-            .any(|host| !host.unsynced_writes.is_empty())
+        self.hosts.iter().any(|host| !host.unsynced_writes.is_empty())
     }
 
     fn feed_input(&mut self, me: u32, input: Input<u32, (), u32>) {
@@ -156,9 +151,8 @@ impl ModelState {
                 Output::Send { .. } if awaits_sync => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
                     let envelope = (hash(&(me, to, &message)), me, to, message);
-                    if let Err(index) = self
-                        .sent_messages
-                        .binary_search_by_key(&envelope.0, |sent| sent.0)
+                    if let Err(index) =
+                        self.sent_messages.binary_search_by_key(&envelope.0, |sent| sent.0)
                     {
                         self.sent_messages.insert(index, envelope);
                     }
@@ -191,22 +185,14 @@ impl ModelState {
             let has_record = |host: &&Host| host.log.contains(record);
             if acceptors.iter().filter(has_record).count() >= quorum {
                 let index = *decree as usize - 1;
-                self.chosen_values
-                    .resize(self.chosen_values.len().max(index + 1), None);
+                self.chosen_values.resize(self.chosen_values.len().max(index + 1), None);
                 let first_chosen = self.chosen_values[index].get_or_insert_with(|| value.clone());
-                assert_eq!(
-                    first_chosen, value,
-                    "two values were chosen for decree {decree}"
-                );
+                assert_eq!(first_chosen, value, "two values were chosen for decree {decree}");
             }
         }
         for host in &self.hosts {
             for (learned_value, chosen) in host.process.chosen().iter().zip(&self.chosen_values) {
-                assert_eq!(
-                    Some(learned_value),
-                    chosen.as_ref(),
-                    "what is believed was not chosen"
-                );
+                assert_eq!(Some(learned_value), chosen.as_ref(), "what is believed was not chosen");
             }
             assert!(host.process.chosen().len() <= self.chosen_values.len());
         }
@@ -231,10 +217,7 @@ fn explore_states(bounds: Bounds) -> (usize, usize) {
             }
         }
     }
-    println!(
-        "{bounds:?}: {} worlds, {max_chosen} values chosen",
-        seen.len()
-    );
+    println!("{bounds:?}: {} worlds, {max_chosen} values chosen", seen.len());
     (seen.len(), max_chosen)
 }
 
@@ -242,35 +225,23 @@ fn bounds(
     [acceptors, proposers, requests, ballots, crashes]: [u32; 5],
     fast_disks: bool,
 ) -> Bounds {
-    Bounds {
-        acceptors,
-        proposers,
-        requests,
-        ballots,
-        crashes,
-        fast_disks,
-    }
+    Bounds { acceptors, proposers, requests, ballots, crashes, fast_disks }
 }
 
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_run_of_one_request_chooses_one_value() {
     let (state_count, max_chosen) = explore_states(bounds([3, 0, 1, 0, 0], true));
-    assert!(
-        state_count < MAX_STATES && max_chosen == 1,
-        "{state_count} worlds"
-    );
+    assert!(state_count < MAX_STATES && max_chosen == 1, "{state_count} worlds");
 }
 
 /// The state space is too large to exhaust, so this covers only the shortest runs.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn competing_proposers_crashes_and_slow_disks_change_no_chosen_value() {
-    for (limits, fast_disks) in [
-        ([3, 0, 2, 1, 0], true),
-        ([2, 1, 2, 1, 1], true),
-        ([1, 1, 2, 1, 1], false),
-    ] {
+    for (limits, fast_disks) in
+        [([3, 0, 2, 1, 0], true), ([2, 1, 2, 1, 1], true), ([1, 1, 2, 1, 1], false)]
+    {
         let (state_count, max_chosen) = explore_states(bounds(limits, fast_disks));
         assert!(max_chosen > 0, "{state_count} worlds, none with a value");
     }
@@ -282,13 +253,7 @@ fn a_read_takes_a_decree_and_changes_no_state() {
     let mut world = ModelState::new(bounds([1, 0, 0, 0, 0], true));
     let mut out = Vec::new();
     let command = ClientCommand::Read(());
-    process.step(
-        Input::Request {
-            request: 9,
-            command,
-        },
-        &mut out,
-    );
+    process.step(Input::Request { request: 9, command }, &mut out);
     world.hosts[0].process = process;
     world.execute_outputs(0, out);
     for _ in 0..4 {

@@ -132,9 +132,7 @@ impl Cluster {
         for effect in out {
             match effect {
                 Output::Persist(record) => {
-                    self.nodes[node as usize]
-                        .unsynced_writes
-                        .push_back((record, vec![]));
+                    self.nodes[node as usize].unsynced_writes.push_back((record, vec![]));
                     awaits_sync = true;
                 }
                 Output::Send { .. } | Output::Reply { .. } if awaits_sync => {
@@ -219,9 +217,8 @@ impl Cluster {
         let is_on_side = |node: u32| side >> node & 1 == 1;
         let size = self.size();
         let links = (0..size).flat_map(|from| (0..size).map(move |to| (from, to)));
-        self.partitioned_links = links
-            .filter(|(from, to)| is_on_side(*from) != is_on_side(*to))
-            .collect();
+        self.partitioned_links =
+            links.filter(|(from, to)| is_on_side(*from) != is_on_side(*to)).collect();
     }
 
     pub(super) fn heal(&mut self) {
@@ -256,9 +253,8 @@ impl Cluster {
 
     /// The leader of the highest term.
     pub(super) fn leader(&self) -> Option<&Replica> {
-        let leaders = self
-            .running_replicas()
-            .filter(|replica| replica.role() == super::super::Role::Leader);
+        let leaders =
+            self.running_replicas().filter(|replica| replica.role() == super::super::Role::Leader);
         leaders.max_by_key(|replica| replica.term())
     }
 
@@ -267,9 +263,8 @@ impl Cluster {
         for _ in 0..5_000 {
             let is_followed_by_all = |leader: &&Replica| {
                 let members = leader.configuration().voters();
-                let mut others = self
-                    .running_replicas()
-                    .filter(|other| members.contains(other.me()));
+                let mut others =
+                    self.running_replicas().filter(|other| members.contains(other.me()));
                 others.all(|other| other.leader() == Some(leader.me()))
             };
             if let Some(leader) = self.leader().filter(is_followed_by_all) {

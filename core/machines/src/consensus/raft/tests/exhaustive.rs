@@ -144,18 +144,13 @@ impl ModelState {
                 self.feed_input(me, Input::Timer(timer), bounds)
             }
             Action::Ask(me) => {
-                let command = ClientCommand::Execute {
-                    stamp: None,
-                    command: me,
-                };
+                let command = ClientCommand::Execute { stamp: None, command: me };
                 let request = 0;
                 self.feed_input(me, Input::Request { request, command }, bounds)
             }
             Action::Transfer(me) => {
                 let mut out = Vec::new();
-                self.processes[me as usize]
-                    .replica
-                    .transfer_leadership(&mut out);
+                self.processes[me as usize].replica.transfer_leadership(&mut out);
                 self.execute_outputs(me, out);
                 Ok(())
             }
@@ -174,8 +169,7 @@ impl ModelState {
         let out = step(&mut self.processes[me as usize].replica, input);
         self.execute_outputs(me, out);
         let replicas = self.processes.iter().map(|process| &process.replica);
-        self.checker
-            .check(&self.processes[me as usize].replica, replicas)?;
+        self.checker.check(&self.processes[me as usize].replica, replicas)?;
         while bounds.fast_disks && !self.processes[me as usize].unsynced_writes.is_empty() {
             self.sync(me, bounds)?;
         }
@@ -194,9 +188,8 @@ impl ModelState {
                 Output::Send { .. } if awaits_sync => writes.back_mut().unwrap().1.push(effect),
                 Output::Send { to, message } => {
                     let envelope = (hash(&(me, to, &message)), me, to, message);
-                    if let Err(index) = self
-                        .sent_messages
-                        .binary_search_by_key(&envelope.0, |sent| sent.0)
+                    if let Err(index) =
+                        self.sent_messages.binary_search_by_key(&envelope.0, |sent| sent.0)
                     {
                         self.sent_messages.insert(index, envelope);
                     }
@@ -218,13 +211,8 @@ impl ModelState {
 }
 
 fn recover(me: u32, bounds: Bounds, disk: Durable<u32, Journal>) -> Replica {
-    let replica = Replica::recover(
-        me,
-        bounds.initial_members,
-        bounds.parameters,
-        disk,
-        &mut Vec::new(),
-    );
+    let replica =
+        Replica::recover(me, bounds.initial_members, bounds.parameters, disk, &mut Vec::new());
     (bounds.variant)(replica)
 }
 
@@ -326,14 +314,8 @@ fn invariants_hold_in_the_shortest_runs_of_two_terms_and_three_replicas() {
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_with_snapshots() {
     for limits in [[2, 3, 1, 0, 0], [2, 2, 2, 1, 1], [3, 1, 1, 1, 0]] {
-        let parameters = Parameters {
-            snapshot_after: Some(1),
-            ..Parameters::default()
-        };
-        let bounds = Bounds {
-            parameters,
-            ..bounds(limits, true)
-        };
+        let parameters = Parameters { snapshot_after: Some(1), ..Parameters::default() };
+        let bounds = Bounds { parameters, ..bounds(limits, true) };
         let result = explore_states(bounds, 200_000);
         assert!(result.is_exhaustive && result.max_committed > 0);
     }
@@ -349,11 +331,7 @@ fn membership_change_bounds(
     let members = |replicas: &[u32]| replicas.iter().copied().collect();
     Bounds {
         initial_members: members(from),
-        parameters: Parameters {
-            members: Some(members(to)),
-            transition,
-            ..Parameters::default()
-        },
+        parameters: Parameters { members: Some(members(to)), transition, ..Parameters::default() },
         ..bounds(limits, true)
     }
 }
@@ -372,10 +350,7 @@ fn invariants_hold_while_one_replica_replaces_another() {
             membership_change_bounds(&[0], &[1], transition, [2, 3, 0, 1, 0]),
             100_000,
         );
-        assert!(
-            result.is_exhaustive && result.states_with_leader > 0,
-            "{transition:?}"
-        );
+        assert!(result.is_exhaustive && result.states_with_leader > 0, "{transition:?}");
         assert!(result.max_committed >= 3, "{transition:?}");
     }
 }
@@ -393,10 +368,7 @@ fn a_direct_membership_change_violates_leader_completeness() {
 fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
     for transition in [Transition::Joint, Transition::OneByOne] {
         let result = search_shrink_to_one(transition);
-        assert!(
-            result.states_with_leader > 0 && result.max_committed >= 2,
-            "{transition:?}"
-        );
+        assert!(result.states_with_leader > 0 && result.max_committed >= 2, "{transition:?}");
     }
 }
 
@@ -404,21 +376,11 @@ fn invariants_hold_in_the_shortest_runs_of_a_safe_membership_change() {
 #[ignore = "slow: cargo xtask test"]
 fn invariants_hold_in_every_run_with_leadership_transfers() {
     // The clock stands still, so only a timeout of zero lets a follower give up on its leader.
-    let parameters = Parameters {
-        election_min: Span::ZERO,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { election_min: Span::ZERO, ..Parameters::default() };
     for &variant in VARIANTS {
-        let bounds = Bounds {
-            parameters,
-            variant,
-            allows_transfers: true,
-            ..bounds([2, 2, 2, 0, 0], true)
-        };
+        let bounds =
+            Bounds { parameters, variant, allows_transfers: true, ..bounds([2, 2, 2, 0, 0], true) };
         let result = explore_states(bounds, 200_000);
-        assert!(
-            result.is_exhaustive && result.max_committed == 3,
-            "{result:?}"
-        );
+        assert!(result.is_exhaustive && result.max_committed == 3, "{result:?}");
     }
 }

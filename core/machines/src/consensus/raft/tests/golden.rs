@@ -42,19 +42,13 @@ fn format_position(Position { term, index }: Position) -> String {
 fn describe(message: &RaftMessage<u32, Journal>) -> String {
     match message {
         RaftMessage::PreVote { term, last_log } => {
-            format!(
-                "PreVote after term {term}, log ends at {}",
-                format_position(*last_log)
-            )
+            format!("PreVote after term {term}, log ends at {}", format_position(*last_log))
         }
         RaftMessage::PreVoteReply { term, granted, .. } => {
             format!("PreVoteReply term {term}, granted {granted}")
         }
         RaftMessage::RequestVote { term, last_log } => {
-            format!(
-                "RequestVote term {term}, log ends at {}",
-                format_position(*last_log)
-            )
+            format!("RequestVote term {term}, log ends at {}", format_position(*last_log))
         }
         RaftMessage::RequestVoteReply { term, granted } => {
             format!("RequestVoteReply term {term}, granted {granted}")
@@ -80,10 +74,9 @@ fn describe(message: &RaftMessage<u32, Journal>) -> String {
             };
             format!("AppendEntriesReply term {term}, {appended}")
         }
-        RaftMessage::InstallSnapshot { term, snapshot, .. } => format!(
-            "InstallSnapshot term {term}, up to {}",
-            format_position(snapshot.last)
-        ),
+        RaftMessage::InstallSnapshot { term, snapshot, .. } => {
+            format!("InstallSnapshot term {term}, up to {}", format_position(snapshot.last))
+        }
     }
 }
 
@@ -105,10 +98,9 @@ impl ScriptedCluster {
         let records = out.iter().filter(is_persist).count() as u64;
         for effect in out {
             match effect {
-                Output::Send {
-                    to: receiver,
-                    message,
-                } => self.in_transit.push((to, receiver, message)),
+                Output::Send { to: receiver, message } => {
+                    self.in_transit.push((to, receiver, message))
+                }
                 Output::Reply { request, answer } => {
                     writeln!(self.trace, "{to} -> client {request}: {answer:?}").unwrap();
                 }
@@ -134,10 +126,7 @@ impl ScriptedCluster {
     }
 
     fn assert_trace(&self, expected_trace: &str) {
-        let lines = expected_trace
-            .lines()
-            .map(str::trim)
-            .filter(|line| !line.is_empty());
+        let lines = expected_trace.lines().map(str::trim).filter(|line| !line.is_empty());
         let expected: Vec<&str> = lines.collect();
         let actual: Vec<&str> = self.trace.lines().collect();
         assert_eq!(actual, expected, "\n{}", self.trace);
@@ -145,26 +134,17 @@ impl ScriptedCluster {
 }
 
 fn write_request(value: u32) -> TestInput {
-    let command = ClientCommand::Execute {
-        stamp: None,
-        command: value,
-    };
+    let command = ClientCommand::Execute { stamp: None, command: value };
     let request = u64::from(value);
     Input::Request { request, command }
 }
 
 fn disk_with_log(term: u64, terms: &[u64]) -> Durable<u32, Journal> {
-    let mut disk = Durable {
-        term,
-        ..Durable::default()
-    };
+    let mut disk = Durable { term, ..Durable::default() };
     for (term, command) in terms.iter().zip(1..) {
         disk.log.push(Entry {
             term: *term,
-            content: Content::Payload(Payload::Command {
-                stamp: None,
-                command,
-            }),
+            content: Content::Payload(Payload::Command { stamp: None, command }),
         });
     }
     disk
@@ -174,12 +154,7 @@ fn disk_with_log(term: u64, terms: &[u64]) -> Durable<u32, Journal> {
 fn election_and_replication_match_the_golden_trace() {
     let mut cluster = ScriptedCluster::new(Parameters::default(), Default::default());
     cluster.run_step("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
-    cluster.run_step(
-        "a client asks, and 2 hears nothing",
-        0,
-        write_request(42),
-        &[0, 1],
-    );
+    cluster.run_step("a client asks, and 2 hears nothing", 0, write_request(42), &[0, 1]);
     cluster.run_step("a heartbeat", 0, Input::Timer(Timer::Heartbeat), &[0, 1, 2]);
     cluster.assert_trace(
         "
@@ -209,10 +184,7 @@ fn election_and_replication_match_the_golden_trace() {
 
 #[test]
 fn pre_vote_matches_the_golden_trace() {
-    let parameters = Parameters {
-        pre_vote: true,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { pre_vote: true, ..Parameters::default() };
     let mut cluster = ScriptedCluster::new(parameters, Default::default());
     cluster.run_step("0 times out", 0, Input::Timer(Timer::Election), &[0, 1]);
     cluster.assert_trace(
@@ -234,11 +206,7 @@ fn log_repair_matches_the_golden_trace() {
     let divergent_disk = disk_with_log(2, &[1, 1, 2, 2, 2]);
     let mut cluster = ScriptedCluster::new(
         Parameters::default(),
-        [
-            disk_with_log(3, &[1, 1, 3, 3]),
-            divergent_disk,
-            disk_with_log(3, &[1, 1, 3, 3]),
-        ],
+        [disk_with_log(3, &[1, 1, 3, 3]), divergent_disk, disk_with_log(3, &[1, 1, 3, 3])],
     );
     cluster.run_step("0 times out", 0, Input::Timer(Timer::Election), &[0, 1, 2]);
     assert_eq!(cluster.replicas[0].log(), cluster.replicas[1].log());

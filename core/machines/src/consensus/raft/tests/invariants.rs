@@ -85,28 +85,17 @@ impl InvariantChecker {
 /// Checks that two logs with the same term at an index agree on all entries up to that index.
 fn check_log_matching<'a>(left: &'a Replica, right: &'a Replica) -> Result<(), String> {
     let start = left.log().start().index.max(right.log().start().index);
-    let uncompacted_entries = |replica: &'a Replica| {
-        replica
-            .log()
-            .iter()
-            .skip_while(move |(index, _)| *index <= start)
-    };
-    let pairs: Vec<_> = uncompacted_entries(left)
-        .zip(uncompacted_entries(right))
-        .collect();
+    let uncompacted_entries =
+        |replica: &'a Replica| replica.log().iter().skip_while(move |(index, _)| *index <= start);
+    let pairs: Vec<_> = uncompacted_entries(left).zip(uncompacted_entries(right)).collect();
     let has_same_term = |((_, a), (_, b)): &(_, (_, &Entry<u32>))| {
         let (a, b): (&&Entry<u32>, &&Entry<u32>) = (a, b);
         a.term == b.term
     };
-    let common_len = pairs
-        .iter()
-        .rposition(has_same_term)
-        .map_or(0, |last| last + 1);
+    let common_len = pairs.iter().rposition(has_same_term).map_or(0, |last| last + 1);
     let mismatch = pairs[..common_len].iter().find(|((_, a), (_, b))| a != b);
     mismatch.map_or(Ok(()), |((index, _), _)| {
         let (left, right) = (left.me(), right.me());
-        Err(format!(
-            "log matching: {left} and {right} differ at {index} and agree later"
-        ))
+        Err(format!("log matching: {left} and {right} differ at {index} and agree later"))
     })
 }

@@ -17,11 +17,7 @@ fn step_at(replica: &mut Replica, millis: u64, input: TestInput) -> Effects<u32,
 }
 
 fn append_reply(appended: Appended, round: u64) -> TestInput {
-    let message = RaftMessage::AppendEntriesReply {
-        term: 1,
-        appended,
-        round,
-    };
+    let message = RaftMessage::AppendEntriesReply { term: 1, appended, round };
     received_from(1, message)
 }
 
@@ -29,30 +25,19 @@ fn append_reply(appended: Appended, round: u64) -> TestInput {
 fn leader_after_heartbeat() -> Replica {
     let mut replica = leader(0, &[]).with_lease(LEASE);
     step_at(&mut replica, 0, Input::Persisted { records: 1 });
-    step_at(
-        &mut replica,
-        0,
-        append_reply(Appended::Matched { index: 1 }, 0),
-    );
+    step_at(&mut replica, 0, append_reply(Appended::Matched { index: 1 }, 0));
     assert_eq!(replica.commit_index(), 1);
     step_at(&mut replica, 50, Input::Timer(Timer::Heartbeat));
     replica
 }
 
 fn reads_locally(replica: &Replica, millis: u64) -> bool {
-    let read = Input::Read {
-        request: 1,
-        query: (),
-        seen: 0,
-    };
+    let read = Input::Read { request: 1, query: (), seen: 0 };
     !client_replies(&step_at(&mut replica.clone(), millis, read)).is_empty()
 }
 
 fn grants_vote(replica: &mut Replica, millis: u64) -> bool {
-    let request = RaftMessage::RequestVote {
-        term: 9,
-        last_log: log_position(8, 8),
-    };
+    let request = RaftMessage::RequestVote { term: 9, last_log: log_position(8, 8) };
     step_at(replica, millis, received_from(2, request));
     assert_eq!(replica.term() == 9, replica.voted_for() == Some(2));
     replica.term() == 9
@@ -62,20 +47,12 @@ fn grants_vote(replica: &mut Replica, millis: u64) -> bool {
 fn a_lease_needs_a_majority_and_counts_from_the_heartbeat() {
     let mut replica = leader_after_heartbeat();
     assert!(!reads_locally(&replica, 60));
-    step_at(
-        &mut replica,
-        90,
-        append_reply(Appended::Matched { index: 1 }, 1),
-    );
+    step_at(&mut replica, 90, append_reply(Appended::Matched { index: 1 }, 1));
     // An unconfirmed heartbeat does not extend the lease, which ends at 50 + 100 ms.
     step_at(&mut replica, 100, Input::Timer(Timer::Heartbeat));
     assert!(reads_locally(&replica, 149));
     assert!(!reads_locally(&replica, 150));
-    step_at(
-        &mut replica,
-        160,
-        append_reply(Appended::Matched { index: 1 }, 2),
-    );
+    step_at(&mut replica, 160, append_reply(Appended::Matched { index: 1 }, 2));
     assert!(reads_locally(&replica, 199));
     assert!(!reads_locally(&replica, 200));
 }
@@ -84,11 +61,7 @@ fn a_lease_needs_a_majority_and_counts_from_the_heartbeat() {
 fn a_lease_needs_a_committed_entry_of_the_term() {
     let mut replica = leader(0, &[]).with_lease(LEASE);
     step_at(&mut replica, 50, Input::Timer(Timer::Heartbeat));
-    step_at(
-        &mut replica,
-        60,
-        append_reply(Appended::Matched { index: 0 }, 1),
-    );
+    step_at(&mut replica, 60, append_reply(Appended::Matched { index: 0 }, 1));
     assert!(!reads_locally(&replica, 70));
 }
 
@@ -102,11 +75,7 @@ fn a_reply_to_an_earlier_term_confirms_no_round() {
 #[test]
 fn a_follower_ignores_candidates_for_an_election_timeout() {
     let mut replica = follower(0, &[]).with_lease(LEASE);
-    step_at(
-        &mut replica,
-        10,
-        received_from(1, append_entries(1, log_position(0, 0), &[], 0)),
-    );
+    step_at(&mut replica, 10, received_from(1, append_entries(1, log_position(0, 0), &[], 0)));
     assert!(!grants_vote(&mut replica, 159));
     assert!(grants_vote(&mut replica, 160));
 }

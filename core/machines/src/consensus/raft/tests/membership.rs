@@ -24,10 +24,7 @@ fn deliver_all(cluster: &mut Cluster) {
 /// Repeats elections until the replica leads. Only vote messages are delivered.
 fn elect(cluster: &mut Cluster, node: u32) {
     let is_vote_message = |message: &RaftMessage<u32, Journal>| {
-        matches!(
-            message,
-            RaftMessage::RequestVote { .. } | RaftMessage::RequestVoteReply { .. }
-        )
+        matches!(message, RaftMessage::RequestVote { .. } | RaftMessage::RequestVoteReply { .. })
     };
     for _ in 0..3 {
         cluster.feed_input(node, Input::Timer(Timer::Election));
@@ -40,11 +37,7 @@ fn elect(cluster: &mut Cluster, node: u32) {
 }
 
 fn role(cluster: &Cluster, node: u32) -> Role {
-    cluster.nodes[node as usize]
-        .replica
-        .as_ref()
-        .unwrap()
-        .role()
+    cluster.nodes[node as usize].replica.as_ref().unwrap().role()
 }
 
 fn configuration(cluster: &Cluster, node: u32) -> Configuration {
@@ -54,10 +47,7 @@ fn configuration(cluster: &Cluster, node: u32) -> Configuration {
 
 /// Grows the group to five, with the leader and two new replicas partitioned from the two old followers.
 fn grow_during_partition(transition: Transition) -> Cluster {
-    let parameters = Parameters {
-        transition,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { transition, ..Parameters::default() };
     let mut cluster = Cluster::with_members(members(&[0, 1, 2]), 5, parameters, 0);
     elect(&mut cluster, 0);
     cluster.feed_input(0, Input::Timer(Timer::Heartbeat));
@@ -65,10 +55,7 @@ fn grow_during_partition(transition: Transition) -> Cluster {
     isolate(&mut cluster, &[1, 2]);
     cluster.feed_input(0, Input::Members(members(&[0, 1, 2, 3, 4])));
     deliver_all(&mut cluster);
-    let command = ClientCommand::Execute {
-        stamp: None,
-        command: 42,
-    };
+    let command = ClientCommand::Execute { stamp: None, command: 42 };
     let request = 1;
     cluster.feed_input(0, Input::Request { request, command });
     deliver_all(&mut cluster);
@@ -145,18 +132,11 @@ fn committing_in_the_new_term_first_makes_single_server_changes_safe() {
 #[test]
 fn a_learner_gets_the_log_before_it_has_a_vote() {
     for learners in [false, true] {
-        let parameters = Parameters {
-            learners,
-            max_batch: 1,
-            ..Parameters::default()
-        };
+        let parameters = Parameters { learners, max_batch: 1, ..Parameters::default() };
         let mut cluster = Cluster::with_members(members(&[0]), 2, parameters, 0);
         let leader = cluster.run_until_elected();
         for request in 0..20 {
-            let command = ClientCommand::Execute {
-                stamp: None,
-                command: 1,
-            };
+            let command = ClientCommand::Execute { stamp: None, command: 1 };
             cluster.feed_input(leader, Input::Request { request, command });
         }
         (0..5).for_each(|_| cluster.run_fault_free_millisecond());
@@ -165,10 +145,7 @@ fn a_learner_gets_the_log_before_it_has_a_vote() {
         (0..200).for_each(|_| cluster.run_fault_free_millisecond());
         let expected = Configuration::of(Members::first(2));
         assert_eq!(configuration(&cluster, 1), expected);
-        assert_eq!(
-            cluster.running_replicas().last().unwrap().state().0.len(),
-            20
-        );
+        assert_eq!(cluster.running_replicas().last().unwrap().state().0.len(), 20);
     }
 }
 
@@ -176,10 +153,7 @@ fn a_learner_gets_the_log_before_it_has_a_vote() {
 #[test]
 fn a_leader_may_remove_itself() {
     for transition in [Transition::Joint, Transition::OneByOne] {
-        let parameters = Parameters {
-            transition,
-            ..Parameters::default()
-        };
+        let parameters = Parameters { transition, ..Parameters::default() };
         let mut cluster = Cluster::new(3, parameters, 0);
         let leader = cluster.run_until_elected();
         let remaining_members = Members::first(3).without(members(&[leader]));
@@ -190,19 +164,13 @@ fn a_leader_may_remove_itself() {
         assert_eq!(role(&cluster, leader), Role::Follower);
         let new_leader = cluster.leader().unwrap();
         assert!(remaining_members.contains(new_leader.me()));
-        assert_eq!(
-            new_leader.configuration(),
-            Configuration::of(remaining_members)
-        );
+        assert_eq!(new_leader.configuration(), Configuration::of(remaining_members));
     }
 }
 
 /// Removes a replica that never learns of its removal, and returns how much the term increases in the next ten seconds.
 fn terms_after_a_removal(pre_vote: bool) -> u64 {
-    let parameters = Parameters {
-        pre_vote,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { pre_vote, ..Parameters::default() };
     let mut cluster = Cluster::new(4, parameters, 2);
     let leader = cluster.run_until_elected();
     let term = cluster.leader().unwrap().term();

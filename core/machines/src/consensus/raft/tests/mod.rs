@@ -59,10 +59,7 @@ const VARIANTS: &[Variant] = &[
 /// A write request.
 fn write_request(command: u32) -> TestInput {
     let request = command.into();
-    let command = ClientCommand::Execute {
-        stamp: None,
-        command,
-    };
+    let command = ClientCommand::Execute { stamp: None, command };
     Input::Request { request, command }
 }
 

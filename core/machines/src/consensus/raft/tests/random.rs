@@ -48,15 +48,8 @@ impl Client {
 
     fn send_command(&mut self, cluster: &mut Cluster, node: u32, sequence: u64) {
         self.next_sequence = self.next_sequence.max(sequence + 1);
-        let stamp = Some(Stamp {
-            session: 7,
-            sequence,
-            unanswered: self.first_unacked_sequence(),
-        });
-        let command = ClientCommand::Execute {
-            stamp,
-            command: sequence as u32,
-        };
+        let stamp = Some(Stamp { session: 7, sequence, unanswered: self.first_unacked_sequence() });
+        let command = ClientCommand::Execute { stamp, command: sequence as u32 };
         let request = sequence;
         cluster.feed_input(node, Input::Request { request, command });
     }
@@ -104,11 +97,7 @@ impl Client {
             let mut journal = replica.state().0.clone();
             journal.sort_unstable();
             journal.dedup();
-            assert_eq!(
-                journal.len(),
-                replica.state().0.len(),
-                "a command was carried out twice"
-            );
+            assert_eq!(journal.len(), replica.state().0.len(), "a command was carried out twice");
         }
     }
 }
@@ -197,11 +186,7 @@ fn heal_and_check_progress(cluster: &mut Cluster, client: &mut Client) {
     }
     (0..100).for_each(|_| cluster.run_fault_free_millisecond());
     let commit_index = cluster.leader().unwrap().commit_index();
-    assert!(
-        cluster
-            .running_replicas()
-            .all(|replica| replica.last_applied() == commit_index)
-    );
+    assert!(cluster.running_replicas().all(|replica| replica.last_applied() == commit_index));
 }
 
 const DEADLINE: netsplit_base::time::Instant =
@@ -222,25 +207,16 @@ fn random_run(mut cluster: Cluster, requests: &[fn(&mut Cluster)]) -> (u64, u64,
     client.check_exactly_once(&cluster);
     heal_and_check_progress(&mut cluster, &mut client);
     client.check_exactly_once(&cluster);
-    (
-        terms,
-        client.acked_positions.len() as u64,
-        client.completed_reads,
-    )
+    (terms, client.acked_positions.len() as u64, client.completed_reads)
 }
 
 /// Executes one run with random faults per seed, and checks that the average run includes elections, acknowledged commands and reads.
 fn check_random_runs(replicas: u32, parameters: Parameters, change_membership: bool, seeds: u64) {
-    let requests: &[fn(&mut Cluster)] = if change_membership {
-        &[request_membership_change]
-    } else {
-        &[]
-    };
+    let requests: &[fn(&mut Cluster)] =
+        if change_membership { &[request_membership_change] } else { &[] };
     let runs =
         (0..seeds).map(|seed| random_run(Cluster::new(replicas, parameters, seed), requests));
-    let total = runs.fold((0, 0, 0), |sum, run| {
-        (sum.0 + run.0, sum.1 + run.1, sum.2 + run.2)
-    });
+    let total = runs.fold((0, 0, 0), |sum, run| (sum.0 + run.0, sum.1 + run.1, sum.2 + run.2));
     let mean = (total.0 / seeds, total.1 / seeds, total.2 / seeds);
     println!("{replicas} replicas, a day: {mean:?} terms with a leader, commands, reads");
     assert!(mean.0 >= 2 && mean.1 >= 5 && mean.2 >= 1);
@@ -288,10 +264,7 @@ fn invariants_hold_with_leadership_transfers_in_every_variant() {
     let requests = [request_transfer, request_membership_change];
     for variant in VARIANTS {
         let run = |seed: u64| {
-            let parameters = Parameters {
-                pre_vote: seed % 4 < 2,
-                ..Parameters::default()
-            };
+            let parameters = Parameters { pre_vote: seed % 4 < 2, ..Parameters::default() };
             let cluster =
                 Cluster::new(3 + seed as u32 % 3, parameters, seed).with_variant(*variant);
             let (_, commands, _) = random_run(cluster, &requests[..=seed as usize % 2]);

@@ -10,20 +10,13 @@ use super::{Replica, step};
 #[test]
 fn a_replica_serves_the_reads_that_its_read_mode_allows() {
     let read_replies = |read_mode, seen, mut replica: Replica| {
-        let read = Input::Read {
-            request: 1,
-            query: (),
-            seen,
-        };
+        let read = Input::Read { request: 1, query: (), seen };
         replica.parameters.read_mode = read_mode;
         client_replies(&step(&mut replica, read))
     };
     let new_follower = || {
         let mut replica = follower(2, &[1, 2]);
-        step(
-            &mut replica,
-            received_from(1, append_entries(2, log_position(2, 2), &[], 1)),
-        );
+        step(&mut replica, received_from(1, append_entries(2, log_position(2, 2), &[], 1)));
         assert_eq!(replica.last_applied(), 1);
         replica
     };
@@ -33,14 +26,8 @@ fn a_replica_serves_the_reads_that_its_read_mode_allows() {
         assert_eq!(read_replies(read_mode, 0, new_follower()), redirect_reply);
     }
     assert_eq!(read_replies(ReadMode::Any, 2, new_follower()), value_reply);
-    assert_eq!(
-        read_replies(ReadMode::Causal, 1, new_follower()),
-        value_reply
-    );
-    assert_eq!(
-        read_replies(ReadMode::Causal, 2, new_follower()),
-        redirect_reply
-    );
+    assert_eq!(read_replies(ReadMode::Causal, 1, new_follower()), value_reply);
+    assert_eq!(read_replies(ReadMode::Causal, 2, new_follower()), redirect_reply);
     // A new leader does not know the commit index yet, so it confirms the read with a quorum.
     let new_leader = || leader(2, &[1, 2]);
     assert_eq!(read_replies(ReadMode::Causal, 1, new_leader()), []);

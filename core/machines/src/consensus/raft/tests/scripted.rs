@@ -15,10 +15,7 @@ const WRITE_REQUEST: u64 = 1;
 const READ_REQUEST: u64 = 2;
 
 fn is_vote_message(message: &RaftMessage<u32, Journal>) -> bool {
-    matches!(
-        message,
-        RaftMessage::RequestVote { .. } | RaftMessage::RequestVoteReply { .. }
-    )
+    matches!(message, RaftMessage::RequestVote { .. } | RaftMessage::RequestVoteReply { .. })
 }
 
 /// Fires a replica's election timer until it becomes leader. Only vote messages are delivered.
@@ -37,10 +34,7 @@ fn elect_without_replicating(cluster: &mut Cluster, node: u32) {
 /// term 2, leads next and overwrites it. Counting copies of earlier terms would commit an entry that is lost.
 #[test]
 fn an_earlier_terms_entry_on_a_majority_can_be_overwritten() {
-    let parameters = Parameters {
-        max_batch: 1,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { max_batch: 1, ..Parameters::default() };
     let mut cluster = Cluster::new(3, parameters, 0);
     elect_without_replicating(&mut cluster, 0);
     cluster.crash(0);
@@ -66,20 +60,14 @@ fn an_earlier_terms_entry_on_a_majority_can_be_overwritten() {
 
 /// Partitions the leader, commits a command on the majority side, and reads from the old leader.
 fn read_behind_a_partition(read_mode: ReadMode) -> Vec<(u64, ClientReply<u64>)> {
-    let parameters = Parameters {
-        read_mode,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { read_mode, ..Parameters::default() };
     let mut cluster = Cluster::new(5, parameters, 1);
     let old_leader = cluster.run_until_elected();
     cluster.partition(1 << old_leader | 1 << ((old_leader + 1) % 5));
     (0..1_000).for_each(|_| cluster.run_fault_free_millisecond());
     let new_leader = cluster.leader().unwrap().me();
     assert_ne!(new_leader, old_leader);
-    let command = ClientCommand::Execute {
-        stamp: None,
-        command: 42,
-    };
+    let command = ClientCommand::Execute { stamp: None, command: 42 };
     let request = WRITE_REQUEST;
     cluster.feed_input(new_leader, Input::Request { request, command });
     (0..100).for_each(|_| cluster.run_fault_free_millisecond());
@@ -103,10 +91,7 @@ fn a_leader_local_read_may_be_stale() {
 #[test]
 fn a_read_index_is_never_stale() {
     let replies = read_behind_a_partition(ReadMode::ReadIndex);
-    assert_eq!(
-        replies,
-        [(READ_REQUEST, ClientReply::NotLeader { hint: None })]
-    );
+    assert_eq!(replies, [(READ_REQUEST, ClientReply::NotLeader { hint: None })]);
 }
 
 /// Partitions a follower for a second. Returns the increase in the term, and whether the leader remains.
@@ -124,10 +109,7 @@ fn isolate_and_rejoin_follower(parameters: Parameters) -> (u64, bool) {
 
 #[test]
 fn pre_vote_keeps_a_returning_replica_from_deposing_the_leader() {
-    let pre_vote = Parameters {
-        pre_vote: true,
-        ..Parameters::default()
-    };
+    let pre_vote = Parameters { pre_vote: true, ..Parameters::default() };
     assert_eq!(isolate_and_rejoin_follower(pre_vote), (0, true));
     assert!(isolate_and_rejoin_follower(Parameters::default()).0 > 0);
 }
@@ -135,19 +117,12 @@ fn pre_vote_keeps_a_returning_replica_from_deposing_the_leader() {
 #[test]
 fn check_quorum_deposes_a_leader_without_a_majority() {
     for check_quorum in [false, true] {
-        let parameters = Parameters {
-            check_quorum,
-            ..Parameters::default()
-        };
+        let parameters = Parameters { check_quorum, ..Parameters::default() };
         let mut cluster = Cluster::new(3, parameters, 4);
         let leader = cluster.run_until_elected();
         cluster.partition(1 << leader);
         (0..700).for_each(|_| cluster.run_fault_free_millisecond());
-        let role = cluster.nodes[leader as usize]
-            .replica
-            .as_ref()
-            .unwrap()
-            .role();
+        let role = cluster.nodes[leader as usize].replica.as_ref().unwrap().role();
         assert_eq!(role != Role::Leader, check_quorum);
     }
 }
@@ -162,29 +137,13 @@ fn a_retried_compare_and_set_gets_the_first_reply() {
     let attempt = |request| Input::Request {
         request,
         command: ClientCommand::Execute {
-            stamp: Some(Stamp {
-                session: 1,
-                sequence: 0,
-                unanswered: 0,
-            }),
-            command: Command::CompareAndSet {
-                key: 1,
-                expected: None,
-                value: 5,
-            },
+            stamp: Some(Stamp { session: 1, sequence: 0, unanswered: 0 }),
+            command: Command::CompareAndSet { key: 1, expected: None, value: 5 },
         },
     };
     let synced = || Input::Persisted { records: 1 };
     let timeout = Input::Timer(Timer::Election);
-    for input in [
-        timeout,
-        synced(),
-        synced(),
-        attempt(1),
-        synced(),
-        attempt(2),
-        synced(),
-    ] {
+    for input in [timeout, synced(), synced(), attempt(1), synced(), attempt(2), synced()] {
         store.step(Instant::ZERO, input, &mut out);
     }
     out.retain(|effect| matches!(effect, Output::Reply { .. }));

@@ -5,19 +5,12 @@ use super::super::{Input, Members, Parameters};
 use super::cluster::Cluster;
 
 fn parameters() -> Parameters {
-    Parameters {
-        snapshot_after: Some(1),
-        max_batch: 4,
-        ..Parameters::default()
-    }
+    Parameters { snapshot_after: Some(1), max_batch: 4, ..Parameters::default() }
 }
 
 fn write_commands(cluster: &mut Cluster, leader: u32, commands: std::ops::Range<u32>) {
     for value in commands {
-        let command = ClientCommand::Execute {
-            stamp: None,
-            command: value,
-        };
+        let command = ClientCommand::Execute { stamp: None, command: value };
         let request = value.into();
         cluster.feed_input(leader, Input::Request { request, command });
         (0..3).for_each(|_| cluster.run_fault_free_millisecond());
@@ -38,11 +31,7 @@ fn a_lagging_follower_gets_a_snapshot_and_the_later_entries() {
     write_commands(&mut cluster, leader, 100..101);
     (0..100).for_each(|_| cluster.run_fault_free_millisecond());
     let journal: Vec<u32> = (0..101).collect();
-    assert!(
-        cluster
-            .running_replicas()
-            .all(|replica| replica.state().0 == journal)
-    );
+    assert!(cluster.running_replicas().all(|replica| replica.state().0 == journal));
 }
 
 #[test]

@@ -29,66 +29,43 @@ fn write_back_with_read_before_write_is_linearizable() {
         for seed in 0..SEEDS {
             let operations = run_history(settings, seed, skew);
             completed_count += operations.len();
-            assert_eq!(
-                first_inversion(&operations),
-                None,
-                "{settings:?}, seed {seed}"
-            );
+            assert_eq!(first_inversion(&operations), None, "{settings:?}, seed {seed}");
         }
-        assert!(
-            completed_count > 1_000,
-            "only {completed_count} operations were done"
-        );
+        assert!(completed_count > 1_000, "only {completed_count} operations were done");
     }
 }
 
 /// A read that starts after a write was confirmed never misses it, even where two reads may contradict each other.
 #[test]
 fn overlapping_quorums_see_acknowledged_writes_without_clock_skew() {
-    let settings = QuorumSettings {
-        read_repair: false,
-        ..QuorumSettings::default()
-    };
+    let settings = QuorumSettings { read_repair: false, ..QuorumSettings::default() };
     for seed in 0..SEEDS {
         let history = run_history(settings, seed, Span::ZERO);
         let writes = history.iter().filter(|operation| operation.is_write);
         for (write, read) in writes.flat_map(|write| history.iter().map(move |read| (write, read)))
         {
             let is_later_read = !read.is_write && write.end < read.start;
-            assert!(
-                !is_later_read || read.version >= write.version,
-                "seed {seed}"
-            );
+            assert!(!is_later_read || read.version >= write.version, "seed {seed}");
         }
     }
 }
 
 #[test]
 fn overlap_alone_is_not_linearizable() {
-    let overlap_only = QuorumSettings {
-        read_repair: false,
-        ..QuorumSettings::default()
-    };
+    let overlap_only = QuorumSettings { read_repair: false, ..QuorumSettings::default() };
     assert!(count_inverted_runs(overlap_only, Span::ZERO) > 0);
 }
 
 #[test]
 fn clock_skew_loses_acknowledged_writes_without_read_before_write() {
     let skew = Span::from_millis(500);
-    let write_back_only = QuorumSettings {
-        write_back: true,
-        ..QuorumSettings::default()
-    };
+    let write_back_only = QuorumSettings { write_back: true, ..QuorumSettings::default() };
     assert!(count_inverted_runs(write_back_only, skew) > SEEDS / 2);
     assert_eq!(count_inverted_runs(write_back_only, Span::ZERO), 0);
 }
 
 #[test]
 fn without_overlap_reads_are_stale() {
-    let partial_quorums = QuorumSettings {
-        write: 1,
-        read: 1,
-        ..QuorumSettings::default()
-    };
+    let partial_quorums = QuorumSettings { write: 1, read: 1, ..QuorumSettings::default() };
     assert!(count_inverted_runs(partial_quorums, Span::ZERO) > SEEDS / 2);
 }

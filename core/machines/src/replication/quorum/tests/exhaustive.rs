@@ -56,21 +56,10 @@ impl Search {
                 Output::CancelTimer(timer) => {
                     pending.retain(|event| *event != (me, Input::Timer(timer)));
                 }
-                Output::Reply {
-                    answer: QuorumReply::Written(_),
-                    ..
-                } => pending.push((
-                    self.reader,
-                    Input::Read {
-                        request: (),
-                        key: KEY,
-                        seen: 0,
-                    },
-                )),
-                Output::Reply {
-                    answer: QuorumReply::Value(read_value),
-                    ..
-                } => {
+                Output::Reply { answer: QuorumReply::Written(_), .. } => {
+                    pending.push((self.reader, Input::Read { request: (), key: KEY, seen: 0 }))
+                }
+                Output::Reply { answer: QuorumReply::Value(read_value), .. } => {
                     self.read_outcomes.insert(read_value.is_some());
                     return pending.clear();
                 }
@@ -88,17 +77,9 @@ impl Search {
 
     fn run(&mut self, writer: u32) {
         let nodes = 0..=self.settings.replicas;
-        let write = Input::Write {
-            request: (),
-            key: KEY,
-            value: 1,
-            seen: 0,
-        };
+        let write = Input::Write { request: (), key: KEY, value: 1, seen: 0 };
         let mut frontier = vec![World {
-            processes: nodes
-                .clone()
-                .map(|me| (self.recover(me, 0, &[]), Vec::new()))
-                .collect(),
+            processes: nodes.clone().map(|me| (self.recover(me, 0, &[]), Vec::new())).collect(),
             pending_inputs: vec![(writer, write), (writer, Input::Timer(Timer::HandOver))],
             may_crash: self.settings.replicas == 2,
         }];
@@ -114,10 +95,7 @@ impl Search {
                 frontier.push(successor);
             }
             for me in nodes.clone().filter(|_| world.may_crash) {
-                let mut successor = World {
-                    may_crash: false,
-                    ..world.clone()
-                };
+                let mut successor = World { may_crash: false, ..world.clone() };
                 let (process, log) = &mut successor.processes[me as usize];
                 *process = self.recover(me, 1, log);
                 frontier.push(successor);
@@ -129,30 +107,14 @@ impl Search {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn a_read_can_miss_an_acknowledged_write_only_without_overlap() {
-    for (replicas, write, read, writer, reader) in [
-        (2, 1, 1, 0, 2),
-        (2, 2, 1, 2, 2),
-        (2, 1, 2, 0, 0),
-        (3, 2, 2, 0, 3),
-    ] {
-        let settings = QuorumSettings {
-            replicas,
-            write,
-            read,
-            ..QuorumSettings::default()
-        };
-        let mut search = Search {
-            settings,
-            reader,
-            read_outcomes: BTreeSet::new(),
-            has_handed_over: false,
-        };
+    for (replicas, write, read, writer, reader) in
+        [(2, 1, 1, 0, 2), (2, 2, 1, 2, 2), (2, 1, 2, 0, 0), (3, 2, 2, 0, 3)]
+    {
+        let settings = QuorumSettings { replicas, write, read, ..QuorumSettings::default() };
+        let mut search =
+            Search { settings, reader, read_outcomes: BTreeSet::new(), has_handed_over: false };
         search.run(writer);
         assert!(search.read_outcomes.contains(&true) && search.has_handed_over);
-        assert_eq!(
-            search.read_outcomes.contains(&false),
-            write + read <= replicas,
-            "{settings:?}"
-        );
+        assert_eq!(search.read_outcomes.contains(&false), write + read <= replicas, "{settings:?}");
     }
 }

@@ -119,12 +119,7 @@ impl Cluster {
             let crash_delay = Span::from_millis(u64::from(self.draw().below(2_000)));
             let process = self.draw().below(node_count);
             self.schedule(crash_delay, process, None, Event::Crash);
-            self.schedule(
-                crash_delay + Span::from_millis(150),
-                process,
-                None,
-                Event::Restart,
-            );
+            self.schedule(crash_delay + Span::from_millis(150), process, None, Event::Restart);
         }
         while let Some(Reverse((event_time, event_id))) = self.event_queue.pop() {
             self.now = event_time;
@@ -142,16 +137,13 @@ impl Cluster {
     fn draw(&mut self) -> Draw {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
-        self.rng
-            .draw(Entity::named("cluster"), Purpose::Latency, key)
+        self.rng.draw(Entity::named("cluster"), Purpose::Latency, key)
     }
 
     fn schedule(&mut self, delay: Span, process: u32, incarnation: Option<u32>, event: Event) {
         self.draws += 1;
-        self.event_queue
-            .push(Reverse((self.now + delay, self.draws)));
-        self.events_by_id
-            .insert(self.draws, (process, incarnation, event));
+        self.event_queue.push(Reverse((self.now + delay, self.draws)));
+        self.events_by_id.insert(self.draws, (process, incarnation, event));
     }
 
     fn handle_event(&mut self, me: u32, event: Event) {
@@ -197,18 +189,9 @@ impl Cluster {
         self.step(
             me,
             if is_write {
-                Input::Write {
-                    request,
-                    key,
-                    value,
-                    seen: 0,
-                }
+                Input::Write { request, key, value, seen: 0 }
             } else {
-                Input::Read {
-                    request,
-                    key,
-                    seen: 0,
-                }
+                Input::Read { request, key, seen: 0 }
             },
         );
     }
@@ -237,12 +220,7 @@ impl Cluster {
             QuorumReply::Unavailable { .. } => return,
         };
         let end = self.now;
-        self.completed_operations.push(CompletedOperation {
-            is_write: wrote,
-            start,
-            end,
-            version,
-        });
+        self.completed_operations.push(CompletedOperation { is_write: wrote, start, end, version });
     }
 
     fn step(&mut self, me: u32, input: Input<u32>) {
@@ -266,22 +244,13 @@ impl Cluster {
                 }
                 // Handoff timers are ignored because `run_with_crashes` schedules a fixed number, so that the run ends. Cancellations are ignored because a
                 // finished operation's timer has no effect.
-                Output::SetTimer {
-                    timer: Timer::HandOver,
-                    ..
-                }
-                | Output::CancelTimer(_) => {}
+                Output::SetTimer { timer: Timer::HandOver, .. } | Output::CancelTimer(_) => {}
                 Output::SetTimer { timer, max, .. } => {
                     self.schedule(max, me, incarnation, Event::Timer(timer));
                 }
 
                 Output::Reply { request, answer } => {
-                    self.schedule(
-                        wait,
-                        me,
-                        incarnation,
-                        Event::QuorumReply { request, answer },
-                    );
+                    self.schedule(wait, me, incarnation, Event::QuorumReply { request, answer });
                 }
             }
         }

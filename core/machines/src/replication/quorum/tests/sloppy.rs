@@ -57,20 +57,11 @@ impl InstantCluster {
     /// Process 0 coordinates a write, and detects the unresponsive replicas.
     fn write(&mut self, key: u32, value: u32) -> Option<QuorumReply> {
         let request = 'a';
-        self.run_request(Input::Write {
-            request,
-            key,
-            value,
-            seen: 0,
-        })
+        self.run_request(Input::Write { request, key, value, seen: 0 })
     }
 
     fn read(&mut self, key: u32) -> Option<QuorumReply> {
-        self.run_request(Input::Read {
-            request: 'a',
-            key,
-            seen: 0,
-        })
+        self.run_request(Input::Read { request: 'a', key, seen: 0 })
     }
 
     fn run_request(&mut self, input: Input<char>) -> Option<QuorumReply> {
@@ -102,40 +93,22 @@ impl InstantCluster {
 }
 
 fn sloppy_settings(write: u32, read: u32, spares: u32) -> QuorumSettings {
-    QuorumSettings {
-        write,
-        read,
-        spares,
-        ..QuorumSettings::default()
-    }
+    QuorumSettings { write, read, spares, ..QuorumSettings::default() }
 }
 
 #[test]
 fn a_spare_stores_a_hint_for_an_unreachable_replica_and_hands_it_off() {
     let mut cluster = InstantCluster::new(sloppy_settings(3, 1, 1));
     cluster.unreachable = vec![2];
-    assert!(matches!(
-        cluster.write(7, 42),
-        Some(QuorumReply::Written(_))
-    ));
-    assert_eq!(
-        (cluster.processes[3].hints(), cluster.value(2, 7)),
-        (1, None)
-    );
+    assert!(matches!(cluster.write(7, 42), Some(QuorumReply::Written(_))));
+    assert_eq!((cluster.processes[3].hints(), cluster.value(2, 7)), (1, None));
     cluster.feed_input(3, Input::Timer(Timer::HandOver));
     assert_eq!(cluster.processes[3].hints(), 1, "it is still away");
     cluster.unreachable.clear();
     cluster.restart(3);
-    assert_eq!(
-        cluster.processes[3].hints(),
-        1,
-        "a crash takes no hint away"
-    );
+    assert_eq!(cluster.processes[3].hints(), 1, "a crash takes no hint away");
     cluster.feed_input(3, Input::Timer(Timer::HandOver));
-    assert_eq!(
-        (cluster.processes[3].hints(), cluster.value(2, 7)),
-        (0, Some(42))
-    );
+    assert_eq!((cluster.processes[3].hints(), cluster.value(2, 7)), (0, Some(42)));
     cluster.restart(3);
     assert_eq!(cluster.processes[3].hints(), 0, "nor brings one back");
 }
@@ -185,22 +158,10 @@ fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
         ring.timers.clear();
         let (request, value) = ('a', 1);
         let key = 100 + ring.now as u32;
-        ring.feed_input(
-            0,
-            Input::Write {
-                request,
-                key,
-                value,
-                seen: 0,
-            },
-        );
+        ring.feed_input(0, Input::Write { request, key, value, seen: 0 });
         ring.processes[3].hints() - hints_before
     };
-    assert_eq!(
-        hints_added_by_write(&mut cluster),
-        1,
-        "at once, without a timer"
-    );
+    assert_eq!(hints_added_by_write(&mut cluster), 1, "at once, without a timer");
     cluster.unreachable.clear();
     cluster.read(7);
     assert_eq!(hints_added_by_write(&mut cluster), 0);
@@ -215,14 +176,7 @@ fn quorums_that_overlap_may_miss_a_write_that_spares_took() {
     // Now only the processes without the write are reachable.
     cluster.unreachable = vec![0, 3, 4];
     cluster.replies.clear();
-    cluster.feed_input(
-        1,
-        Input::Read {
-            request: 'a',
-            key: 7,
-            seen: 0,
-        },
-    );
+    cluster.feed_input(1, Input::Read { request: 'a', key: 7, seen: 0 });
     assert_eq!(cluster.replies, [QuorumReply::Value(None)]);
 }
 
@@ -235,19 +189,10 @@ fn a_spare_serves_reads_from_its_hints() {
         panic!("the spare stands in for the third replica");
     };
     assert_eq!(read_copy.value, 42);
-    let read_request = received_from(
-        0,
-        QuorumMessage::Read {
-            round: ROUND,
-            key: 7,
-        },
-    );
+    let read_request = received_from(0, QuorumMessage::Read { round: ROUND, key: 7 });
     let out = step(&mut cluster.processes[3], 0, read_request);
     assert!(
-        matches!(
-            out[..],
-            [Output::Persist(Record::Hint { .. }), Output::Send { .. }]
-        ),
+        matches!(out[..], [Output::Persist(Record::Hint { .. }), Output::Send { .. }]),
         "only what a crash cannot take away: {out:?}"
     );
 }
@@ -270,32 +215,14 @@ fn the_first_acknowledged_hint_triggers_handoff_of_the_rest() {
 fn a_newer_hint_is_not_dropped_with_the_older_one() {
     let settings = sloppy_settings(3, 1, 1);
     let mut spare: Quorum<char> = Quorum::recover(settings, 3, 0, &[]);
-    let hint = |copy| {
-        received_from(
-            0,
-            QuorumMessage::Hint {
-                round: ROUND,
-                home: 2,
-                key: 7,
-                copy,
-            },
-        )
-    };
+    let hint = |copy| received_from(0, QuorumMessage::Hint { round: ROUND, home: 2, key: 7, copy });
     step(&mut spare, 0, hint(versioned(1, 41)));
     let out = step(&mut spare, 1, Input::Timer(Timer::HandOver));
     step(&mut spare, 2, hint(versioned(2, 42)));
-    let Output::Send {
-        to: 2,
-        message: QuorumMessage::Write { round, .. },
-    } = out[0]
-    else {
+    let Output::Send { to: 2, message: QuorumMessage::Write { round, .. } } = out[0] else {
         panic!("it hands over: {out:?}");
     };
-    step(
-        &mut spare,
-        3,
-        received_from(2, QuorumMessage::Written { round }),
-    );
+    step(&mut spare, 3, received_from(2, QuorumMessage::Written { round }));
     assert_eq!(spare.hints(), 1);
 }
 
@@ -324,11 +251,7 @@ fn anti_entropy_makes_replicas_converge() {
     let compare = Input::Timer(Timer::Compare);
     cluster.feed_input(2, compare);
     assert!((0..5).all(|key| cluster.value(2, key) == Some(1000 + key)));
-    assert!(
-        cluster.delivered_count < 60,
-        "{} messages for 5 of 500 keys",
-        cluster.delivered_count
-    );
+    assert!(cluster.delivered_count < 60, "{} messages for 5 of 500 keys", cluster.delivered_count);
     cluster.delivered_count = 0;
     cluster.feed_input(2, compare);
     assert_eq!(cluster.delivered_count, 1, "nothing is left to say");
@@ -359,19 +282,9 @@ fn only_a_process_with_a_background_task_sets_a_timer() {
         out.len()
     };
     assert_eq!(timer_count(QuorumSettings::default(), 0), 0);
-    assert_eq!(
-        timer_count(QuorumSettings::default(), 3),
-        0,
-        "a coordinator"
-    );
+    assert_eq!(timer_count(QuorumSettings::default(), 3), 0, "a coordinator");
     assert_eq!(timer_count(anti_entropy_settings(3), 0), 1);
-    assert_eq!(
-        [0, 3].map(|me| timer_count(sloppy_settings(2, 2, 1), me)),
-        [0, 1]
-    );
-    let no_handoff = QuorumSettings {
-        handoff: None,
-        ..sloppy_settings(2, 2, 1)
-    };
+    assert_eq!([0, 3].map(|me| timer_count(sloppy_settings(2, 2, 1), me)), [0, 1]);
+    let no_handoff = QuorumSettings { handoff: None, ..sloppy_settings(2, 2, 1) };
     assert_eq!(timer_count(no_handoff, 3), 0);
 }

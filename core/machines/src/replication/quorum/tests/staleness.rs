@@ -13,8 +13,7 @@ impl Rng {
     fn draw(&mut self) -> Draw {
         self.draws += 1;
         let key = DrawKey::ordinal(self.draws);
-        self.source
-            .draw(Entity::named("staleness"), Purpose::Latency, key)
+        self.source.draw(Entity::named("staleness"), Purpose::Latency, key)
     }
 
     /// Picks `count` distinct numbers below `bound`, in random order.
@@ -26,10 +25,7 @@ impl Rng {
 }
 
 fn rng() -> Rng {
-    Rng {
-        source: Luck::new(Seed(3)),
-        draws: 0,
-    }
+    Rng { source: Luck::new(Seed(3)), draws: 0 }
 }
 
 /// A store with partial quorums, whose coordinator is not one of the replicas.
@@ -62,11 +58,7 @@ impl PartialQuorumStore {
             answers.push((*replica, response));
         }
         for (replica, answer) in answers {
-            out.extend(step(
-                &mut self.coordinator,
-                0,
-                received_from(replica, answer),
-            ));
+            out.extend(step(&mut self.coordinator, 0, received_from(replica, answer)));
         }
         let mut replies = out.into_iter().filter_map(|output| match output {
             Output::Reply { answer, .. } => Some(answer),
@@ -106,24 +98,11 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
         let mut miss_counts = [0_u32; 4];
         for value in 1..=ROUNDS {
             let write_set = rng.sample_distinct(write, replicas);
-            store.run_operation(
-                Input::Write {
-                    request: 'a',
-                    key: 0,
-                    value,
-                    seen: 0,
-                },
-                &write_set,
-            );
+            store.run_operation(Input::Write { request: 'a', key: 0, value, seen: 0 }, &write_set);
             let read_set = rng.sample_distinct(read, replicas);
-            let read_value = match store.run_operation(
-                Input::Read {
-                    request: 'a',
-                    key: 0,
-                    seen: 0,
-                },
-                &read_set,
-            ) {
+            let read_value = match store
+                .run_operation(Input::Read { request: 'a', key: 0, seen: 0 }, &read_set)
+            {
                 QuorumReply::Value(copy) => copy.map_or(0, |copy| copy.value),
                 QuorumReply::Written(_) | QuorumReply::Unavailable { .. } => {
                     panic!("a read is answered")
@@ -137,10 +116,7 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
         for (k, miss_count) in (0..).zip(miss_counts) {
             let measured = 1.0 - f64::from(miss_count) / f64::from(ROUNDS);
             let expected = within_versions(miss_chance, k);
-            assert!(
-                (measured - expected).abs() < 0.012,
-                "{settings:?}: {k} versions, {measured}"
-            );
+            assert!((measured - expected).abs() < 0.012, "{settings:?}: {k} versions, {measured}");
         }
     }
 }
@@ -153,39 +129,25 @@ struct Latencies {
 
 impl Latencies {
     fn new(write: &str, other: &str) -> Self {
-        let sampler = |text: &str| {
-            text.parse::<Distribution>()
-                .expect("a distribution")
-                .sampler()
-        };
-        Self {
-            write: sampler(write),
-            non_write: sampler(other),
-        }
+        let sampler = |text: &str| text.parse::<Distribution>().expect("a distribution").sampler();
+        Self { write: sampler(write), non_write: sampler(other) }
     }
 }
 
 /// The fraction of reads (R = 1) that see a write (W = 1), if they start `read_delay` after its acknowledgement.
 fn fresh_read_fraction(latencies: &Latencies, read_delay: Span, trials: u32) -> f64 {
-    let settings = QuorumSettings {
-        write: 1,
-        read: 1,
-        read_repair: false,
-        ..QuorumSettings::default()
-    };
+    let settings =
+        QuorumSettings { write: 1, read: 1, read_repair: false, ..QuorumSettings::default() };
     let mut rng = rng();
     let mut fresh_reads = 0;
     for _ in 0..trials {
         let write_arrivals: Vec<Span> =
             (0..3).map(|_| latencies.write.sample(rng.draw())).collect();
-        let ack_time = write_arrivals
-            .iter()
-            .map(|at| *at + latencies.non_write.sample(rng.draw()))
-            .min();
+        let ack_time =
+            write_arrivals.iter().map(|at| *at + latencies.non_write.sample(rng.draw())).min();
         let read_start = ack_time.expect("three replicas") + read_delay;
-        let read_arrivals: Vec<Span> = (0..3)
-            .map(|_| read_start + latencies.non_write.sample(rng.draw()))
-            .collect();
+        let read_arrivals: Vec<Span> =
+            (0..3).map(|_| read_start + latencies.non_write.sample(rng.draw())).collect();
         let fastest_replica = (0..3_u32).min_by_key(|replica| {
             read_arrivals[*replica as usize] + latencies.non_write.sample(rng.draw())
         });
@@ -197,23 +159,9 @@ fn fresh_read_fraction(latencies: &Latencies, read_delay: Span, trials: u32) -> 
                 write_arrivals[*replica as usize] <= read_arrivals[fastest_replica as usize]
             })
             .collect();
-        store.run_operation(
-            Input::Write {
-                request: 'a',
-                key: 0,
-                value: 1,
-                seen: 0,
-            },
-            &write_set,
-        );
-        let answer = store.run_operation(
-            Input::Read {
-                request: 'a',
-                key: 0,
-                seen: 0,
-            },
-            &[fastest_replica],
-        );
+        store.run_operation(Input::Write { request: 'a', key: 0, value: 1, seen: 0 }, &write_set);
+        let answer =
+            store.run_operation(Input::Read { request: 'a', key: 0, seen: 0 }, &[fastest_replica]);
         fresh_reads += u32::from(matches!(answer, QuorumReply::Value(Some(_))));
     }
     f64::from(fresh_reads) / f64::from(trials)
@@ -230,9 +178,6 @@ fn reads_are_consistent_as_often_as_published() {
         (Latencies::new(disk, ssd), Span::from_millis(10), 0.926),
     ] {
         let measured = fresh_read_fraction(&latencies, read_delay, 40_000);
-        assert!(
-            (measured - published).abs() < 0.005,
-            "{measured} of {published}"
-        );
+        assert!((measured - published).abs() < 0.005, "{measured} of {published}");
     }
 }

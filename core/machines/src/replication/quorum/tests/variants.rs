@@ -6,11 +6,7 @@ use super::*;
 pub(super) fn cassandra_variants(nodes: u32) -> QuorumVariants {
     let mut routing = ReadRouting::new(Span::from_millis(100));
     routing.speculate_after = Some(Span::from_millis(20));
-    QuorumVariants {
-        nodes: Some(nodes),
-        read_routing: Some(routing),
-        coordinator_hints: true,
-    }
+    QuorumVariants { nodes: Some(nodes), read_routing: Some(routing), coordinator_hints: true }
 }
 
 fn coordinator() -> Quorum<char> {
@@ -19,37 +15,18 @@ fn coordinator() -> Quorum<char> {
 
 fn sent_messages(outputs: &[Output<char>]) -> Vec<(u32, QuorumMessage)> {
     let message = |output: &Output<char>| {
-        if let Output::Send { to, message } = output {
-            Some((*to, *message))
-        } else {
-            None
-        }
+        if let Output::Send { to, message } = output { Some((*to, *message)) } else { None }
     };
     outputs.iter().filter_map(message).collect()
 }
 
 fn step_recipients(process: &mut Quorum<char>, millis: u64, input: Input<char>) -> Vec<u32> {
-    sent_messages(&step(process, millis, input))
-        .iter()
-        .map(|(to, _)| *to)
-        .collect()
+    sent_messages(&step(process, millis, input)).iter().map(|(to, _)| *to).collect()
 }
 
-const READ: Input<char> = Input::Read {
-    request: 'r',
-    key: 7,
-    seen: 0,
-};
-const WRITE: Input<char> = Input::Write {
-    request: 'w',
-    key: 7,
-    value: 1,
-    seen: 0,
-};
-const EMPTY_RESPONSE: QuorumMessage = QuorumMessage::Value {
-    round: ROUND,
-    copy: None,
-};
+const READ: Input<char> = Input::Read { request: 'r', key: 7, seen: 0 };
+const WRITE: Input<char> = Input::Write { request: 'w', key: 7, value: 1, seen: 0 };
+const EMPTY_RESPONSE: QuorumMessage = QuorumMessage::Value { round: ROUND, copy: None };
 
 #[test]
 fn a_ring_spreads_keys_evenly_and_knows_its_peers() {
@@ -75,43 +52,22 @@ fn a_read_speculates_and_later_avoids_a_silent_replica() {
         panic!("a read goes to its coordinator and another replica");
     };
     step(&mut process, 1, received_from(0, EMPTY_RESPONSE));
-    let timer = Input::Timer(Timer::Silence {
-        round: ROUND,
-        writes: false,
-    });
-    assert_eq!(
-        step_recipients(&mut process, 20, timer),
-        [3 - silent_replica]
-    );
+    let timer = Input::Timer(Timer::Silence { round: ROUND, writes: false });
+    assert_eq!(step_recipients(&mut process, 20, timer), [3 - silent_replica]);
     assert_eq!(step_recipients(&mut process, 99, READ).len(), 2);
     assert_eq!(step_recipients(&mut process, 100, READ), [0, 1, 2]);
-    step(
-        &mut process,
-        101,
-        received_from(silent_replica, EMPTY_RESPONSE),
-    );
+    step(&mut process, 101, received_from(silent_replica, EMPTY_RESPONSE));
     assert_eq!(step_recipients(&mut process, 102, READ).len(), 2);
 }
 
 #[test]
 fn a_session_reads_further_replicas_if_its_quorum_is_behind() {
     let mut process = coordinator();
-    let contacted_replicas = step_recipients(
-        &mut process,
-        0,
-        Input::Read {
-            request: 'r',
-            key: 7,
-            seen: 5,
-        },
-    );
+    let contacted_replicas =
+        step_recipients(&mut process, 0, Input::Read { request: 'r', key: 7, seen: 5 });
     step(&mut process, 1, received_from(0, EMPTY_RESPONSE));
     assert_eq!(
-        step_recipients(
-            &mut process,
-            1,
-            received_from(contacted_replicas[1], EMPTY_RESPONSE)
-        ),
+        step_recipients(&mut process, 1, received_from(contacted_replicas[1], EMPTY_RESPONSE)),
         [3 - contacted_replicas[1]]
     );
 }
@@ -121,17 +77,10 @@ fn coordinator_with_hint() -> Quorum<char> {
     let mut process = coordinator();
     step(&mut process, 0, WRITE);
     for replica in [0, 1] {
-        step(
-            &mut process,
-            1,
-            received_from(replica, QuorumMessage::Written { round: ROUND }),
-        );
+        step(&mut process, 1, received_from(replica, QuorumMessage::Written { round: ROUND }));
     }
     let outputs = step(&mut process, 1000, Input::Timer(Timer::GiveUp(ROUND)));
-    assert!(matches!(
-        outputs[..],
-        [Output::Persist(Record::Hint { home: 2, .. })]
-    ));
+    assert!(matches!(outputs[..], [Output::Persist(Record::Hint { home: 2, .. })]));
     process
 }
 
@@ -143,11 +92,7 @@ fn a_handoff_is_not_mistaken_for_an_operation() {
         panic!("{outputs:?}");
     };
     for (round, hints) in [(ROUND, 1), (round, 0)] {
-        step(
-            &mut process,
-            1002,
-            received_from(2, QuorumMessage::Written { round }),
-        );
+        step(&mut process, 1002, received_from(2, QuorumMessage::Written { round }));
         assert_eq!(process.hints(), hints);
     }
 }
@@ -157,10 +102,7 @@ fn a_synced_hint_does_not_make_a_later_write_durable() {
     let mut process = coordinator_with_hint();
     let first_outputs = step(&mut process, 1001, replica_write(8, versioned(1, 41)));
     step(&mut process, 1002, Input::Synced { records: 1 });
-    assert_eq!(
-        step(&mut process, 1002, replica_write(8, versioned(1, 41))),
-        first_outputs
-    );
+    assert_eq!(step(&mut process, 1002, replica_write(8, versioned(1, 41))), first_outputs);
 }
 
 #[test]
@@ -181,8 +123,5 @@ fn every_combination_of_variants_stays_linearizable_under_faults() {
         completed_count += operations.len();
         assert_eq!(first_inversion(&operations), None, "seed {seed}");
     }
-    assert!(
-        completed_count > 5_000,
-        "only {completed_count} operations were done"
-    );
+    assert!(completed_count > 5_000, "only {completed_count} operations were done");
 }

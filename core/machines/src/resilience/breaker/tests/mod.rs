@@ -32,9 +32,7 @@ fn state_changes(breaker: &mut CircuitBreaker) -> Vec<(u64, State)> {
     let transitions = breaker.take_transitions();
     assert_eq!(first_illegal(&transitions, Span::ZERO), None);
     let state_changes = transitions.iter();
-    state_changes
-        .map(|transition| (transition.at.0 / 1_000_000, transition.to))
-        .collect()
+    state_changes.map(|transition| (transition.at.0 / 1_000_000, transition.to)).collect()
 }
 
 #[test]
@@ -55,13 +53,7 @@ fn five_failures_open_the_breaker_for_thirty_seconds_until_a_probe() {
     let state_changes = state_changes(&mut breaker);
     assert_eq!(
         state_changes,
-        [
-            (4, Open),
-            (30_004, HalfOpen),
-            (31_000, Open),
-            (61_000, HalfOpen),
-            (61_001, Closed)
-        ]
+        [(4, Open), (30_004, HalfOpen), (31_000, Open), (61_000, HalfOpen), (61_001, Closed)]
     );
     assert_eq!(breaker.rejected(), 3);
 }
@@ -81,9 +73,7 @@ fn a_success_resets_the_failure_count() {
 #[test]
 fn a_late_result_of_an_earlier_state_is_ignored() {
     let mut breaker = breaker(BreakerSettings::default());
-    let early_permits: Vec<_> = (0..6)
-        .map(|_| breaker.allow(START).expect("closed"))
-        .collect();
+    let early_permits: Vec<_> = (0..6).map(|_| breaker.allow(START).expect("closed")).collect();
     for permit in &early_permits[..5] {
         breaker.failure(at(5_000), *permit);
     }
@@ -101,20 +91,13 @@ fn a_late_result_of_an_earlier_state_is_ignored() {
 fn failures_outside_the_time_window_do_not_open_the_breaker() {
     let window = Window::Time(Span::from_millis(10_000));
     let trip = Trip::Failures { count: 3, window };
-    let settings = BreakerSettings {
-        trip,
-        ..BreakerSettings::default()
-    };
+    let settings = BreakerSettings { trip, ..BreakerSettings::default() };
     for (third_failure_ms, state) in [(9_000, State::Open), (10_000, State::Closed)] {
         let mut breaker = breaker(settings);
         for millis in [0, 5_000, third_failure_ms] {
             record_call(&mut breaker, at(millis), true);
         }
-        assert_eq!(
-            breaker.state(at(third_failure_ms)),
-            state,
-            "{third_failure_ms} ms"
-        );
+        assert_eq!(breaker.state(at(third_failure_ms)), state, "{third_failure_ms} ms");
     }
 }
 
@@ -123,10 +106,8 @@ fn slow_successes_open_the_breaker_if_they_count_as_failures() {
     for (fails, state) in [(true, State::Open), (false, State::Closed)] {
         let longer_than = Span::from_millis(1_000);
         let slow_call_rule = Some(Slow { longer_than, fails });
-        let mut breaker = breaker(BreakerSettings {
-            slow: slow_call_rule,
-            ..BreakerSettings::default()
-        });
+        let mut breaker =
+            breaker(BreakerSettings { slow: slow_call_rule, ..BreakerSettings::default() });
         for _ in 0..5 {
             let permit = breaker.allow(START).expect("closed");
             breaker.success(at(1_001), permit);
@@ -139,14 +120,9 @@ fn slow_successes_open_the_breaker_if_they_count_as_failures() {
 #[test]
 fn a_slow_probe_counts_as_a_failure() {
     let longer_than = Span::from_millis(1_000);
-    let slow_call_rule = Some(Slow {
-        longer_than,
-        fails: false,
-    });
-    let mut breaker = breaker(BreakerSettings {
-        slow: slow_call_rule,
-        ..BreakerSettings::default()
-    });
+    let slow_call_rule = Some(Slow { longer_than, fails: false });
+    let mut breaker =
+        breaker(BreakerSettings { slow: slow_call_rule, ..BreakerSettings::default() });
     breaker.force_open(START);
     let probe = breaker.allow(at(30_000)).expect("the probe");
     breaker.success(at(31_001), probe);
@@ -158,40 +134,20 @@ fn probes_are_limited_to_the_maximum_and_to_those_that_can_decide() {
     for (probes, successes, failures, expected_admitted) in
         [(1, 3, 1, 1), (5, 1, 1, 1), (5, 2, 2, 3), (2, 3, 2, 2)]
     {
-        let half_open_rule = Trial {
-            probes,
-            successes,
-            failures,
-        };
-        let mut breaker = breaker(BreakerSettings {
-            trial: half_open_rule,
-            ..BreakerSettings::default()
-        });
+        let half_open_rule = Trial { probes, successes, failures };
+        let mut breaker =
+            breaker(BreakerSettings { trial: half_open_rule, ..BreakerSettings::default() });
         breaker.force_open(START);
-        let admitted = (0..10)
-            .filter(|_| breaker.allow(at(30_000)).is_ok())
-            .count();
+        let admitted = (0..10).filter(|_| breaker.allow(at(30_000)).is_ok()).count();
         assert_eq!(admitted, expected_admitted, "{half_open_rule:?}");
     }
 }
 
 /// Settings that open the breaker once at least four calls have ended, and 50% failed or 75% were slow.
 fn rate_based_settings(window: Window) -> BreakerSettings {
-    let trip = Trip::Rate {
-        failures: 500,
-        slow: Some(750),
-        minimum_calls: 4,
-        window,
-    };
-    let slow_call_rule = Some(Slow {
-        longer_than: Span::from_millis(100),
-        fails: false,
-    });
-    BreakerSettings {
-        trip,
-        slow: slow_call_rule,
-        ..BreakerSettings::default()
-    }
+    let trip = Trip::Rate { failures: 500, slow: Some(750), minimum_calls: 4, window };
+    let slow_call_rule = Some(Slow { longer_than: Span::from_millis(100), fails: false });
+    BreakerSettings { trip, slow: slow_call_rule, ..BreakerSettings::default() }
 }
 
 #[test]
@@ -228,11 +184,7 @@ fn a_count_based_window_holds_the_latest_calls() {
             breaker.success(at(millis), permit);
         }
     }
-    let tally = |calls, failures, slow| Tally {
-        calls,
-        failures,
-        slow,
-    };
+    let tally = |calls, failures, slow| Tally { calls, failures, slow };
     assert_eq!(breaker.window(), tally(4, 1, 2));
     record_call(&mut breaker, START, false);
     assert_eq!(breaker.window(), tally(4, 1, 1));
@@ -257,18 +209,11 @@ fn a_new_interval_resets_the_failure_count() {
     for (third_failure_ms, state) in [(9_999, Open), (10_000, Closed)] {
         let window = Window::Interval(Span::from_millis(10_000));
         let trip = Trip::Failures { count: 3, window };
-        let mut breaker = breaker(BreakerSettings {
-            trip,
-            ..BreakerSettings::default()
-        });
+        let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
         for millis in [0, 5_000, third_failure_ms] {
             record_call(&mut breaker, at(millis), true);
         }
-        assert_eq!(
-            breaker.state(at(third_failure_ms)),
-            state,
-            "{third_failure_ms} ms"
-        );
+        assert_eq!(breaker.state(at(third_failure_ms)), state, "{third_failure_ms} ms");
     }
 }
 
@@ -276,10 +221,7 @@ fn a_new_interval_resets_the_failure_count() {
 fn a_zero_interval_never_resets_the_counts() {
     let window = Window::Interval(Span::ZERO);
     let trip = Trip::Failures { count: 3, window };
-    let mut breaker = breaker(BreakerSettings {
-        trip,
-        ..BreakerSettings::default()
-    });
+    let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
     for hour in 0..3 {
         record_call(&mut breaker, at(hour * 3_600_000), true);
     }
@@ -293,11 +235,7 @@ fn a_released_probe_permit_can_be_reused() {
     breaker.force_open(START);
     let probe = breaker.allow(at(30_000)).expect("the probe");
     breaker.release(at(30_000), early_permit);
-    assert_eq!(
-        breaker.counts().under_way(),
-        1,
-        "the early call is no probe"
-    );
+    assert_eq!(breaker.counts().under_way(), 1, "the early call is no probe");
     assert!(breaker.allow(at(30_000)).is_err());
     breaker.release(at(30_000), probe);
     assert_eq!(breaker.counts().under_way(), 0);
@@ -308,20 +246,13 @@ fn a_released_probe_permit_can_be_reused() {
 fn forcing_a_state_twice_is_one_transition() {
     let mut breaker = breaker(BreakerSettings::default());
     breaker.force_half_open(at(1));
-    assert_eq!(
-        state_changes(&mut breaker),
-        [],
-        "only an open one is probed"
-    );
+    assert_eq!(state_changes(&mut breaker), [], "only an open one is probed");
     breaker.force_open(at(2));
     breaker.force_open(at(3));
     breaker.force_half_open(at(4));
     breaker.force_half_open(at(5));
     breaker.force_open(at(6));
-    assert_eq!(
-        state_changes(&mut breaker),
-        [(2, Open), (4, HalfOpen), (6, Open)]
-    );
+    assert_eq!(state_changes(&mut breaker), [(2, Open), (4, HalfOpen), (6, Open)]);
     assert_eq!(state_changes(&mut breaker), [], "each is told once");
 }
 
@@ -329,10 +260,7 @@ fn forcing_a_state_twice_is_one_transition() {
 fn calls_are_counted_as_they_end() {
     let window = Window::Calls(9);
     let trip = Trip::Failures { count: 9, window };
-    let mut breaker = breaker(BreakerSettings {
-        trip,
-        ..BreakerSettings::default()
-    });
+    let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
     for failed in [true, false, false] {
         record_call(&mut breaker, START, failed);
     }
@@ -374,36 +302,23 @@ fn new_settings_apply_immediately() {
     let mut breaker = breaker(BreakerSettings::default());
     breaker.force_open(START);
     let open_for = Span::from_millis(10);
-    breaker.configure(BreakerSettings {
-        open_for,
-        ..BreakerSettings::default()
-    });
+    breaker.configure(BreakerSettings { open_for, ..BreakerSettings::default() });
     assert_eq!(breaker.state(at(10)), State::HalfOpen);
 }
 
 #[test]
 fn the_check_names_an_illegal_transition() {
-    let transition = |millis, from, to| Transition {
-        at: at(millis),
-        from,
-        to,
-    };
+    let transition = |millis, from, to| Transition { at: at(millis), from, to };
     let open_for = Span::from_millis(10);
     let to_open = transition(5, State::Closed, State::Open);
     let too_early = transition(14, State::Open, State::HalfOpen);
-    assert_eq!(
-        first_illegal(&[to_open, too_early], open_for),
-        Some(Illegal::TooEarly(too_early))
-    );
+    assert_eq!(first_illegal(&[to_open, too_early], open_for), Some(Illegal::TooEarly(too_early)));
     let skips_half_open = transition(9, State::Open, State::Closed);
     assert_eq!(
         first_illegal(&[to_open, skips_half_open], open_for),
         Some(Illegal::NoSuchRule(skips_half_open))
     );
-    assert_eq!(
-        first_illegal(&[too_early], open_for),
-        Some(Illegal::Broken(too_early))
-    );
+    assert_eq!(first_illegal(&[too_early], open_for), Some(Illegal::Broken(too_early)));
     let back_in_time = transition(4, State::Open, State::HalfOpen);
     assert_eq!(
         first_illegal(&[to_open, back_in_time], Span::ZERO),
@@ -411,10 +326,7 @@ fn the_check_names_an_illegal_transition() {
     );
     let to_half_open = transition(15, State::Open, State::HalfOpen);
     let to_closed = transition(15, State::HalfOpen, State::Closed);
-    assert_eq!(
-        first_illegal(&[to_open, to_half_open, to_closed], open_for),
-        None
-    );
+    assert_eq!(first_illegal(&[to_open, to_half_open, to_closed], open_for), None);
 }
 
 fn draw(seed: u64, key: u64) -> Draw {
@@ -431,21 +343,13 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
             1 => Window::Time(Span::from_millis(200)),
             2.. => Window::Interval(Span::from_millis(300)),
         };
-        let trip = Trip::Rate {
-            failures: 500,
-            slow: Some(800),
-            minimum_calls: 3,
-            window,
-        };
+        let trip = Trip::Rate { failures: 500, slow: Some(800), minimum_calls: 3, window };
         let half_open_rule = Trial {
             probes: 1 + draw(seed, 2).below(3),
             successes: 1 + draw(seed, 3).below(4),
             failures: 1 + draw(seed, 4).below(3),
         };
-        let slow_call_rule = Some(Slow {
-            longer_than: Span::from_millis(30),
-            fails: false,
-        });
+        let slow_call_rule = Some(Slow { longer_than: Span::from_millis(30), fails: false });
         let open_for = Span::from_millis(100);
         let mut breaker = breaker(BreakerSettings {
             trip,
@@ -472,10 +376,7 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
                 }
             }
         }
-        assert!(
-            completed_calls > 50,
-            "seed {seed}: stuck after {completed_calls} calls"
-        );
+        assert!(completed_calls > 50, "seed {seed}: stuck after {completed_calls} calls");
         let transitions = breaker.take_transitions();
         assert_eq!(first_illegal(&transitions, open_for), None, "seed {seed}");
     }
@@ -483,14 +384,8 @@ fn random_calls_cause_only_legal_transitions_and_never_block_for_ever() {
 
 #[test]
 fn counters_restart_instead_of_overflowing() {
-    let trip = Trip::Failures {
-        count: 2,
-        window: Window::Interval(Span::ZERO),
-    };
-    let mut breaker = breaker(BreakerSettings {
-        trip,
-        ..BreakerSettings::default()
-    });
+    let trip = Trip::Failures { count: 2, window: Window::Interval(Span::ZERO) };
+    let mut breaker = breaker(BreakerSettings { trip, ..BreakerSettings::default() });
     let calls = MAX_COUNT - 1;
     breaker.counts = Counts {
         requests: calls,
@@ -498,22 +393,12 @@ fn counters_restart_instead_of_overflowing() {
         consecutive_successes: u32::MAX,
         ..Counts::default()
     };
-    breaker.window.add(
-        0,
-        Tally {
-            calls,
-            ..Tally::default()
-        },
-    );
+    breaker.window.add(0, Tally { calls, ..Tally::default() });
     let in_flight = breaker.allow(START).unwrap();
     record_call(&mut breaker, START, false);
     let counts = breaker.counts();
     assert_eq!(
-        (
-            counts.requests,
-            counts.under_way(),
-            counts.consecutive_successes
-        ),
+        (counts.requests, counts.under_way(), counts.consecutive_successes),
         (2, 1, u32::MAX)
     );
     assert_eq!(breaker.window().calls, 1);

@@ -6,10 +6,9 @@ use serde_json::Value;
 #[test]
 #[ignore = "needs the shared data"]
 fn shared_data_transitions_match_three_libraries() {
-    let text = std::fs::read_to_string(crate::shared_data::path(
-        "vectors/circuit_breaker/cases.jsonl",
-    ))
-    .unwrap();
+    let text =
+        std::fs::read_to_string(crate::shared_data::path("vectors/circuit_breaker/cases.jsonl"))
+            .unwrap();
     for line in text.lines().filter(|line| !line.is_empty()) {
         let case: Value = serde_json::from_str(line).expect("a case");
         let mut script = CaseReplay::new(&case);
@@ -42,12 +41,7 @@ impl CaseReplay {
             }
         }
         let name = format!("{} {}", case["source"], case["case"]);
-        Self {
-            name,
-            breaker,
-            now: START,
-            held_permits: Vec::new(),
-        }
+        Self { name, breaker, now: START, held_permits: Vec::new() }
     }
 
     fn run_step(&mut self, verb: &str, value: &Value) {
@@ -111,16 +105,12 @@ impl CaseReplay {
                 "failed" => assert_eq!(value, window.failures, "{name}"),
                 "slow" => assert_eq!(value, window.slow, "{name}"),
                 "not_permitted" => assert_eq!(value, self.breaker.rejected(), "{name}"),
-                "failure_rate" => assert_eq!(
-                    value.as_f64(),
-                    Some(percent(self.breaker.failure_rate())),
-                    "{name}"
-                ),
-                "slow_rate" => assert_eq!(
-                    value.as_f64(),
-                    Some(percent(self.breaker.slow_rate())),
-                    "{name}"
-                ),
+                "failure_rate" => {
+                    assert_eq!(value.as_f64(), Some(percent(self.breaker.failure_rate())), "{name}")
+                }
+                "slow_rate" => {
+                    assert_eq!(value.as_f64(), Some(percent(self.breaker.slow_rate())), "{name}")
+                }
                 other => panic!("{name}: no such expectation as {other}"),
             }
         }
@@ -150,30 +140,19 @@ fn parse_settings(config: &Value) -> BreakerSettings {
     let (count, window) = (failure_threshold.0, Window::Calls(failure_threshold.1));
     let success_threshold = config["success_threshold"].as_str().map(parse_k_of_n);
     let trial = match success_threshold {
-        Some((k, n)) => Trial {
-            probes: n,
-            successes: k,
-            failures: n - k + 1,
-        },
+        Some((k, n)) => Trial { probes: n, successes: k, failures: n - k + 1 },
         None => Trial {
             probes: failure_threshold.1,
             successes: failure_threshold.1 - failure_threshold.0 + 1,
             failures: failure_threshold.0,
         },
     };
-    BreakerSettings {
-        trip: Trip::Failures { count, window },
-        trial,
-        ..BreakerSettings::default()
-    }
+    BreakerSettings { trip: Trip::Failures { count, window }, trial, ..BreakerSettings::default() }
 }
 
 /// Parses a threshold such as `1`, `3 consecutive` or `2 of 3` into `(k, n)`.
 fn parse_k_of_n(text: &str) -> (u32, u32) {
-    let numbers: Vec<u32> = text
-        .split(' ')
-        .filter_map(|word| word.parse().ok())
-        .collect();
+    let numbers: Vec<u32> = text.split(' ').filter_map(|word| word.parse().ok()).collect();
     (numbers[0], *numbers.last().expect("a number"))
 }
 
@@ -182,23 +161,16 @@ fn gobreaker_settings(config: &Value, trip: &str) -> BreakerSettings {
     let window = Window::Interval(Span::from_millis(1000 * number("interval_s")));
     let trip = match trip {
         "consecutive_failures>5" => Trip::consecutive(6),
-        "requests>=3 and failures/requests>=0.6" => Trip::Rate {
-            failures: 600,
-            slow: None,
-            minimum_calls: 3,
-            window,
-        },
+        "requests>=3 and failures/requests>=0.6" => {
+            Trip::Rate { failures: 600, slow: None, minimum_calls: 3, window }
+        }
         other => panic!("no such trip as {other}"),
     };
     let probes = number("max_half_open_requests") as u32;
     BreakerSettings {
         trip,
         open_for: Span::from_millis(1000 * number("open_timeout_s")),
-        trial: Trial {
-            probes,
-            successes: probes,
-            failures: 1,
-        },
+        trial: Trial { probes, successes: probes, failures: 1 },
         ..BreakerSettings::default()
     }
 }
@@ -206,10 +178,7 @@ fn gobreaker_settings(config: &Value, trip: &str) -> BreakerSettings {
 fn resilience4j_settings(config: &Value) -> BreakerSettings {
     let number = |name: &str| config[name].as_u64().expect("a number") as u32;
     assert_eq!(config["window"], "time 20s");
-    let (percent, probes) = (
-        number("failure_rate_threshold_pct"),
-        number("half_open_permitted"),
-    );
+    let (percent, probes) = (number("failure_rate_threshold_pct"), number("half_open_permitted"));
     let failures = (percent * probes).div_ceil(100);
     BreakerSettings {
         trip: Trip::Rate {
@@ -223,11 +192,7 @@ fn resilience4j_settings(config: &Value) -> BreakerSettings {
             fails: false,
         }),
         open_for: Span::from_millis(1000 * u64::from(number("open_wait_s"))),
-        trial: Trial {
-            probes,
-            successes: probes - failures + 1,
-            failures,
-        },
+        trial: Trial { probes, successes: probes - failures + 1, failures },
         ..BreakerSettings::default()
     }
 }

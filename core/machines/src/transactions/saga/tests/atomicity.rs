@@ -8,15 +8,8 @@ fn three_steps(rejected_step: Option<u32>, parallel: bool) -> Arc<[Step<Command>
     let commands = [debit(0, 100), debit(1, 5), credit(2, 105)];
     let step = |(index, command): (u32, Command)| {
         // Debiting an account that does not exist forces a rejection. The account number modulo three still identifies the participant.
-        let command = if rejected_step == Some(index) {
-            debit(index + 3, 1)
-        } else {
-            command
-        };
-        Step {
-            joined: parallel && index > 0,
-            ..command.at(index)
-        }
+        let command = if rejected_step == Some(index) { debit(index + 3, 1) } else { command };
+        Step { joined: parallel && index > 0, ..command.at(index) }
     };
     (0..).zip(commands).map(step).collect()
 }
@@ -37,11 +30,8 @@ fn sagas_stay_atomic_at_every_crash_point() {
         };
         let mut fault_free = world();
         fault_free.run(&[]);
-        let expected = if rejected_step.is_none() {
-            SagaOutcome::Completed
-        } else {
-            SagaOutcome::Compensated
-        };
+        let expected =
+            if rejected_step.is_none() { SagaOutcome::Completed } else { SagaOutcome::Compensated };
         assert_eq!(fault_free.outcome(0), expected);
         assert!(fault_free.event_count > 10);
         for first_crash in 1..=fault_free.event_count {
@@ -66,20 +56,11 @@ fn sagas_stay_atomic_under_loss_duplication_and_crashes() {
     for seed in 0..150 {
         let rejected_step = |number: usize| [None, Some(2), None, Some(1)][number % 4];
         let sagas = (0..8).map(|number| three_steps(rejected_step(number), number > 3));
-        let settings = SagaSettings {
-            attempts: 2,
-            ..SagaSettings::default()
-        };
-        let fault_rates = FaultRates {
-            loss_and_duplication: 0.2,
-            crashes: 0.02,
-        };
+        let settings = SagaSettings { attempts: 2, ..SagaSettings::default() };
+        let fault_rates = FaultRates { loss_and_duplication: 0.2, crashes: 0.02 };
         let mut world = World::new(sagas.collect(), settings, fault_rates, seed);
         world.run(&[]);
         (0..8).for_each(|saga| outcome_counts[world.outcome(saga) as usize] += 1);
     }
-    assert!(
-        outcome_counts.iter().all(|count| *count > 100),
-        "{outcome_counts:?}"
-    );
+    assert!(outcome_counts.iter().all(|count| *count > 100), "{outcome_counts:?}");
 }

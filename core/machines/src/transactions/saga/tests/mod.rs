@@ -19,18 +19,12 @@ fn credit(account: u32, amount: u32) -> Command {
 }
 
 fn action_output(to: u32, step: u32, command: Command) -> Output<Command, char> {
-    let message = Order::Act {
-        key: key(step),
-        command,
-    };
+    let message = Order::Act { key: key(step), command };
     Output::Send { to, message }
 }
 
 fn compensation_output(to: u32, step: u32, command: Command) -> Output<Command, char> {
-    let message = Order::Compensate {
-        key: key(step),
-        command,
-    };
+    let message = Order::Compensate { key: key(step), command };
     Output::Send { to, message }
 }
 
@@ -46,11 +40,7 @@ fn reply_output(answer: SagaReply) -> Output<Command, char> {
 /// The timer of the n-th attempt.
 fn retry_timer(attempt: u32) -> Output<Command, char> {
     let min = SagaSettings::default().timeout * (1 << (attempt - 1));
-    Output::SetTimer {
-        timer: 7,
-        min,
-        max: min.scaled(1.5),
-    }
+    Output::SetTimer { timer: 7, min, max: min.scaled(1.5) }
 }
 
 fn orchestrator() -> Orchestrator<Command, char> {
@@ -68,11 +58,7 @@ fn step_orchestrator(
 
 fn begin_input() -> Input<Command, char> {
     let steps = transfer((0, 0), (1, 1), 100);
-    Input::Begin {
-        request: 'a',
-        saga: 7,
-        steps,
-    }
+    Input::Begin { request: 'a', saga: 7, steps }
 }
 
 fn begin_record() -> Record<Command> {
@@ -85,36 +71,18 @@ const FIRST_STEP_DONE: Record<Command> = Record::Done { saga: 7, step: 0 };
 #[test]
 fn a_transfer_debits_one_account_and_credits_the_other() {
     let mut orchestrator = orchestrator();
-    let debit_outputs = [
-        Output::Persist(begin_record()),
-        action_output(0, 0, debit(0, 100)),
-        retry_timer(1),
-    ];
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, begin_input()),
-        debit_outputs
-    );
-    let credit_outputs = [
-        Output::Persist(FIRST_STEP_DONE),
-        action_output(1, 1, credit(1, 100)),
-        retry_timer(1),
-    ];
+    let debit_outputs =
+        [Output::Persist(begin_record()), action_output(0, 0, debit(0, 100)), retry_timer(1)];
+    assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), debit_outputs);
+    let credit_outputs =
+        [Output::Persist(FIRST_STEP_DONE), action_output(1, 1, credit(1, 100)), retry_timer(1)];
     let acted = |step| Input::Received(Report::Acted(key(step)));
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, acted(0)),
-        credit_outputs
-    );
+    assert_eq!(step_orchestrator(&mut orchestrator, acted(0)), credit_outputs);
     assert_eq!(step_orchestrator(&mut orchestrator, acted(0)), [], "twice");
     let last_record = Output::Persist(Record::Done { saga: 7, step: 1 });
-    let final_outputs = [
-        last_record.clone(),
-        Output::CancelTimer(7),
-        outcome_reply(SagaOutcome::Completed),
-    ];
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, acted(1)),
-        final_outputs
-    );
+    let final_outputs =
+        [last_record.clone(), Output::CancelTimer(7), outcome_reply(SagaOutcome::Completed)];
+    assert_eq!(step_orchestrator(&mut orchestrator, acted(1)), final_outputs);
     assert_eq!(
         step_orchestrator(&mut orchestrator, begin_input()),
         final_outputs,
@@ -128,35 +96,19 @@ fn a_rejected_credit_refunds_the_debit() {
     step_orchestrator(&mut orchestrator, begin_input());
     step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let rollback_outputs = [
-        abort_record.clone(),
-        compensation_output(0, 0, credit(0, 100)),
-        retry_timer(1),
-    ];
+    let rollback_outputs =
+        [abort_record.clone(), compensation_output(0, 0, credit(0, 100)), retry_timer(1)];
     assert_eq!(
         step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1)))),
         rollback_outputs
     );
-    let retry_outputs = [
-        abort_record,
-        compensation_output(0, 0, credit(0, 100)),
-        retry_timer(2),
-    ];
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
-        retry_outputs
-    );
+    let retry_outputs = [abort_record, compensation_output(0, 0, credit(0, 100)), retry_timer(2)];
+    assert_eq!(step_orchestrator(&mut orchestrator, Input::TimedOut(7)), retry_outputs);
     let end_record = Output::Persist(Record::Compensated { saga: 7, step: 0 });
-    let final_outputs = [
-        end_record,
-        Output::CancelTimer(7),
-        outcome_reply(SagaOutcome::Compensated),
-    ];
+    let final_outputs =
+        [end_record, Output::CancelTimer(7), outcome_reply(SagaOutcome::Compensated)];
     assert_eq!(
-        step_orchestrator(
-            &mut orchestrator,
-            Input::Received(Report::Compensated(key(0)))
-        ),
+        step_orchestrator(&mut orchestrator, Input::Received(Report::Compensated(key(0)))),
         final_outputs
     );
     assert_eq!(
@@ -177,21 +129,11 @@ fn a_step_that_stays_unanswered_is_compensated_too() {
             action_output(1, 1, credit(1, 100)),
             retry_timer(attempt),
         ];
-        assert_eq!(
-            step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
-            retry_outputs
-        );
+        assert_eq!(step_orchestrator(&mut orchestrator, Input::TimedOut(7)), retry_outputs);
     }
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 2 });
-    let rollback_outputs = [
-        abort_record,
-        compensation_output(1, 1, debit(1, 100)),
-        retry_timer(1),
-    ];
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
-        rollback_outputs
-    );
+    let rollback_outputs = [abort_record, compensation_output(1, 1, debit(1, 100)), retry_timer(1)];
+    assert_eq!(step_orchestrator(&mut orchestrator, Input::TimedOut(7)), rollback_outputs);
 }
 
 #[test]
@@ -199,15 +141,9 @@ fn a_saga_that_times_out_aborts_once() {
     let mut orchestrator = orchestrator();
     step_orchestrator(&mut orchestrator, begin_input());
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let rollback_outputs = [
-        abort_record,
-        compensation_output(0, 0, credit(0, 100)),
-        retry_timer(1),
-    ];
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::Overdue(7)),
-        rollback_outputs
-    );
+    let rollback_outputs =
+        [abort_record, compensation_output(0, 0, credit(0, 100)), retry_timer(1)];
+    assert_eq!(step_orchestrator(&mut orchestrator, Input::Overdue(7)), rollback_outputs);
     assert_eq!(step_orchestrator(&mut orchestrator, Input::Overdue(7)), []);
 }
 
@@ -215,28 +151,17 @@ fn a_saga_that_times_out_aborts_once() {
 fn parallel_steps_are_started_and_compensated_together() {
     let mut orchestrator = orchestrator();
     let steps = transfer((0, 0), (1, 1), 100);
-    let make_parallel = |(index, step): (usize, &Step<Command>)| Step {
-        joined: index == 1,
-        ..*step
-    };
+    let make_parallel =
+        |(index, step): (usize, &Step<Command>)| Step { joined: index == 1, ..*step };
     let steps: Arc<[_]> = steps.iter().enumerate().map(make_parallel).collect();
-    let input = Input::Begin {
-        request: 'a',
-        saga: 7,
-        steps,
-    };
-    let (send_debit, send_credit) = (
-        action_output(0, 0, debit(0, 100)),
-        action_output(1, 1, credit(1, 100)),
-    );
+    let input = Input::Begin { request: 'a', saga: 7, steps };
+    let (send_debit, send_credit) =
+        (action_output(0, 0, debit(0, 100)), action_output(1, 1, credit(1, 100)));
     assert_eq!(
         step_orchestrator(&mut orchestrator, input)[1..],
         [send_debit, send_credit.clone(), retry_timer(1)]
     );
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0)))),
-        []
-    );
+    assert_eq!(step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0)))), []);
     assert!(
         !orchestrator.awaits(Report::Acted(key(0))) && orchestrator.awaits(Report::Acted(key(1)))
     );
@@ -257,43 +182,24 @@ fn parallel_steps_are_started_and_compensated_together() {
     let compensated = |step| Input::Received(Report::Compensated(key(step)));
     assert_eq!(step_orchestrator(&mut orchestrator, compensated(1)), []);
     let record = Record::Compensated { saga: 7, step: 0 };
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, compensated(0))[0],
-        Output::Persist(record)
-    );
+    assert_eq!(step_orchestrator(&mut orchestrator, compensated(0))[0], Output::Persist(record));
 }
 
 #[test]
 fn an_abandoned_compensation_resumes_when_the_client_retries() {
-    let settings = SagaSettings {
-        compensations: Some(2),
-        ..SagaSettings::default()
-    };
+    let settings = SagaSettings { compensations: Some(2), ..SagaSettings::default() };
     let mut orchestrator = Orchestrator::recover(settings, &[], &mut Vec::new());
     step_orchestrator(&mut orchestrator, begin_input());
     step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
     step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1))));
     step_orchestrator(&mut orchestrator, Input::TimedOut(7));
     let give_up_outputs = [Output::CancelTimer(7), reply_output(SagaReply::GivenUp)];
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, Input::TimedOut(7)),
-        give_up_outputs
-    );
+    assert_eq!(step_orchestrator(&mut orchestrator, Input::TimedOut(7)), give_up_outputs);
     assert!(orchestrator.state(7).given_up);
     let abort_record = Output::Persist(Record::Aborted { saga: 7, left: 1 });
-    let retry_outputs = [
-        abort_record,
-        compensation_output(0, 0, credit(0, 100)),
-        retry_timer(1),
-    ];
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, begin_input()),
-        retry_outputs
-    );
-    step_orchestrator(
-        &mut orchestrator,
-        Input::Received(Report::Compensated(key(0))),
-    );
+    let retry_outputs = [abort_record, compensation_output(0, 0, credit(0, 100)), retry_timer(1)];
+    assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), retry_outputs);
+    step_orchestrator(&mut orchestrator, Input::Received(Report::Compensated(key(0))));
     assert_eq!(
         orchestrator.state(7).phase,
         Some(Phase::Ended(SagaOutcome::Compensated)),
@@ -305,18 +211,10 @@ fn an_abandoned_compensation_resumes_when_the_client_retries() {
 fn a_client_retry_sends_no_second_command() {
     let mut orchestrator = orchestrator();
     step_orchestrator(&mut orchestrator, begin_input());
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, begin_input()),
-        [],
-        "acting"
-    );
+    assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), [], "acting");
     step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
     step_orchestrator(&mut orchestrator, Input::Received(Report::Refused(key(1))));
-    assert_eq!(
-        step_orchestrator(&mut orchestrator, begin_input()),
-        [],
-        "compensating"
-    );
+    assert_eq!(step_orchestrator(&mut orchestrator, begin_input()), [], "compensating");
     assert!(!orchestrator.state(7).given_up);
 }
 
@@ -327,11 +225,7 @@ fn a_report_for_another_step_is_ignored() {
     step_orchestrator(&mut orchestrator, Input::Received(Report::Acted(key(0))));
     let acting = Some(Phase::Acting { step: 1 });
     for report in [Report::Acted(key(0)), Report::Refused(key(0))] {
-        assert_eq!(
-            step_orchestrator(&mut orchestrator, Input::Received(report)),
-            [],
-            "{report:?}"
-        );
+        assert_eq!(step_orchestrator(&mut orchestrator, Input::Received(report)), [], "{report:?}");
         assert_eq!(orchestrator.state(7).phase, acting);
     }
     (1..=5).for_each(|_| drop(step_orchestrator(&mut orchestrator, Input::TimedOut(7))));
@@ -356,15 +250,9 @@ fn a_started_saga_exposes_its_steps() {
 fn new_settings_apply_from_the_next_command() {
     let mut orchestrator = orchestrator();
     step_orchestrator(&mut orchestrator, begin_input());
-    orchestrator.configure(SagaSettings {
-        attempts: 1,
-        ..SagaSettings::default()
-    });
+    orchestrator.configure(SagaSettings { attempts: 1, ..SagaSettings::default() });
     step_orchestrator(&mut orchestrator, Input::TimedOut(7));
-    assert_eq!(
-        orchestrator.state(7).phase,
-        Some(Phase::Compensating { left: 1 })
-    );
+    assert_eq!(orchestrator.state(7).phase, Some(Phase::Compensating { left: 1 }));
 }
 
 #[test]
@@ -384,10 +272,7 @@ fn an_outcome_must_agree_with_every_step() {
 
 #[test]
 fn a_rejection_by_a_participant_is_final() {
-    let debit_command = Order::Act {
-        key: key(0),
-        command: debit(0, 100),
-    };
+    let debit_command = Order::Act { key: key(0), command: debit(0, 100) };
     let mut participant = Participant::recover(&[(0, 1_000)], &[]);
     let mut out = Vec::new();
     participant.step(3, debit_command, false, &mut out);
@@ -404,32 +289,14 @@ fn recovery_resumes_from_the_log() {
     let compensated_record = Record::Compensated { saga: 7, step: 0 };
     for (log, next_command) in [
         (vec![], None),
-        (
-            vec![begin_record()],
-            Some(action_output(0, 0, debit(0, 100))),
-        ),
-        (
-            vec![begin_record(), begin_record()],
-            Some(action_output(0, 0, debit(0, 100))),
-        ),
-        (
-            vec![begin_record(), FIRST_STEP_DONE],
-            Some(action_output(1, 1, credit(1, 100))),
-        ),
+        (vec![begin_record()], Some(action_output(0, 0, debit(0, 100)))),
+        (vec![begin_record(), begin_record()], Some(action_output(0, 0, debit(0, 100)))),
+        (vec![begin_record(), FIRST_STEP_DONE], Some(action_output(1, 1, credit(1, 100)))),
         (
             vec![begin_record(), FIRST_STEP_DONE, aborted.clone()],
             Some(compensation_output(1, 1, debit(1, 100))),
         ),
-        (
-            vec![
-                begin_record(),
-                FIRST_STEP_DONE,
-                aborted,
-                compensated,
-                compensated_record,
-            ],
-            None,
-        ),
+        (vec![begin_record(), FIRST_STEP_DONE, aborted, compensated, compensated_record], None),
     ] {
         let mut out = Vec::new();
         Orchestrator::<Command, char>::recover(SagaSettings::default(), &log, &mut out);
@@ -440,43 +307,19 @@ fn recovery_resumes_from_the_log() {
 #[test]
 fn a_participant_applies_each_command_once_in_any_order() {
     let (act, compensate) = (
-        Order::Act {
-            key: key(0),
-            command: debit(0, 100),
-        },
-        Order::Compensate {
-            key: key(0),
-            command: credit(0, 100),
-        },
+        Order::Act { key: key(0), command: debit(0, 100) },
+        Order::Compensate { key: key(0), command: credit(0, 100) },
     );
-    let overdraft = Order::Act {
-        key: key(0),
-        command: debit(0, 1_001),
-    };
-    let unknown_account = Order::Act {
-        key: key(0),
-        command: credit(9, 100),
-    };
+    let overdraft = Order::Act { key: key(0), command: debit(0, 1_001) };
+    let unknown_account = Order::Act { key: key(0), command: credit(9, 100) };
     let (acted, refused) = (Report::Acted(key(0)), Report::Refused(key(0)));
     let compensated = Report::Compensated(key(0));
     for (orders, reports, balance) in [
         (vec![act, act], vec![acted, acted], 900),
-        (
-            vec![act, compensate, compensate],
-            vec![acted, compensated, compensated],
-            1_000,
-        ),
-        (
-            vec![act, compensate, act],
-            vec![acted, compensated, refused],
-            1_000,
-        ),
+        (vec![act, compensate, compensate], vec![acted, compensated, compensated], 1_000),
+        (vec![act, compensate, act], vec![acted, compensated, refused], 1_000),
         (vec![compensate, act], vec![compensated, refused], 1_000),
-        (
-            vec![overdraft, act, compensate],
-            vec![refused, refused, compensated],
-            1_000,
-        ),
+        (vec![overdraft, act, compensate], vec![refused, refused, compensated], 1_000),
         (vec![unknown_account], vec![refused], 1_000),
     ] {
         let mut participant = Participant::recover(&[(0, 1_000)], &[]);
@@ -505,14 +348,7 @@ fn only_an_ended_saga_can_be_removed() {
     let mut out = Vec::new();
     let mut orchestrator = Orchestrator::recover(SagaSettings::default(), &[], &mut out);
     let steps = Arc::new([debit(0, 5).at(0)]);
-    orchestrator.step(
-        Input::Begin {
-            request: (),
-            saga: 7,
-            steps,
-        },
-        &mut out,
-    );
+    orchestrator.step(Input::Begin { request: (), saga: 7, steps }, &mut out);
     assert_eq!(orchestrator.remove_ended(7), None);
     orchestrator.step(Input::Received(Report::Acted(key(0))), &mut out);
     assert_eq!(orchestrator.remove_ended(7), Some(SagaOutcome::Completed));

@@ -121,8 +121,7 @@ impl World {
     fn schedule(&mut self, delay: Span, owner: Option<u32>, event: Event) {
         self.draws += 1;
         let owner = owner.map(|process| (process, self.incarnations[process as usize]));
-        self.events
-            .insert((self.now + delay, self.draws), (owner, event));
+        self.events.insert((self.now + delay, self.draws), (owner, event));
     }
 
     fn transmit(&mut self, event: &Event) {
@@ -159,10 +158,7 @@ impl World {
             Event::Timer(_) => {}
             Event::SagaReply(saga, outcome) => {
                 let previous_outcome = self.outcomes.insert(saga, outcome);
-                assert!(
-                    previous_outcome.is_none_or(|previous| previous == outcome),
-                    "two answers"
-                );
+                assert!(previous_outcome.is_none_or(|previous| previous == outcome), "two answers");
             }
         }
     }
@@ -170,15 +166,8 @@ impl World {
     /// Sends a client request and schedules its retry, unless the request has been answered.
     fn send_request(&mut self, request: u32) {
         if !self.outcomes.contains_key(&request) {
-            let (saga, steps) = (
-                u64::from(request),
-                Arc::clone(&self.sagas[request as usize]),
-            );
-            self.step_orchestrator(Input::Begin {
-                request,
-                saga,
-                steps,
-            });
+            let (saga, steps) = (u64::from(request), Arc::clone(&self.sagas[request as usize]));
+            self.step_orchestrator(Input::Begin { request, saga, steps });
             self.schedule(Span::from_millis(10_000), None, Event::Ask(request));
         }
     }
@@ -261,32 +250,17 @@ impl World {
     /// Checks that nothing is stuck, every saga is atomic, and money is conserved.
     fn check_invariants(&self) {
         let total: i64 = self.participants.iter().map(Participant::total).sum();
-        assert_eq!(
-            total,
-            OPENING_BALANCE * i64::from(ORCHESTRATOR),
-            "money is conserved"
-        );
+        assert_eq!(total, OPENING_BALANCE * i64::from(ORCHESTRATOR), "money is conserved");
         for (id, phase) in self.orchestrator.phases() {
             let outcome = self.outcomes[&(id as u32)];
-            assert_eq!(
-                phase,
-                Phase::Ended(outcome),
-                "saga {id} is over, as its client was told"
-            );
+            assert_eq!(phase, Phase::Ended(outcome), "saga {id} is over, as its client was told");
             let steps = (0..).zip(self.sagas[id as usize].iter());
             let effect = |(step, definition): (u32, &Step<Command>)| {
                 self.participants[definition.participant as usize].effect(Key { saga: id, step })
             };
             let effects: Vec<_> = steps.map(effect).collect();
-            assert!(
-                outcome.agrees_with(effects.clone()),
-                "saga {id}: {outcome:?}, {effects:?}"
-            );
+            assert!(outcome.agrees_with(effects.clone()), "saga {id}: {outcome:?}, {effects:?}");
         }
-        assert_eq!(
-            self.outcomes.len(),
-            self.sagas.len(),
-            "every client was told"
-        );
+        assert_eq!(self.outcomes.len(), self.sagas.len(), "every client was told");
     }
 }

@@ -104,11 +104,7 @@ struct PreparedBranch {
 impl Turn {
     /// `PreCommitted` if `ready`, otherwise `Prepared`.
     fn in_doubt_state(ready: bool) -> Self {
-        if ready {
-            Self::PreCommitted
-        } else {
-            Self::Prepared
-        }
+        if ready { Self::PreCommitted } else { Self::Prepared }
     }
 }
 
@@ -182,22 +178,9 @@ impl Participant {
     /// Handles one input, and appends the resulting outputs to `out`.
     pub fn step(&mut self, input: ParticipantInput, out: &mut Vec<ParticipantOutput>) {
         match input {
-            ParticipantInput::Received {
-                from,
-                order,
-                willing,
-            } => match order {
-                Order::Prepare {
-                    key,
-                    command,
-                    peers,
-                } => {
-                    let branch = Branch {
-                        key,
-                        coordinator: from,
-                        command,
-                        peers,
-                    };
+            ParticipantInput::Received { from, order, willing } => match order {
+                Order::Prepare { key, command, peers } => {
+                    let branch = Branch { key, coordinator: from, command, peers };
                     self.prepare(branch, willing, out);
                 }
                 Order::Commit(key) => self.commit(from, key, out),
@@ -258,19 +241,14 @@ impl Participant {
     }
 
     fn vote(&mut self, branch: Branch, willing: bool, out: &mut Vec<ParticipantOutput>) {
-        let Branch {
-            key, coordinator, ..
-        } = branch;
+        let Branch { key, coordinator, .. } = branch;
         debug_assert!(
             self.locks
                 .get(&branch.command.change().0)
                 .is_none_or(|lock| lock.holder == branch.lock_owner()),
             "a branch never votes while another transaction locks its account"
         );
-        let prior_vote = self
-            .prepared
-            .get(&key)
-            .map(|prepared| prepared.is_pre_committed);
+        let prior_vote = self.prepared.get(&key).map(|prepared| prepared.is_pre_committed);
         // A yes vote cannot be withdrawn, even by a crash: the coordinator may already have committed on it.
         if prior_vote.is_some() || willing && self.has_funds_for(branch.command) {
             // Persist again for a duplicate, because the first record may not be durable yet.
@@ -295,8 +273,7 @@ impl Participant {
             Some(prepared.branch.command.change().1.min(0))
         });
         let total_debit = debits.sum::<i64>() + change.min(0);
-        self.balance(account)
-            .is_some_and(|balance| total_debit == 0 || balance + total_debit >= 0)
+        self.balance(account).is_some_and(|balance| total_debit == 0 || balance + total_debit >= 0)
     }
 
     fn commit(&mut self, from: u32, key: Key, out: &mut Vec<ParticipantOutput>) {
@@ -331,11 +308,7 @@ impl Participant {
     fn set_decision_timer(&self, key: Key, out: &mut Vec<ParticipantOutput>) {
         if let Some(prepared) = self.prepared.get(&key) {
             let (min, max) = prepared.on_timeout.delay_range(self.timeouts);
-            out.push(machine::Output::SetTimer {
-                timer: key,
-                min,
-                max,
-            });
+            out.push(machine::Output::SetTimer { timer: key, min, max });
         }
     }
 
@@ -412,8 +385,5 @@ impl Participant {
 
 /// Builds the output that sends `answer` to the coordinator `to`.
 fn coordinator_response(to: u32, answer: Answer) -> ParticipantOutput {
-    machine::Output::Send {
-        to,
-        message: ParticipantMessage::Answer(answer),
-    }
+    machine::Output::Send { to, message: ParticipantMessage::Answer(answer) }
 }

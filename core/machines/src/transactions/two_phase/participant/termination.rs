@@ -74,11 +74,7 @@ pub(super) enum TimeoutAction {
 impl TimeoutAction {
     /// The initial action for a newly prepared branch.
     pub(super) fn initial(branch: &Branch) -> Self {
-        if branch.peers.is_some_and(|peers| peers.decide) {
-            Self::TakeOver
-        } else {
-            Self::Ask(0)
-        }
+        if branch.peers.is_some_and(|peers| peers.decide) { Self::TakeOver } else { Self::Ask(0) }
     }
 
     /// The minimum and maximum time to wait before this action is taken.
@@ -125,10 +121,7 @@ impl Participant {
             TimeoutAction::TakeOver | TimeoutAction::Lead(_) => 0,
         };
         prepared.on_timeout = TimeoutAction::Ask(polls + 1);
-        out.push(coordinator_response(
-            prepared.branch.coordinator,
-            Answer::Ask(key),
-        ));
+        out.push(coordinator_response(prepared.branch.coordinator, Answer::Ask(key)));
         broadcast(&prepared.branch, PeerWord::Asks, out);
         self.set_decision_timer(key, out);
     }
@@ -279,13 +272,6 @@ fn broadcast(branch: &Branch, payload: PeerWord, out: &mut Vec<ParticipantOutput
 }
 
 fn send_to_peer(sender: Key, to: u32, word: PeerWord) -> ParticipantOutput {
-    let message = PeerMessage {
-        key: Key { part: to, ..sender },
-        from: sender.part,
-        word,
-    };
-    machine::Output::Send {
-        to,
-        message: ParticipantMessage::Peer(message),
-    }
+    let message = PeerMessage { key: Key { part: to, ..sender }, from: sender.part, word };
+    machine::Output::Send { to, message: ParticipantMessage::Peer(message) }
 }

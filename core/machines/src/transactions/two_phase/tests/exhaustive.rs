@@ -31,10 +31,7 @@ struct Disk<M, P, T, R, V> {
 
 impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
     const fn empty() -> Self {
-        Self {
-            log: Vec::new(),
-            pending_writes: VecDeque::new(),
-        }
+        Self { log: Vec::new(), pending_writes: VecDeque::new() }
     }
 
     /// Queues a step's records, and returns the messages that need not wait for a sync.
@@ -179,11 +176,7 @@ impl World {
                 actions.push(Action::Sync(process));
             }
             if self.timeouts < bounds.timeouts {
-                actions.extend(
-                    participant
-                        .in_doubt()
-                        .map(|key| Action::Doubt(process, key)),
-                );
+                actions.extend(participant.in_doubt().map(|key| Action::Doubt(process, key)));
             }
         }
         if self.timeouts < bounds.timeouts {
@@ -242,10 +235,7 @@ impl World {
         let mut had_unsynced = !self.coordinator_disk.pending_writes.is_empty();
         self.apply_action(Action::SyncCoordinator);
         for process in 0..self.participants.len() as u32 {
-            had_unsynced |= !self.participants[process as usize]
-                .1
-                .pending_writes
-                .is_empty();
+            had_unsynced |= !self.participants[process as usize].1.pending_writes.is_empty();
             self.apply_action(Action::Sync(process));
         }
         had_unsynced
@@ -259,11 +249,7 @@ impl World {
     }
 
     fn deliver_request(&mut self, to: u32, order: Order<Command>) {
-        let input = ParticipantInput::Received {
-            from: 0,
-            order,
-            willing: true,
-        };
+        let input = ParticipantInput::Received { from: 0, order, willing: true };
         self.step_participant(to, input);
     }
 
@@ -314,9 +300,8 @@ impl World {
 
     fn send(&mut self, message: Envelope) {
         let message_hash = hash(&message);
-        if let Err(index) = self
-            .sent_messages
-            .binary_search_by_key(&message_hash, |(hash, _)| *hash)
+        if let Err(index) =
+            self.sent_messages.binary_search_by_key(&message_hash, |(hash, _)| *hash)
         {
             self.sent_messages.insert(index, (message_hash, message));
         }
@@ -326,11 +311,7 @@ impl World {
     fn check_atomicity(&self, last_action: Action) {
         for transaction in 0..self.transactions_begun {
             for life in 0..=self.incarnation {
-                let key = |part| Key {
-                    transaction,
-                    life,
-                    part,
-                };
+                let key = |part| Key { transaction, life, part };
                 let [(payer, _), (payee, _)] = &self.participants[..] else {
                     panic!("there are two");
                 };
@@ -350,12 +331,7 @@ impl World {
     /// Maps the first transaction to the states of the specification. Only durable state counts, and an unknown transaction is aborted.
     fn spec_stages(&self) -> Stages {
         let coordinator = match self.coordinator.phase(0) {
-            _ if self
-                .coordinator_disk
-                .log
-                .iter()
-                .any(|record| transaction_id(record) == 0) =>
-            {
+            _ if self.coordinator_disk.log.iter().any(|record| transaction_id(record) == 0) => {
                 Stage::Committed
             }
             None | Some((_, Phase::Ended(Decision::Aborted))) if self.transactions_begun > 0 => {
@@ -364,10 +340,7 @@ impl World {
             None | Some(_) => Stage::Working,
         };
         let stage = |(_, disk): &(Participant, ParticipantDisk)| {
-            let records = disk
-                .log
-                .iter()
-                .filter(|record| record.branch.key.transaction == 0);
+            let records = disk.log.iter().filter(|record| record.branch.key.transaction == 0);
             records.fold(Stage::Working, |stage, record| match record.turn {
                 // A late prepare command is executed again, and then aborted again.
                 Turn::Prepared | Turn::PreCommitted => stage.max(Stage::Prepared),
@@ -379,11 +352,7 @@ impl World {
     }
 
     fn is_done(&self) -> bool {
-        let total: i64 = self
-            .participants
-            .iter()
-            .map(|(participant, _)| participant.total())
-            .sum();
+        let total: i64 = self.participants.iter().map(|(participant, _)| participant.total()).sum();
         self.transactions_begun > 0 && total == 200 && self.participants[0].0.total() < 100
     }
 }
@@ -412,20 +381,12 @@ fn search(bounds: Bounds) -> (usize, usize) {
             }
         }
     }
-    println!(
-        "{bounds:?}: {} worlds, {transfer_states} with money moved",
-        seen.len()
-    );
+    println!("{bounds:?}: {} worlds, {transfer_states} with money moved", seen.len());
     (seen.len(), transfer_states)
 }
 
 fn bounds([transactions, crashes, timeouts]: [u32; 3], fast_disks: bool) -> Bounds {
-    Bounds {
-        transactions: transactions.into(),
-        crashes,
-        timeouts,
-        fast_disks,
-    }
+    Bounds { transactions: transactions.into(), crashes, timeouts, fast_disks }
 }
 
 #[test]

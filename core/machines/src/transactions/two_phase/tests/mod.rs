@@ -11,11 +11,7 @@ use crate::transactions::saga::Command;
 use std::sync::Arc;
 
 const fn key(part: u32) -> Key {
-    Key {
-        transaction: 7,
-        life: 0,
-        part,
-    }
+    Key { transaction: 7, life: 0, part }
 }
 
 /// A transfer of 100 dollars from account 0 at participant 0 to account 1 at participant 1.
@@ -34,12 +30,7 @@ fn credit(account: u32, amount: u32) -> Command {
 type TestOutput = CoordinatorOutput<Command, char>;
 
 fn begin_input(request: char) -> CoordinatorInput<Command, char> {
-    CoordinatorInput::Begin {
-        request,
-        transaction: 7,
-        parts: transfer(),
-        phases: Phases::Two,
-    }
+    CoordinatorInput::Begin { request, transaction: 7, parts: transfer(), phases: Phases::Two }
 }
 
 fn coordinator(
@@ -80,39 +71,21 @@ fn reply(request: char, answer: Decision) -> TestOutput {
 }
 
 fn commit_record() -> CoordinatorRecord<Command> {
-    CoordinatorRecord::Committed {
-        transaction: 7,
-        life: 0,
-        parts: transfer(),
-    }
+    CoordinatorRecord::Committed { transaction: 7, life: 0, parts: transfer() }
 }
 
 fn prepare(part: u32) -> Order<Command> {
     let command = transfer()[part as usize].1;
-    Order::Prepare {
-        key: key(part),
-        command,
-        peers: None,
-    }
+    Order::Prepare { key: key(part), command, peers: None }
 }
 
 #[test]
 fn a_unanimous_yes_vote_commits_every_branch() {
     let (mut coordinator, _) = coordinator(0, &[]);
     let prepare_outputs = [send(prepare(0)), send(prepare(1)), retry_timer(1)];
-    assert_eq!(
-        step_coordinator(&mut coordinator, begin_input('a')),
-        prepare_outputs
-    );
-    assert_eq!(
-        step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))),
-        []
-    );
-    assert_eq!(
-        step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))),
-        [],
-        "twice"
-    );
+    assert_eq!(step_coordinator(&mut coordinator, begin_input('a')), prepare_outputs);
+    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))), []);
+    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Yes(key(1)))), [], "twice");
     let commit_outputs = [
         machine::Output::Persist(commit_record()),
         reply('a', Decision::Committed),
@@ -120,20 +93,11 @@ fn a_unanimous_yes_vote_commits_every_branch() {
         send(Order::Commit(key(1))),
         retry_timer(1),
     ];
-    assert_eq!(
-        step_coordinator(&mut coordinator, receive(Answer::Yes(key(0)))),
-        commit_outputs
-    );
-    assert_eq!(
-        step_coordinator(&mut coordinator, receive(Answer::Done(key(0)))),
-        []
-    );
+    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Yes(key(0)))), commit_outputs);
+    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Done(key(0)))), []);
     let end_record = machine::Output::Persist(CoordinatorRecord::Ended { transaction: 7 });
     let final_outputs = [machine::Output::CancelTimer(7), end_record];
-    assert_eq!(
-        step_coordinator(&mut coordinator, receive(Answer::Done(key(1)))),
-        final_outputs
-    );
+    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::Done(key(1)))), final_outputs);
     assert_eq!(
         step_coordinator(&mut coordinator, begin_input('b')),
         [reply('b', Decision::Committed)]
@@ -151,10 +115,7 @@ fn one_no_vote_aborts_without_a_log_record() {
         send(Order::Abort(key(1))),
         reply('a', Decision::Aborted),
     ];
-    assert_eq!(
-        step_coordinator(&mut coordinator, receive(Answer::No(key(1)))),
-        abort_outputs
-    );
+    assert_eq!(step_coordinator(&mut coordinator, receive(Answer::No(key(1)))), abort_outputs);
     let late_vote_outputs = step_coordinator(&mut coordinator, receive(Answer::Yes(key(0))));
     assert_eq!(late_vote_outputs, [send(Order::Abort(key(0)))]);
 }
@@ -172,16 +133,9 @@ fn a_transaction_missing_from_the_log_is_presumed_aborted() {
     let (mut undecided, out) = coordinator(1, &[]);
     assert_eq!(out, []);
     let inquiry = || receive(Answer::Ask(key(0)));
-    assert_eq!(
-        step_coordinator(&mut undecided, inquiry()),
-        [send(Order::Abort(key(0)))]
-    );
+    assert_eq!(step_coordinator(&mut undecided, inquiry()), [send(Order::Abort(key(0)))]);
     let (mut decided, out) = coordinator(1, &[commit_record()]);
-    let resent_commits = [
-        send(Order::Commit(key(0))),
-        send(Order::Commit(key(1))),
-        retry_timer(1),
-    ];
+    let resent_commits = [send(Order::Commit(key(0))), send(Order::Commit(key(1))), retry_timer(1)];
     assert_eq!(out, resent_commits, "it tells them by itself");
     let responses = step_coordinator(&mut decided, inquiry());
     assert_eq!(responses.last(), Some(&send(Order::Commit(key(0)))));
@@ -197,21 +151,14 @@ fn participant(log: &[BranchRecord]) -> (Participant, Vec<ParticipantOutput>) {
 /// A participant's responses to a command.
 fn deliver_command(participant: &mut Participant, order: Order<Command>) -> Vec<Answer> {
     let mut out = Vec::new();
-    let input = ParticipantInput::Received {
-        from: 9,
-        order,
-        willing: true,
-    };
+    let input = ParticipantInput::Received { from: 9, order, willing: true };
     participant.step(input, &mut out);
     responses_in(out)
 }
 
 fn responses_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
     let responses = out.into_iter().filter_map(|output| match output {
-        machine::Output::Send {
-            message: ParticipantMessage::Answer(answer),
-            ..
-        } => Some(answer),
+        machine::Output::Send { message: ParticipantMessage::Answer(answer), .. } => Some(answer),
         machine::Output::Send { .. }
         | machine::Output::Persist(_)
         | machine::Output::SetTimer { .. }
@@ -222,63 +169,38 @@ fn responses_in(out: Vec<ParticipantOutput>) -> Vec<Answer> {
 }
 
 fn prepare_for(transaction: u64, command: Command) -> (Key, Order<Command>) {
-    let key = Key {
-        transaction,
-        ..key(0)
-    };
+    let key = Key { transaction, ..key(0) };
     let peers = None;
-    let prepare = Order::Prepare {
-        key,
-        command,
-        peers,
-    };
+    let prepare = Order::Prepare { key, command, peers };
     (key, prepare)
 }
 
 #[test]
 fn a_branch_waits_for_a_locked_account_until_the_decision() {
     let (mut participant, _) = participant(&[]);
-    let [
-        (first, prepare_first),
-        (second, prepare_second),
-        (third, prepare_third),
-    ] = [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
-    assert_eq!(
-        deliver_command(&mut participant, prepare_first),
-        [Answer::Yes(first)]
-    );
+    let [(first, prepare_first), (second, prepare_second), (third, prepare_third)] =
+        [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
+    assert_eq!(deliver_command(&mut participant, prepare_first), [Answer::Yes(first)]);
     assert_eq!(deliver_command(&mut participant, prepare_second), []);
     assert_eq!(deliver_command(&mut participant, prepare_third), []);
     // After a debit of 60, the balance does not cover another 60.
     let responses = [Answer::Done(first), Answer::No(second), Answer::No(third)];
-    assert_eq!(
-        deliver_command(&mut participant, Order::Commit(first)),
-        responses
-    );
+    assert_eq!(deliver_command(&mut participant, Order::Commit(first)), responses);
     assert_eq!(participant.balance(0), Some(40));
-    assert_eq!(
-        deliver_command(&mut participant, Order::Commit(first)),
-        [Answer::Done(first)]
-    );
+    assert_eq!(deliver_command(&mut participant, Order::Commit(first)), [Answer::Done(first)]);
     assert_eq!(participant.total(), 40, "once");
 }
 
 #[test]
 fn an_abort_unlocks_the_account_for_its_waiters() {
     let (mut participant, _) = participant(&[]);
-    let [
-        (first, prepare_first),
-        (second, prepare_second),
-        (third, prepare_third),
-    ] = [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
+    let [(first, prepare_first), (second, prepare_second), (third, prepare_third)] =
+        [1, 2, 3].map(|transaction| prepare_for(transaction, debit(0, 60)));
     for prepare in [prepare_first, prepare_second, prepare_third] {
         deliver_command(&mut participant, prepare);
     }
     assert_eq!(deliver_command(&mut participant, Order::Abort(second)), []);
-    assert_eq!(
-        deliver_command(&mut participant, Order::Abort(first)),
-        [Answer::Yes(third)]
-    );
+    assert_eq!(deliver_command(&mut participant, Order::Abort(first)), [Answer::Yes(third)]);
     assert_eq!(participant.total(), 100);
 }
 
@@ -288,32 +210,13 @@ fn two_branches_of_one_transaction_may_share_an_account() {
     let (other_key, other_prepare) = prepare_for(1, debit(0, 10));
     deliver_command(&mut participant, other_prepare);
     for part in [0, 1] {
-        let prepare = Order::Prepare {
-            key: key(part),
-            command: debit(0, 45),
-            peers: None,
-        };
+        let prepare = Order::Prepare { key: key(part), command: debit(0, 45), peers: None };
         assert_eq!(deliver_command(&mut participant, prepare), []);
     }
-    let responses = [
-        Answer::Done(other_key),
-        Answer::Yes(key(0)),
-        Answer::Yes(key(1)),
-    ];
-    assert_eq!(
-        deliver_command(&mut participant, Order::Commit(other_key)),
-        responses
-    );
-    let overdraft = Order::Prepare {
-        key: key(2),
-        command: debit(0, 1),
-        peers: None,
-    };
-    assert_eq!(
-        deliver_command(&mut participant, overdraft),
-        [Answer::No(key(2))],
-        "no cover"
-    );
+    let responses = [Answer::Done(other_key), Answer::Yes(key(0)), Answer::Yes(key(1))];
+    assert_eq!(deliver_command(&mut participant, Order::Commit(other_key)), responses);
+    let overdraft = Order::Prepare { key: key(2), command: debit(0, 1), peers: None };
+    assert_eq!(deliver_command(&mut participant, overdraft), [Answer::No(key(2))], "no cover");
 }
 
 #[test]
@@ -321,11 +224,7 @@ fn a_prepared_branch_and_its_lock_survive_a_crash() {
     let (key, prepare) = prepare_for(1, debit(0, 60));
     let mut out = Vec::new();
     let (mut before_crash, _) = participant(&[]);
-    let input = ParticipantInput::Received {
-        from: 9,
-        order: prepare,
-        willing: true,
-    };
+    let input = ParticipantInput::Received { from: 9, order: prepare, willing: true };
     before_crash.step(input, &mut out);
     let log = out.iter().filter_map(|output| match output {
         machine::Output::Persist(record) => Some(*record),
@@ -337,11 +236,7 @@ fn a_prepared_branch_and_its_lock_survive_a_crash() {
     let (mut after_crash, out) = participant(&log.collect::<Vec<_>>());
     assert_eq!(responses_in(out), [Answer::Ask(key)]);
     let (_, other_prepare) = prepare_for(2, credit(0, 1));
-    assert_eq!(
-        deliver_command(&mut after_crash, other_prepare),
-        [],
-        "it is locked"
-    );
+    assert_eq!(deliver_command(&mut after_crash, other_prepare), [], "it is locked");
     assert_eq!(after_crash.in_doubt().collect::<Vec<_>>(), [key]);
 }
 
@@ -350,15 +245,8 @@ fn a_branch_that_votes_no_takes_no_lock() {
     let (mut participant, _) = participant(&[]);
     let (key, prepare) = prepare_for(1, debit(0, 60));
     let mut out = Vec::new();
-    let input = ParticipantInput::Received {
-        from: 9,
-        order: prepare,
-        willing: false,
-    };
+    let input = ParticipantInput::Received { from: 9, order: prepare, willing: false };
     participant.step(input, &mut out);
     assert_eq!(responses_in(out), [Answer::No(key)]);
-    assert_eq!(
-        deliver_command(&mut participant, prepare),
-        [Answer::Yes(key)]
-    );
+    assert_eq!(deliver_command(&mut participant, prepare), [Answer::Yes(key)]);
 }

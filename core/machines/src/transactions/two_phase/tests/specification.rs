@@ -66,14 +66,8 @@ impl State {
 
 fn reachable_states(participants: usize) -> BTreeSet<State> {
     let stages = (Stage::Working, vec![Stage::Working; participants]);
-    let (mut seen, mut frontier) = (
-        BTreeSet::new(),
-        vec![State {
-            stages,
-            prepared_sent: 0,
-            prepared_received: 0,
-        }],
-    );
+    let (mut seen, mut frontier) =
+        (BTreeSet::new(), vec![State { stages, prepared_sent: 0, prepared_received: 0 }]);
     while let Some(state) = frontier.pop() {
         if seen.insert(state.clone()) {
             frontier.extend(state.successors());
@@ -85,22 +79,13 @@ fn reachable_states(participants: usize) -> BTreeSet<State> {
 /// Every change of stages that the specification allows.
 pub(super) fn allowed_transitions(participants: usize) -> BTreeSet<(Stages, Stages)> {
     let transitions_from = |state: State| {
-        state
-            .successors()
-            .into_iter()
-            .map(move |next| (state.stages.clone(), next.stages))
+        state.successors().into_iter().map(move |next| (state.stages.clone(), next.stages))
     };
-    reachable_states(participants)
-        .into_iter()
-        .flat_map(transitions_from)
-        .collect()
+    reachable_states(participants).into_iter().flat_map(transitions_from).collect()
 }
 
 /// The expected counts are those of TLC and Stateright.
 #[test]
 fn the_state_count_matches_tlc_and_stateright() {
-    assert_eq!(
-        [3, 5].map(|participants| reachable_states(participants).len()),
-        [288, 8_832]
-    );
+    assert_eq!([3, 5].map(|participants| reachable_states(participants).len()), [288, 8_832]);
 }

@@ -13,11 +13,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::hash::{DefaultHasher, Hash, Hasher};
 use std::sync::Arc;
 
-const TIMEOUTS: Patience = Patience {
-    timeout: Span::from_millis(1_000),
-    longest: Span::from_millis(2_000),
-    attempts: 1,
-};
+const TIMEOUTS: Patience =
+    Patience { timeout: Span::from_millis(1_000), longest: Span::from_millis(2_000), attempts: 1 };
 
 /// Maximum number of states to visit, shortest runs first.
 const MAX_STATES: usize = 2_000;
@@ -80,11 +77,7 @@ fn hash(value: &impl Hash) -> u64 {
 }
 
 fn command(part: u32) -> Command {
-    if part == 0 {
-        debit(part, 60)
-    } else {
-        credit(part, 30)
-    }
+    if part == 0 { debit(part, 60) } else { credit(part, 30) }
 }
 
 impl World {
@@ -106,9 +99,7 @@ impl World {
         let begin = CoordinatorInput::Begin {
             request: (),
             transaction: 7,
-            parts: (0..participants)
-                .map(|part| (part, command(part)))
-                .collect::<Arc<[_]>>(),
+            parts: (0..participants).map(|part| (part, command(part))).collect::<Arc<[_]>>(),
             phases: Phases::Three,
         };
         world.step_coordinator(begin);
@@ -126,13 +117,10 @@ impl World {
 
     fn enabled_actions(&self, bounds: Bounds) -> Vec<Action> {
         let message_indexes = 0..self.in_flight.len();
-        let losable = message_indexes
-            .clone()
-            .filter(|index| !self.is_up(self.in_flight[*index].from));
-        let mut actions: Vec<_> = losable
-            .map(Action::Lose)
-            .chain(message_indexes.map(Action::Deliver))
-            .collect();
+        let losable =
+            message_indexes.clone().filter(|index| !self.is_up(self.in_flight[*index].from));
+        let mut actions: Vec<_> =
+            losable.map(Action::Lose).chain(message_indexes.map(Action::Deliver)).collect();
         if self.timeouts < bounds.timeouts {
             let timers = self.timers.keys().copied();
             let timers = timers.filter(|timer| !bounds.is_synchronous || self.may_expire(*timer));
@@ -151,10 +139,7 @@ impl World {
     fn may_expire(&self, timer: u32) -> bool {
         let (min_delay, _) = self.timers[&timer];
         self.in_flight.is_empty()
-            && self
-                .timers
-                .values()
-                .all(|(_, max_delay)| min_delay <= *max_delay)
+            && self.timers.values().all(|(_, max_delay)| min_delay <= *max_delay)
     }
 
     fn apply_action(&mut self, action: Action) {
@@ -188,28 +173,14 @@ impl World {
     }
 
     /// Delivers a message, unless its receiver is down.
-    fn deliver(
-        &mut self,
-        Envelope {
-            from,
-            to,
-            payload: word,
-        }: Envelope,
-    ) {
+    fn deliver(&mut self, Envelope { from, to, payload: word }: Envelope) {
         if !self.is_up(to) {
             return;
         }
         match word {
             Payload::Order(order) => {
                 let willing = true;
-                self.step_participant(
-                    to,
-                    ParticipantInput::Received {
-                        from,
-                        order,
-                        willing,
-                    },
-                );
+                self.step_participant(to, ParticipantInput::Received { from, order, willing });
             }
             Payload::Said(ParticipantMessage::Peer(message)) => {
                 self.step_participant(to, ParticipantInput::Heard(message));
@@ -293,14 +264,8 @@ impl World {
     }
 
     fn send(&mut self, from: u32, to: u32, word: Payload) {
-        let envelope = Envelope {
-            from,
-            to,
-            payload: word,
-        };
-        let index = self
-            .in_flight
-            .partition_point(|other| hash(other) < hash(&envelope));
+        let envelope = Envelope { from, to, payload: word };
+        let index = self.in_flight.partition_point(|other| hash(other) < hash(&envelope));
         self.in_flight.insert(index, envelope);
     }
 
@@ -334,9 +299,7 @@ impl World {
         }
         let participants = (0..).zip(&self.participants);
         let in_doubt = participants.filter(|(_, participant)| {
-            participant
-                .as_ref()
-                .is_some_and(|participant| participant.in_doubt().next().is_some())
+            participant.as_ref().is_some_and(|participant| participant.in_doubt().next().is_some())
         });
         in_doubt.map(|(process, _)| process).collect()
     }
@@ -345,10 +308,7 @@ impl World {
     fn check_termination(&self) {
         for process in self.clone().run_without_faults() {
             let has_crashed = self.crash_counts[process as usize] > 0;
-            assert!(
-                has_crashed,
-                "{process} has not crashed, and does not decide"
-            );
+            assert!(has_crashed, "{process} has not crashed, and does not decide");
         }
         let mut recovered_world = self.clone();
         for process in 0..=self.coordinator_id() {
@@ -388,12 +348,8 @@ fn search(bounds: Bounds) -> (usize, Option<Vec<Action>>) {
 #[test]
 fn crashes_neither_violate_atomicity_nor_block() {
     for (participants, crashes, timeouts) in [(2, 1, 2), (2, 2, 3), (3, 1, 2)] {
-        let (state_count, counterexample) = search(Bounds {
-            participants,
-            crashes,
-            timeouts,
-            is_synchronous: true,
-        });
+        let (state_count, counterexample) =
+            search(Bounds { participants, crashes, timeouts, is_synchronous: true });
         assert!(state_count > 1_000, "{state_count} worlds");
         assert!(counterexample.is_none(), "{counterexample:?}");
     }
@@ -401,11 +357,7 @@ fn crashes_neither_violate_atomicity_nor_block() {
 
 #[test]
 fn late_messages_violate_atomicity() {
-    let (_, counterexample) = search(Bounds {
-        participants: 2,
-        crashes: 0,
-        timeouts: 2,
-        is_synchronous: false,
-    });
+    let (_, counterexample) =
+        search(Bounds { participants: 2, crashes: 0, timeouts: 2, is_synchronous: false });
     assert!(counterexample.is_some());
 }

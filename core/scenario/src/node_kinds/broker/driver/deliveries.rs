@@ -28,10 +28,7 @@ impl BrokerDriver {
         }
         self.track_retention(id, run.local_now(), run);
         for index in self.subscription_indices(id.topic()) {
-            let input = Input::Published {
-                event: id.number(),
-                key: event.key,
-            };
+            let input = Input::Published { event: id.number(), key: event.key };
             self.step_subscription(index, input, run);
         }
     }
@@ -41,11 +38,7 @@ impl BrokerDriver {
         let id = event.event_id();
         run.sequences().accept(id.topic().0, event.request, id.0);
         let entry = self.events.entry(id.number());
-        let new_event = RetainedEvent {
-            request: *event,
-            references: 0,
-            retained_at: run.now(),
-        };
+        let new_event = RetainedEvent { request: *event, references: 0, retained_at: run.now() };
         entry.or_insert(new_event).references += 1;
         self.backlog += 1;
         run.entered();
@@ -96,10 +89,7 @@ impl BrokerDriver {
     }
 
     fn deliver(&mut self, index: usize, event: u32, delivery: u32, run: &mut dyn Runtime) {
-        let Some(event) = self
-            .events
-            .get(&event)
-            .map(|retained_event| retained_event.request)
+        let Some(event) = self.events.get(&event).map(|retained_event| retained_event.request)
         else {
             return;
         };
@@ -178,22 +168,14 @@ impl BrokerDriver {
         let SubscriptionPlan { topic, route, .. } = self.settings.subscriptions[index];
         if let Some(process) = outputs.stalled_process {
             let change = HealthChange::MissedPoll;
-            run.observe(Observed::Health {
-                of: process,
-                change,
-            });
+            run.observe(Observed::Health { of: process, change });
         }
         for change in outputs.changes.iter().copied() {
-            run.observe(Observed::Group {
-                topic,
-                route,
-                change,
-            });
+            run.observe(Observed::Group { topic, route, change });
         }
         let inputs = outputs.changes.iter();
-        let mut inputs: Vec<_> = inputs
-            .filter_map(|change| group.subscription_input(*change))
-            .collect();
+        let mut inputs: Vec<_> =
+            inputs.filter_map(|change| group.subscription_input(*change)).collect();
         if let GroupInput::Heard { process, .. } = input {
             inputs.extend(group.heartbeat_inputs(process));
         }
@@ -211,13 +193,7 @@ impl BrokerDriver {
             let partitions = self.settings.subscriptions[index].settings.parallel;
             let close_inputs = self.groups[&index].initial_close_inputs(partitions);
             self.apply_inputs(index, close_inputs, run);
-            self.step_group(
-                index,
-                GroupInput::Up {
-                    first: is_first_start,
-                },
-                run,
-            );
+            self.step_group(index, GroupInput::Up { first: is_first_start }, run);
         }
     }
 
@@ -243,10 +219,7 @@ impl BrokerDriver {
         let input = match request.payload() {
             Payload::Heartbeat(restarts) => GroupInput::Heard { process, restarts },
             Payload::Leave => GroupInput::Left(process),
-            _ => GroupInput::Heard {
-                process,
-                restarts: 0,
-            },
+            _ => GroupInput::Heard { process, restarts: 0 },
         };
         for index in indices {
             self.step_group(index, input, run);
@@ -276,11 +249,7 @@ impl BrokerDriver {
         }
         if let Log::Replicated(log) = &mut self.log {
             let since = Instant::ZERO;
-            let record = LogRecord::Handled {
-                subscription,
-                enclosed: transactional_events,
-                since,
-            };
+            let record = LogRecord::Handled { subscription, enclosed: transactional_events, since };
             return log.append(record, run);
         }
         transactional_events.numbering.0 = self.last_event_number + 1;
@@ -288,11 +257,8 @@ impl BrokerDriver {
             self.last_event_number += 1;
             if let Log::Disk(log) = &mut self.log {
                 // No publisher waits for an acknowledgement.
-                let published = PublishedEvent {
-                    event,
-                    call: event.call,
-                    arrived_at: run.local_now(),
-                };
+                let published =
+                    PublishedEvent { event, call: event.call, arrived_at: run.local_now() };
                 log.publish(TaskId::default(), published);
             } else {
                 self.publish_stored_event(&event, run);

@@ -74,10 +74,8 @@ impl BrokerDriver {
     pub(super) fn new(settings: Settings, number: u32) -> Self {
         let mut subscriptions_by_topic: SortedMap<_, Range<usize>> = SortedMap::new();
         for (index, subscription) in settings.subscriptions.iter().enumerate() {
-            subscriptions_by_topic
-                .entry(subscription.topic)
-                .or_insert(index..index)
-                .end = index + 1;
+            subscriptions_by_topic.entry(subscription.topic).or_insert(index..index).end =
+                index + 1;
         }
         Self {
             subscriptions: new_subscriptions(&settings.subscriptions),
@@ -104,11 +102,8 @@ impl BrokerDriver {
         let topic = request.event_id().topic();
         let event = log::delivery_request(request, topic, self.last_event_number);
         if let Log::Disk(log) = &mut self.log {
-            let published = PublishedEvent {
-                event,
-                call: request.call,
-                arrived_at: run.local_now(),
-            };
+            let published =
+                PublishedEvent { event, call: request.call, arrived_at: run.local_now() };
             log.publish(task, published);
             self.log.begin_sync(run);
         } else {
@@ -150,10 +145,7 @@ impl BrokerDriver {
     }
 
     fn subscription_indices(&self, topic: RequestKind) -> Range<usize> {
-        self.subscriptions_by_topic
-            .get(&topic)
-            .cloned()
-            .unwrap_or_default()
+        self.subscriptions_by_topic.get(&topic).cloned().unwrap_or_default()
     }
 
     /// The subscription that delivers an event on a route.
@@ -177,10 +169,7 @@ impl BrokerDriver {
 
 /// The key of one of the driver's own timers.
 fn driver_timer(generation: u32) -> TimerKey {
-    TimerKey {
-        timer: DRIVER_TIMER,
-        setting: generation,
-    }
+    TimerKey { timer: DRIVER_TIMER, setting: generation }
 }
 
 fn observe_published(event: &Request, run: &mut dyn Runtime) {
@@ -261,11 +250,7 @@ impl Driver for BrokerDriver {
         {
             self.store_transactional_events(subscription_index, event, output_topics, run);
         }
-        let input = Input::Ended {
-            event: number,
-            delivery,
-            end,
-        };
+        let input = Input::Ended { event: number, delivery, end };
         self.step_subscription(subscription_index, input, run);
         self.drain_log_events(run);
     }
@@ -339,25 +324,18 @@ impl Driver for BrokerDriver {
                     })
                     .collect()
             }
-            Log::Disk(log) => self
-                .unfinished_events(log.disk.durable())
-                .into_keys()
-                .collect(),
+            Log::Disk(log) => self.unfinished_events(log.disk.durable()).into_keys().collect(),
             Log::Replicated(log) => self.unfinished_events(&log.records()).into_keys().collect(),
         };
         let plans = &self.settings.subscriptions;
-        unfinished_events
-            .into_iter()
-            .map(|(event, index)| (plans[index].route, event))
-            .collect()
+        unfinished_events.into_iter().map(|(event, index)| (plans[index].route, event)).collect()
     }
 
     fn batch_neighbours(&self, route: u16, key: u32, value: u32) -> (bool, bool) {
         let event = EventId(value);
-        self.subscription_on(route, event)
-            .map_or((false, false), |index| {
-                self.subscriptions[index].batch_neighbours(event.number(), key)
-            })
+        self.subscription_on(route, event).map_or((false, false), |index| {
+            self.subscriptions[index].batch_neighbours(event.number(), key)
+        })
     }
 
     fn callee(&self, route: u16, key: u32, value: u32) -> Option<u32> {
@@ -369,11 +347,7 @@ impl Driver for BrokerDriver {
     fn consumer_lag(&self, route: u16) -> Option<u64> {
         let subscriptions = self.subscriptions.iter().zip(&self.settings.subscriptions);
         let on_route = subscriptions.filter(|(_, plan)| plan.route == route);
-        Some(
-            on_route
-                .map(|(subscription, _)| subscription.backlog() as u64)
-                .sum(),
-        )
+        Some(on_route.map(|(subscription, _)| subscription.backlog() as u64).sum())
     }
 
     fn deregister(&mut self, run: &mut dyn Runtime) {

@@ -88,10 +88,7 @@ impl BrokerDriver {
             LogEvent::Deposed => self.clear_volatile_state(run),
             LogEvent::Elected { last, open } => {
                 let change = EventChange::Led;
-                run.observe(Observed::Event {
-                    event: last,
-                    change,
-                });
+                run.observe(Observed::Event { event: last, change });
                 for event in open {
                     observe_published(&event, run);
                 }
@@ -100,9 +97,7 @@ impl BrokerDriver {
             LogEvent::Recovered(records) => {
                 // Group membership must be learned again from heartbeats.
                 self.groups = new_consumer_groups(&self.settings.subscriptions);
-                self.groups
-                    .values_mut()
-                    .for_each(GroupMembership::forget_consumers);
+                self.groups.values_mut().for_each(GroupMembership::forget_consumers);
                 self.resume_from_log(&records, true, run);
             }
             LogEvent::Committed(event) => self.dispatch(&event, run),
@@ -130,11 +125,7 @@ impl BrokerDriver {
             let lost_events = subscription.open().filter(|event| is_lost(index, *event));
             for retained_event in lost_events.filter_map(|event| self.events.get(&event)) {
                 let route = plan.route;
-                observe_event(
-                    &retained_event.request,
-                    EventChange::Dropped { to: route },
-                    run,
-                );
+                observe_event(&retained_event.request, EventChange::Dropped { to: route }, run);
             }
         }
     }
@@ -147,9 +138,7 @@ impl BrokerDriver {
         }
         self.events.clear();
         self.timer_purposes.clear();
-        self.groups
-            .values_mut()
-            .for_each(GroupMembership::forget_consumers);
+        self.groups.values_mut().for_each(GroupMembership::forget_consumers);
         self.retention.clear();
         self.backlog = 0;
         self.report_backlog(run);

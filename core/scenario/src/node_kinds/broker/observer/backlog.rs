@@ -36,10 +36,7 @@ impl Derived for StorageByBroker {
         let storage = |(node, settings): (&NodeShape, &Settings)| {
             let (leader, is_durable) = match settings.replication {
                 None => (node.first, settings.durable),
-                Some(log) => (
-                    last_leader(facts, node),
-                    log.acknowledge != Acknowledge::None,
-                ),
+                Some(log) => (last_leader(facts, node), log.acknowledge != Acknowledge::None),
             };
             (node.first, BrokerStorage { leader, is_durable })
         };
@@ -48,15 +45,10 @@ impl Derived for StorageByBroker {
 }
 
 fn last_leader(facts: &Facts<'_>, broker: &NodeShape) -> u32 {
-    let leaders = facts
-        .observations_of(broker)
-        .filter_map(|observation| match observation.what {
-            Observed::Became {
-                role: ReplicaRole::Leader,
-                term,
-            } => Some((term, observation.process)),
-            _ => None,
-        });
+    let leaders = facts.observations_of(broker).filter_map(|observation| match observation.what {
+        Observed::Became { role: ReplicaRole::Leader, term } => Some((term, observation.process)),
+        _ => None,
+    });
     leaders.max().map_or(broker.first, |(_, process)| process)
 }
 
@@ -96,11 +88,7 @@ pub(super) const AT_RISK_DESCRIPTION: &str = "events that may not be durable";
 /// The number of pending deliveries that are not safe, and so keep an objective from passing.
 pub(super) fn at_risk_count(facts: &Facts<'_>) -> usize {
     let histories = facts.get::<DeliveryHistories>();
-    let pending = histories
-        .0
-        .iter()
-        .filter(|history| history.outcome() == DeliveryOutcome::Pending);
-    pending
-        .filter(|history| classify(facts, history) != PendingState::Safe)
-        .count()
+    let pending =
+        histories.0.iter().filter(|history| history.outcome() == DeliveryOutcome::Pending);
+    pending.filter(|history| classify(facts, history) != PendingState::Safe).count()
 }

@@ -20,9 +20,7 @@ pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
         .iter()
         .take(peak_index + 1)
         .filter(|history| {
-            history
-                .finished_at()
-                .is_none_or(|at| at > histories[peak_index].published_at)
+            history.finished_at().is_none_or(|at| at > histories[peak_index].published_at)
         })
         .collect();
     let time_span = |time: &dyn Fn(&DeliveryHistory) -> Instant| {
@@ -38,11 +36,7 @@ pub(crate) fn peak_backlog(facts: &Facts<'_>) -> Vec<Part> {
     };
     waiting
         .iter()
-        .map(|history| {
-            mechanism
-                .on(history.route)
-                .hits(history.request, history.published_at)
-        })
+        .map(|history| mechanism.on(history.route).hits(history.request, history.published_at))
         .collect()
 }
 
@@ -64,12 +58,7 @@ pub(crate) fn lost_events(facts: &Facts<'_>) -> Vec<Part> {
         };
         Some(loss_cause(history).hits(history.request, at))
     };
-    facts
-        .get::<DeliveryHistories>()
-        .0
-        .iter()
-        .filter_map(part)
-        .collect()
+    facts.get::<DeliveryHistories>().0.iter().filter_map(part).collect()
 }
 
 pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
@@ -79,18 +68,9 @@ pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
         } else {
             Mechanism::DuplicatedMessage
         };
-        Some(
-            mechanism
-                .on(history.route)
-                .hits(history.request, history.handled_at[1]?),
-        )
+        Some(mechanism.on(history.route).hits(history.request, history.handled_at[1]?))
     };
-    facts
-        .get::<DeliveryHistories>()
-        .0
-        .iter()
-        .filter_map(part)
-        .collect()
+    facts.get::<DeliveryHistories>().0.iter().filter_map(part).collect()
 }
 
 /// The delivery problem of each affected request: an event that was never handled or, failing that, an event that was handled out of order.
@@ -98,13 +78,10 @@ pub(crate) fn misdeliveries(facts: &Facts<'_>) -> SortedMap<u32, Cause> {
     let (mut causes, mut last_handled) = (SortedMap::new(), SortedMap::new());
     for history in &facts.get::<DeliveryHistories>().0 {
         if let Some(handled_at) = history.handled_at[0] {
-            let previous_at = last_handled
-                .entry((history.request, history.route))
-                .or_insert(handled_at);
+            let previous_at =
+                last_handled.entry((history.request, history.route)).or_insert(handled_at);
             if handled_at < *previous_at {
-                causes
-                    .entry(history.request)
-                    .or_insert(Mechanism::Reordered.on(history.route));
+                causes.entry(history.request).or_insert(Mechanism::Reordered.on(history.route));
             }
             *previous_at = handled_at.max(*previous_at);
         } else if history.final_change.is_some() {

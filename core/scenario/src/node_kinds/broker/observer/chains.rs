@@ -96,15 +96,11 @@ fn count_duplicate_publishes(facts: &Facts<'_>) -> Option<f64> {
     let (all_transforms, excluded_topics) = (transforms(plan), uncounted_topics(plan));
     let brokers = plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
-    let mut topics: Vec<_> = subscriptions
-        .map(|subscription| subscription.topic)
-        .collect();
+    let mut topics: Vec<_> = subscriptions.map(|subscription| subscription.topic).collect();
     topics.dedup();
     topics.retain(|topic| {
         !excluded_topics.contains(topic)
-            && all_transforms
-                .iter()
-                .all(|transform| transform.output_topic != *topic)
+            && all_transforms.iter().all(|transform| transform.output_topic != *topic)
     });
     let mut duplicated_requests: Vec<u32> = Vec::new();
     for topic in topics {
@@ -128,9 +124,7 @@ fn count_duplicate_publishes(facts: &Facts<'_>) -> Option<f64> {
 fn uncounted_topics(plan: &Plan) -> Vec<RequestKind> {
     let nodes = &plan.settings[0].nodes;
     let background = nodes.iter().flat_map(|node| &node.handlers.background);
-    let endpoints = nodes
-        .iter()
-        .flat_map(|node| node.handlers.endpoints(Verb::Write));
+    let endpoints = nodes.iter().flat_map(|node| node.handlers.endpoints(Verb::Write));
     background.chain(endpoints).flat_map(topics_of).collect()
 }
 
@@ -149,10 +143,7 @@ pub(in crate::node_kinds) fn request_handlers<'a>(
     request: u32,
 ) -> impl Iterator<Item = &'a Program> + use<'a> {
     let (recording, index) = (facts.recording, request as usize);
-    let verb = recording
-        .operations
-        .get(index)
-        .map_or(Verb::Write, |operation| operation.kind);
+    let verb = recording.operations.get(index).map_or(Verb::Write, |operation| operation.kind);
     let kind = recording.kinds.get(index).copied().unwrap_or_default();
     let nodes = facts.plan.settings[0].nodes.iter();
     nodes.map(move |node| node.handlers.of(verb, kind))

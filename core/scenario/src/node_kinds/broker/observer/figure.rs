@@ -40,28 +40,17 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
         }
     }
     let broker = &facts.plan.shape.topology.nodes[node];
-    for &Observation {
-        at, process, what, ..
-    } in facts.observations_of(broker)
-    {
+    for &Observation { at, process, what, .. } in facts.observations_of(broker) {
         match what {
-            Observed::Event {
-                event,
-                change: EventChange::Delivered { to },
-            } => {
+            Observed::Event { event, change: EventChange::Delivered { to } } => {
                 if let Some(index) = subscription_index(event.topic(), to) {
                     records[index].deliveries.push((event.number(), at));
                 }
             }
-            Observed::Event {
-                change: EventChange::Led,
-                ..
-            } => log.leader.set(at, process - broker.first),
-            Observed::Group {
-                topic,
-                route,
-                change,
-            } => {
+            Observed::Event { change: EventChange::Led, .. } => {
+                log.leader.set(at, process - broker.first)
+            }
+            Observed::Group { topic, route, change } => {
                 if let Some(index) = subscription_index(topic, route) {
                     records[index].group_changes.push((at, change));
                 }
@@ -93,14 +82,10 @@ impl PartitionDeltas {
         event: &DeliveryHistory,
         deliveries: &[(u32, Instant)],
     ) {
-        let (offset, end) = (
-            partition.published.len() as u32,
-            event.final_change.map(|(_, at)| at),
-        );
+        let (offset, end) =
+            (partition.published.len() as u32, event.final_change.map(|(_, at)| at));
         partition.published.push(event.published_at);
-        partition
-            .deliveries
-            .extend(deliveries.iter().map(|(_, at)| (offset, *at)));
+        partition.deliveries.extend(deliveries.iter().map(|(_, at)| (offset, *at)));
         let delivery_time = |index: usize| deliveries.get(index).map(|(_, at)| *at);
         for (changes, from) in [
             (&mut self.lag, Some(event.published_at)),
@@ -128,19 +113,11 @@ fn subscription_history(
     mut records: SubscriptionRecords<'_>,
 ) -> SubscriptionHistory {
     let is_ordered = plan.settings.order == Order::ByKey;
-    let partition_count = if is_ordered {
-        plan.settings.parallel
-    } else {
-        1
-    } as usize;
+    let partition_count = if is_ordered { plan.settings.parallel } else { 1 } as usize;
     let mut partitions = vec![PartitionHistory::default(); partition_count];
     let mut changes = vec![PartitionDeltas::default(); partition_count];
-    let [
-        mut losses,
-        mut dead_letters,
-        mut redeliveries,
-        mut rebalances,
-    ] = [const { Vec::new() }; 4];
+    let [mut losses, mut dead_letters, mut redeliveries, mut rebalances] =
+        [const { Vec::new() }; 4];
     sort::ascending(&mut records.deliveries);
     for event in records.histories {
         let (deliveries, number) = (&records.deliveries, event.event.number());
@@ -164,9 +141,9 @@ fn subscription_history(
     for (at, change) in records.group_changes {
         match change {
             GroupChange::Rebalances => rebalances.push((at, 1)),
-            GroupChange::Owned { partition, by } => partitions[partition as usize]
-                .owner
-                .set(at, u32::from(by) + 1),
+            GroupChange::Owned { partition, by } => {
+                partitions[partition as usize].owner.set(at, u32::from(by) + 1)
+            }
             GroupChange::GivenUp { partition } | GroupChange::Orphaned { partition } => {
                 partitions[partition as usize].owner.set(at, 0);
             }

@@ -45,10 +45,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         applies: has_groups,
         measure: |facts| {
             let owners = facts.get::<PartitionOwners>();
-            let gaps = owners
-                .partitions
-                .values()
-                .map(OwnershipHistory::longest_unowned_time);
+            let gaps = owners.partitions.values().map(OwnershipHistory::longest_unowned_time);
             Some(gaps.max().unwrap_or(Span::ZERO).as_secs())
         },
         note: no_note,
@@ -64,9 +61,7 @@ pub(super) const METRICS: [MetricDefinition; 3] = [
         applies: has_groups,
         measure: |facts| {
             let partition_histories = deliveries_by_partition(facts);
-            let lags = partition_histories
-                .values()
-                .map(|histories| longest_backlog(histories).0);
+            let lags = partition_histories.values().map(|histories| longest_backlog(histories).0);
             Some(lags.max().unwrap_or(0) as f64)
         },
         note: no_note,
@@ -86,19 +81,14 @@ pub(super) const CHART: ChartDefinition = ChartDefinition {
         let partitions = deliveries_by_partition(facts);
         let lines = partitions.iter();
         let lines = lines.map(|(partition_id, histories)| {
-            Line::new(
-                name(facts.plan, *partition_id),
-                backlog_series(facts, histories),
-            )
+            Line::new(name(facts.plan, *partition_id), backlog_series(facts, histories))
         });
         lines.collect()
     },
 };
 
-pub(super) const TIMELINE: TimelineDefinition = TimelineDefinition {
-    applies: has_groups,
-    find: timelines,
-};
+pub(super) const TIMELINE: TimelineDefinition =
+    TimelineDefinition { applies: has_groups, find: timelines };
 
 fn group_subscriptions(plan: &Plan) -> impl Iterator<Item = &SubscriptionPlan> {
     let brokers = plan.nodes_with::<Settings>();
@@ -121,21 +111,15 @@ fn name(plan: &Plan, (topic, _, partition): PartitionId) -> String {
 /// The deliveries in each partition of a consumer group.
 fn deliveries_by_partition(facts: &Facts<'_>) -> SortedMap<PartitionId, Vec<DeliveryHistory>> {
     let partition_counts = group_subscriptions(facts.plan).map(|subscription| {
-        (
-            (subscription.topic, subscription.route),
-            subscription.settings.parallel,
-        )
+        ((subscription.topic, subscription.route), subscription.settings.parallel)
     });
     let partition_counts: SortedMap<_, _> = partition_counts.collect();
     let mut partitions: SortedMap<_, Vec<DeliveryHistory>> = SortedMap::new();
     for history in &facts.get::<DeliveryHistories>().0 {
         if let Some(partition_count) = partition_counts.get(&(history.event.topic(), history.route))
         {
-            let partition_id = (
-                history.event.topic(),
-                history.route,
-                (history.key % partition_count) as u16,
-            );
+            let partition_id =
+                (history.event.topic(), history.route, (history.key % partition_count) as u16);
             partitions.entry(partition_id).or_default().push(*history);
         }
     }
@@ -203,11 +187,7 @@ impl OwnershipHistory {
 
     fn set_ownership(&mut self, at: Instant, state: Ownership) {
         if state != self.state && self.since < at {
-            self.periods.push(OwnershipPeriod {
-                from: self.since,
-                to: at,
-                state: self.state,
-            });
+            self.periods.push(OwnershipPeriod { from: self.since, to: at, state: self.state });
             self.since = at;
         }
         self.state = state;
@@ -224,11 +204,7 @@ impl Derived for PartitionOwners {
         let end = facts.recording.end;
         for partition in owners.partitions.values_mut() {
             let (from, state) = (partition.since, partition.state);
-            partition.periods.push(OwnershipPeriod {
-                from,
-                to: end,
-                state,
-            });
+            partition.periods.push(OwnershipPeriod { from, to: end, state });
         }
         owners
     }
@@ -252,11 +228,7 @@ impl PartitionOwners {
                     partition.set_ownership(observation.at, Ownership { owner, is_down });
                 }
             }
-            Observed::Group {
-                topic,
-                route,
-                change,
-            } => {
+            Observed::Group { topic, route, change } => {
                 let (partition, member) = match change {
                     GroupChange::Rebalances => return self.rebalances += 1,
                     GroupChange::Owned { partition, by } => (partition, Some(by)),
@@ -269,10 +241,7 @@ impl PartitionOwners {
                 let owner = member.map(|member| first_process + u32::from(member));
                 let is_down =
                     owner.is_some_and(|process| is_process_down.get(&process) == Some(&true));
-                let ownership = self
-                    .partitions
-                    .entry((topic, route, partition))
-                    .or_default();
+                let ownership = self.partitions.entry((topic, route, partition)).or_default();
                 if matches!(change, GroupChange::Orphaned { .. })
                     && let Some(group) = group_subscriptions(plan)
                         .find(|subscription| {
@@ -309,15 +278,8 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
                 .collect(),
         };
         StateTimeline {
-            id: format!(
-                "owners-{}-{}",
-                plan.shape.topic_name(group.topic),
-                node.name
-            ),
-            title: format!(
-                "Partition assignment of {}",
-                plan.shape.topic_name(group.topic)
-            ),
+            id: format!("owners-{}-{}", plan.shape.topic_name(group.topic), node.name),
+            title: format!("Partition assignment of {}", plan.shape.topic_name(group.topic)),
             definition: format!(
                 "Shows which instance of {} consumes each partition. A partition is not consumed while it is unassigned or its consumer is down.",
                 node.label
@@ -335,22 +297,12 @@ fn timeline_span(plan: &Plan, span: &OwnershipPeriod) -> StateTimelineSpan {
         (Some(owner), true) => (format!("{} (down)", name(owner)), Tone::Bad),
         (Some(owner), false) => (name(owner), Tone::Good),
     };
-    StateTimelineSpan {
-        from: span.from.as_secs(),
-        to: span.to.as_secs(),
-        says: label,
-        tone,
-    }
+    StateTimelineSpan { from: span.from.as_secs(), to: span.to.as_secs(), says: label, tone }
 }
 
 /// The log line for a rebalance.
 pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
-    let Observed::Group {
-        topic,
-        route,
-        change,
-    } = observation.what
-    else {
+    let Observed::Group { topic, route, change } = observation.what else {
         return None;
     };
     let partition_name = |partition: u16| name(facts.plan, (topic, route, partition));

@@ -39,41 +39,24 @@ pub(super) const VERDICTS: [VerdictDefinition; 3] = [
 fn check_losses(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<DeliveryHistories>();
     let count = |fate: DeliveryOutcome| {
-        histories
-            .0
-            .iter()
-            .filter(|history| history.outcome() == fate)
-            .count()
+        histories.0.iter().filter(|history| history.outcome() == fate).count()
     };
-    let dead_letters = histories
-        .0
-        .iter()
-        .filter(|history| history.is_dead_letter())
-        .count();
+    let dead_letters = histories.0.iter().filter(|history| history.is_dead_letter()).count();
     // An event that was both dead-lettered and handled late counts only as a dead letter.
     let handled_count =
         count(DeliveryOutcome::Handled) + count(DeliveryOutcome::DeadLettered) - dead_letters;
     let pending_count = count(DeliveryOutcome::Pending);
-    let losses = histories
-        .0
-        .iter()
-        .filter_map(|history| match history.outcome() {
-            DeliveryOutcome::Lost(at) => Some((history, at)),
-            DeliveryOutcome::Handled | DeliveryOutcome::DeadLettered | DeliveryOutcome::Pending => {
-                None
-            }
-        });
+    let losses = histories.0.iter().filter_map(|history| match history.outcome() {
+        DeliveryOutcome::Lost(at) => Some((history, at)),
+        DeliveryOutcome::Handled | DeliveryOutcome::DeadLettered | DeliveryOutcome::Pending => None,
+    });
     let losses: Vec<_> = losses.collect();
     let summary = format!(
         "Expected event deliveries: {} (processed: {handled_count}; dead-lettered: {dead_letters}; pending: {pending_count}; lost: {}).",
         histories.0.len(),
         losses.len()
     );
-    let requests = losses
-        .iter()
-        .take(20)
-        .map(|(history, _)| history.request)
-        .collect();
+    let requests = losses.iter().take(20).map(|(history, _)| history.request).collect();
     let evidence = losses.first().map(|(history, at)| {
         let shape = &facts.plan.shape;
         let description = format!(
@@ -96,23 +79,16 @@ fn check_losses(facts: &Facts<'_>) -> Judgement {
 
 fn check_duplicates(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<DeliveryHistories>();
-    let duplicates = histories
-        .0
-        .iter()
-        .filter_map(|history| match history.handled_at {
-            [Some(first), Some(second)] => Some((history, first, second)),
-            _ => None,
-        });
+    let duplicates = histories.0.iter().filter_map(|history| match history.handled_at {
+        [Some(first), Some(second)] => Some((history, first, second)),
+        _ => None,
+    });
     let duplicates: Vec<_> = duplicates.collect();
     let summary = match duplicates.len() {
         0 => "No subscriber processed an event more than once.".to_owned(),
         count => format!("Events processed more than once by the same subscriber: {count}."),
     };
-    let requests = duplicates
-        .iter()
-        .take(20)
-        .map(|(history, ..)| history.request)
-        .collect();
+    let requests = duplicates.iter().take(20).map(|(history, ..)| history.request).collect();
     let evidence = duplicates.first().map(|(history, first_at, second_at)| {
         let shape = &facts.plan.shape;
         let description = format!(
@@ -124,33 +100,19 @@ fn check_duplicates(facts: &Facts<'_>) -> Judgement {
         );
         evidence(shape, history, *second_at, requests, description)
     });
-    let handled_events = histories
-        .0
-        .iter()
-        .filter(|history| history.outcome() == DeliveryOutcome::Handled);
-    Judgement::checked(
-        handled_events.count(),
-        "processed events",
-        summary,
-        evidence,
-    )
+    let handled_events =
+        histories.0.iter().filter(|history| history.outcome() == DeliveryOutcome::Handled);
+    Judgement::checked(handled_events.count(), "processed events", summary, evidence)
 }
 
 /// Checks that the handled events of each topic and key were handled in publication order.
 fn check_order(facts: &Facts<'_>) -> Judgement {
     let histories = facts.get::<DeliveryHistories>();
-    let handled_events = histories
-        .0
-        .iter()
-        .filter_map(|history| Some((history, history.handled_at[0]?)));
+    let handled_events =
+        histories.0.iter().filter_map(|history| Some((history, history.handled_at[0]?)));
     let mut handled_events: Vec<_> = handled_events.collect();
     sort::by_key(&mut handled_events, |(history, _)| {
-        (
-            history.route,
-            history.event.topic(),
-            history.key,
-            history.event,
-        )
+        (history.route, history.event.topic(), history.key, history.event)
     });
     let ordering_key =
         |history: &DeliveryHistory| (history.route, history.event.topic(), history.key);
@@ -182,15 +144,9 @@ fn check_order(facts: &Facts<'_>) -> Judgement {
         let requests = vec![older.request, newer.request];
         evidence(shape, newer, *newer_handled_at, requests, description)
     });
-    let pairs = handled_events
-        .windows(2)
-        .filter(|pair| ordering_key(pair[0].0) == ordering_key(pair[1].0));
-    Judgement::checked(
-        pairs.count(),
-        "processed events with the same key",
-        summary,
-        evidence,
-    )
+    let pairs =
+        handled_events.windows(2).filter(|pair| ordering_key(pair[0].0) == ordering_key(pair[1].0));
+    Judgement::checked(pairs.count(), "processed events with the same key", summary, evidence)
 }
 
 /// The event's display name: `order-created 17`.

@@ -91,10 +91,8 @@ impl Derived for DeliveryHistories {
             } else if history.outcome() == DeliveryOutcome::Pending
                 && backlog::classify(facts, history) == PendingState::Lost
             {
-                history.final_change = Some((
-                    EventChange::Dropped { to: history.route },
-                    facts.recording.end,
-                ));
+                history.final_change =
+                    Some((EventChange::Dropped { to: history.route }, facts.recording.end));
             }
         }
         Self(builder.histories)
@@ -114,10 +112,8 @@ fn is_being_delivered(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
 /// Returns a predicate that is true for client requests with unfinished work or undelivered events at the end of the run.
 pub(crate) fn pending_predicate<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> bool + use<'a> {
     let histories = facts.get::<DeliveryHistories>();
-    let pending_events = histories
-        .0
-        .iter()
-        .filter(|history| history.outcome() == DeliveryOutcome::Pending);
+    let pending_events =
+        histories.0.iter().filter(|history| history.outcome() == DeliveryOutcome::Pending);
     let pending_requests: SortedSet<u32> = pending_events.map(|history| history.request).collect();
     let unfinished = &facts.recording.unfinished;
     move |request| pending_requests.contains(&request) || unfinished.has(request)
@@ -128,10 +124,7 @@ fn routes_by_topic(plan: &Plan) -> SortedMap<RequestKind, Vec<u16>> {
     let mut routes: SortedMap<_, Vec<u16>> = SortedMap::new();
     let brokers = plan.nodes_with::<Settings>();
     for subscription in brokers.flat_map(|(_, settings)| &settings.subscriptions) {
-        routes
-            .entry(subscription.topic)
-            .or_default()
-            .push(subscription.route);
+        routes.entry(subscription.topic).or_default().push(subscription.route);
     }
     routes
 }
@@ -207,9 +200,7 @@ impl HistoryBuilder<'_> {
                 return;
             }
             let to = history.route;
-            history
-                .final_change
-                .get_or_insert((EventChange::Dropped { to }, observation.at));
+            history.final_change.get_or_insert((EventChange::Dropped { to }, observation.at));
         }
     }
 

@@ -59,17 +59,12 @@ pub(in crate::node_kinds) const GROUPS: Observer = Observer {
 };
 
 /// The observer of handlers that consume and publish events.
-pub(in crate::node_kinds) const TRANSFORMS: Observer = Observer {
-    metrics: &chains::METRICS,
-    verdicts: &[transforms::VERDICT],
-    ..Observer::NONE
-};
+pub(in crate::node_kinds) const TRANSFORMS: Observer =
+    Observer { metrics: &chains::METRICS, verdicts: &[transforms::VERDICT], ..Observer::NONE };
 
 /// The observer of broker replication.
-pub(in crate::node_kinds) const REPLICAS: Observer = Observer {
-    metrics: &replicas::METRICS,
-    ..Observer::NONE
-};
+pub(in crate::node_kinds) const REPLICAS: Observer =
+    Observer { metrics: &replicas::METRICS, ..Observer::NONE };
 
 const METRICS: [MetricDefinition; 8] = [
     MetricDefinition {
@@ -178,11 +173,7 @@ const METRICS: [MetricDefinition; 8] = [
         line: None,
         text: "Duplicate processing: the number of events that a subscriber processed more than once because the acknowledgement was lost or late, over the whole run.",
         applies: has_brokers,
-        measure: |facts| {
-            Some(count_deliveries(facts, |history| {
-                history.handled_at[1].is_some()
-            }))
-        },
+        measure: |facts| Some(count_deliveries(facts, |history| history.handled_at[1].is_some())),
         note: |facts| {
             let is_cut_short = |history: &DeliveryHistory| {
                 history.delivery_count > 1 && history.handled_at[1].is_none()
@@ -199,21 +190,15 @@ fn has_brokers(plan: &Plan) -> bool {
 
 fn count_deliveries(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> bool) -> f64 {
     let histories = facts.get::<DeliveryHistories>();
-    histories
-        .0
-        .iter()
-        .filter(|history| predicate(history))
-        .count() as f64
+    histories.0.iter().filter(|history| predicate(history)).count() as f64
 }
 
 /// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
 fn event_latencies(facts: &Facts<'_>) -> Vec<Span> {
     let ((from, to), end) = (facts.window(), censoring_time(facts));
     let histories = facts.get::<DeliveryHistories>();
-    let measured_events = histories
-        .0
-        .iter()
-        .filter(|history| (from..to).contains(&history.published_at));
+    let measured_events =
+        histories.0.iter().filter(|history| (from..to).contains(&history.published_at));
     let latency = |history: &DeliveryHistory| match history.outcome() {
         DeliveryOutcome::Handled => history.handled_at[0].map(|at| at - history.published_at),
         DeliveryOutcome::Pending => Some(end - history.published_at),
@@ -234,10 +219,7 @@ fn longest_backlog(histories: &[DeliveryHistory]) -> (usize, usize) {
     let finish_times = sorted(histories.iter().filter_map(DeliveryHistory::finished_at));
     let (mut finished_count, mut peak) = (0, (0, 0));
     for (index, history) in histories.iter().enumerate() {
-        while finish_times
-            .get(finished_count)
-            .is_some_and(|at| *at <= history.published_at)
-        {
+        while finish_times.get(finished_count).is_some_and(|at| *at <= history.published_at) {
             finished_count += 1;
         }
         if index + 1 > peak.0 + finished_count {
@@ -261,11 +243,8 @@ fn drain_time(facts: &Facts<'_>) -> Option<f64> {
     // A broker that has just restarted looks empty until the outboxes reach it.
     let flushed_at = outboxes_flushed_at(facts, fault_end)?;
     let histories = facts.get::<DeliveryHistories>();
-    let published_by = |at: Instant| {
-        histories
-            .0
-            .partition_point(|history| history.published_at <= at)
-    };
+    let published_by =
+        |at: Instant| histories.0.partition_point(|history| history.published_at <= at);
     let dequeued_at =
         |history: &DeliveryHistory| history.first_delivered_at.or(history.finished_at());
     let dequeue_times = sorted(histories.0.iter().filter_map(dequeued_at));
@@ -294,27 +273,20 @@ fn backlog_series(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> 
 
 /// The backlog over time: in total, and per subscriber if there are several.
 fn backlog_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, histories) = (
-        Course::of(facts.recording),
-        facts.get::<DeliveryHistories>(),
-    );
+    let (course, histories) = (Course::of(facts.recording), facts.get::<DeliveryHistories>());
     let brokers = facts.plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
     // `changes` maps each route to the net change of its backlog in each time bin.
     let zeroed_bins = || vec![0_i64; course.bins()];
-    let mut changes: SortedMap<u16, Vec<i64>> = subscriptions
-        .map(|subscription| (subscription.route, zeroed_bins()))
-        .collect();
+    let mut changes: SortedMap<u16, Vec<i64>> =
+        subscriptions.map(|subscription| (subscription.route, zeroed_bins())).collect();
     let mut total_deltas = zeroed_bins();
     for history in &histories.0 {
         let Some(change) = changes.get_mut(&history.route) else {
             continue;
         };
         let deltas = [(Some(history.published_at), 1), (history.finished_at(), -1)];
-        for (at, delta) in deltas
-            .into_iter()
-            .filter_map(|(at, delta)| Some((at?, delta)))
-        {
+        for (at, delta) in deltas.into_iter().filter_map(|(at, delta)| Some((at?, delta))) {
             change[course.bin_of(at)] += delta;
             total_deltas[course.bin_of(at)] += delta;
         }

@@ -55,11 +55,7 @@ fn isr_sizes<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (&'a Observation, u3
 }
 
 fn time_to_shrink_isr(facts: &Facts<'_>) -> Option<f64> {
-    let faults = facts
-        .plan
-        .faults
-        .iter()
-        .filter(|fault| fault.effect.is_some());
+    let faults = facts.plan.faults.iter().filter(|fault| fault.effect.is_some());
     let fault_start: Instant = faults.map(|fault| fault.from).min()?;
     let mut last_report = None;
     let first_shrink = isr_sizes(facts).find(|(observation, replicas)| {

@@ -59,11 +59,8 @@ pub(super) fn event_counts_by_request(
     histories: &DeliveryHistories,
     topic: RequestKind,
 ) -> SortedMap<u32, usize> {
-    let mut events: Vec<_> = histories
-        .0
-        .iter()
-        .map(|history| (history.event, history.request))
-        .collect();
+    let mut events: Vec<_> =
+        histories.0.iter().map(|history| (history.event, history.request)).collect();
     events.retain(|(event, _)| event.topic() == topic);
     events.dedup();
     let mut counts = SortedMap::new();
@@ -87,10 +84,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     } else if sinks.clone().next().is_none() {
         check_transforms(facts, &histories, &transforms)
     } else {
-        combine(
-            check_transforms(facts, &histories, &transforms),
-            check_sinks(facts, sinks),
-        )
+        combine(check_transforms(facts, &histories, &transforms), check_sinks(facts, sinks))
     };
     result.unless_unfinished(backlog::at_risk_count(facts), backlog::AT_RISK_DESCRIPTION)
 }
@@ -101,14 +95,8 @@ fn combine(outputs: Judgement, sinks: Judgement) -> Judgement {
     match (outputs.holds, sinks.holds) {
         (Holds::Undecided, Holds::No) | (Holds::Yes, Holds::Undecided) => sinks,
         (Holds::Undecided, _) | (_, Holds::Undecided) => outputs,
-        (Holds::No, _) => Judgement {
-            says: summary,
-            ..outputs
-        },
-        (Holds::Yes, _) => Judgement {
-            says: summary,
-            ..sinks
-        },
+        (Holds::No, _) => Judgement { says: summary, ..outputs },
+        (Holds::Yes, _) => Judgement { says: summary, ..sinks },
     }
 }
 
@@ -118,44 +106,28 @@ fn check_sinks<'a>(
     histories: impl Iterator<Item = &'a DeliveryHistory> + Clone,
 ) -> Judgement {
     let duplicates = histories.clone().filter_map(|history| {
-        Some((
-            history,
-            history.handled_at[1]?,
-            "was processed a second time",
-        ))
+        Some((history, history.handled_at[1]?, "was processed a second time"))
     });
-    let losses = histories
-        .clone()
-        .filter_map(|history| match history.outcome() {
-            DeliveryOutcome::Lost(at) => Some((history, at, "was lost")),
-            DeliveryOutcome::Handled | DeliveryOutcome::DeadLettered | DeliveryOutcome::Pending => {
-                None
-            }
-        });
-    let dead_letters = histories
-        .clone()
-        .filter(|history| is_abandoned(facts, history));
+    let losses = histories.clone().filter_map(|history| match history.outcome() {
+        DeliveryOutcome::Lost(at) => Some((history, at, "was lost")),
+        DeliveryOutcome::Handled | DeliveryOutcome::DeadLettered | DeliveryOutcome::Pending => None,
+    });
+    let dead_letters = histories.clone().filter(|history| is_abandoned(facts, history));
     let dead_letters = dead_letters
         .filter_map(|history| Some((history, history.finished_at()?, "was dead-lettered")));
-    let handled_count = histories
-        .filter(|history| history.outcome() == DeliveryOutcome::Handled)
-        .count();
+    let handled_count =
+        histories.filter(|history| history.outcome() == DeliveryOutcome::Handled).count();
     let (duplicate_count, lost_count) = (duplicates.clone().count(), losses.clone().count());
     let summary = format!(
         "Events that final subscribers processed once: {}; more than once: {duplicate_count}; lost: {lost_count}; dead-lettered: {}.",
         handled_count - duplicate_count,
         dead_letters.clone().count()
     );
-    let first_problem = duplicates
-        .chain(losses)
-        .chain(dead_letters)
-        .min_by_key(|(_, at, _)| *at);
+    let first_problem = duplicates.chain(losses).chain(dead_letters).min_by_key(|(_, at, _)| *at);
     let violation = first_problem.map(|(history, at, problem)| {
         let shape = &facts.plan.shape;
-        let (event, to) = (
-            guarantees::event_name(shape, history),
-            guarantees::subscriber_label(shape, history),
-        );
+        let (event, to) =
+            (guarantees::event_name(shape, history), guarantees::subscriber_label(shape, history));
         let description = format!("Event {event} for {to} {problem} at {:.3} s.", at.as_secs());
         guarantees::evidence(shape, history, at, vec![history.request], description)
     });
@@ -166,10 +138,7 @@ fn check_sinks<'a>(
 fn is_abandoned(facts: &Facts<'_>, history: &DeliveryHistory) -> bool {
     let subscriber = facts.plan.shape.routes[history.route as usize].to;
     history.outcome() == DeliveryOutcome::DeadLettered
-        && !facts
-            .recording
-            .unfinished
-            .has_at(history.request, subscriber)
+        && !facts.recording.unfinished.has_at(history.request, subscriber)
 }
 
 /// Checks that each input event produces its handler's output events exactly once.
@@ -181,9 +150,7 @@ fn check_transforms(
     let (_, cool_down) = facts.window();
     let is_pending = pending_predicate(facts);
     let is_recent = |history: &DeliveryHistory| {
-        history
-            .finished_at()
-            .is_some_and(|at| at + IN_TRANSIT > facts.recording.end)
+        history.finished_at().is_some_and(|at| at + IN_TRANSIT > facts.recording.end)
     };
     let (mut exact_count, mut missing, mut duplicated, mut pending) = (0, 0, 0, 0);
     let mut first_mismatch: Option<(&DeliveryHistory, RequestKind, usize)> = None;
@@ -201,10 +168,8 @@ fn check_transforms(
         for history in finished_events {
             let count =
                 |counts: &SortedMap<u32, usize>| counts.get(&history.request).copied().unwrap_or(0);
-            let (actual, expected) = (
-                count(&output_counts),
-                count(&input_counts) * transform.outputs_per_input,
-            );
+            let (actual, expected) =
+                (count(&output_counts), count(&input_counts) * transform.outputs_per_input);
             match actual.cmp(&expected) {
                 std::cmp::Ordering::Equal => exact_count += 1,
                 // The output of an event published during the cool-down may still be in flight.
@@ -245,14 +210,9 @@ fn evidence(
     let shape = &facts.plan.shape;
     let route = &shape.routes[history.route as usize];
     let node = |node: u16| &shape.topology.nodes[node as usize];
-    let (input_topic, output_topic) = (
-        shape.topic_name(history.event.topic()),
-        shape.topic_name(to),
-    );
-    let at = history
-        .finished_at()
-        .unwrap_or(history.published_at)
-        .as_secs();
+    let (input_topic, output_topic) =
+        (shape.topic_name(history.event.topic()), shape.topic_name(to));
+    let at = history.finished_at().unwrap_or(history.published_at).as_secs();
     Evidence {
         at,
         requests: vec![history.request],

@@ -17,23 +17,14 @@ pub(crate) struct DeliveryWait {
 
 pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<DeliveryWait> {
     let (histories, end) = (facts.get::<DeliveryHistories>(), facts.recording.end);
-    let sent_at = |event: &DeliveryHistory| {
-        event
-            .first_delivered_at
-            .or(event.finished_at())
-            .unwrap_or(end)
-    };
-    let slowest_event = histories
-        .0
-        .iter()
-        .max_by_key(|event| sent_at(event).since(event.published_at))?;
+    let sent_at =
+        |event: &DeliveryHistory| event.first_delivered_at.or(event.finished_at()).unwrap_or(end);
+    let slowest_event =
+        histories.0.iter().max_by_key(|event| sent_at(event).since(event.published_at))?;
     let (from, to) = (slowest_event.published_at, sent_at(slowest_event));
     let overlap = |event: &DeliveryHistory| {
         let acknowledged_at = event.final_change.map_or(end, |(_, at)| at);
-        acknowledged_at
-            .min(to)
-            .since(sent_at(event).max(from))
-            .as_secs()
+        acknowledged_at.min(to).since(sent_at(event).max(from)).as_secs()
     };
     let route_events = histories
         .0

@@ -78,11 +78,7 @@ pub(super) struct DetectionHistories(pub(super) Vec<DetectionHistory>);
 impl Derived for DetectionHistories {
     fn of(facts: &Facts<'_>) -> Self {
         let clusters = facts.plan.nodes_with::<Settings>();
-        Self(
-            clusters
-                .map(|(node, _)| DetectionHistory::of(facts, node))
-                .collect(),
-        )
+        Self(clusters.map(|(node, _)| DetectionHistory::of(facts, node)).collect())
     }
 }
 

@@ -34,10 +34,7 @@ pub(in crate::node_kinds) const CLUSTERS: Observer = Observer {
         applies: has_clusters,
         lines: member_state_lines,
     }],
-    timelines: &[TimelineDefinition {
-        applies: has_clusters,
-        find: timelines,
-    }],
+    timelines: &[TimelineDefinition { applies: has_clusters, find: timelines }],
     tables: &[opinions::node_table],
     tells: &[log_line],
     marks: &[leader_badge],
@@ -136,9 +133,7 @@ fn mean_detection_time(
 
 fn undetected_note(facts: &Facts<'_>) -> Option<String> {
     let crashes = crashes(facts);
-    let undetected_crashes = crashes
-        .iter()
-        .filter(|crash| crash.first_detected.is_none());
+    let undetected_crashes = crashes.iter().filter(|crash| crash.first_detected.is_none());
     let undetected_count = undetected_crashes.count();
     (undetected_count > 0).then(|| {
         let total = crashes.len();
@@ -250,13 +245,10 @@ fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
         for (at, member, state) in &history.state_changes {
             let previous_change =
                 std::mem::replace(&mut last_changes[*member as usize], (*at, *state));
-            rows[*member as usize]
-                .spans
-                .extend(timeline_span(previous_change, *at));
+            rows[*member as usize].spans.extend(timeline_span(previous_change, *at));
         }
         for (row, last_change) in rows.iter_mut().zip(last_changes) {
-            row.spans
-                .extend(timeline_span(last_change, facts.recording.end));
+            row.spans.extend(timeline_span(last_change, facts.recording.end));
         }
         StateTimeline {
             id: format!("members-{}", node.name),

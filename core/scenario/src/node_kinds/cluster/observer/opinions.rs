@@ -32,12 +32,9 @@ pub(super) fn node_table(
     let observations =
         observations.filter(|observation| (first..first + size).contains(&observation.process));
     let changes = observations.filter_map(|observation| match observation.what {
-        Observed::Thinks { of, opinion } => Some((
-            observation.at,
-            observation.process - first,
-            of - first,
-            opinion,
-        )),
+        Observed::Thinks { of, opinion } => {
+            Some((observation.at, observation.process - first, of - first, opinion))
+        }
         _ => None,
     });
     Some(Box::new(MembershipViews {
@@ -91,26 +88,13 @@ fn cell(
         Opinion::Failed if observer == subject => {
             ("down", format!("{observer_name} is down."), Tone::Bad)
         }
-        Opinion::Up => (
-            "",
-            format!("{observer_name} considers {subject_name} up."),
-            Tone::Plain,
-        ),
-        Opinion::Suspected => (
-            "?",
-            format!("{observer_name} suspects {subject_name}."),
-            Tone::Busy,
-        ),
-        Opinion::Failed => (
-            "x",
-            format!("{observer_name} has declared {subject_name} failed."),
-            Tone::Bad,
-        ),
+        Opinion::Up => ("", format!("{observer_name} considers {subject_name} up."), Tone::Plain),
+        Opinion::Suspected => {
+            ("?", format!("{observer_name} suspects {subject_name}."), Tone::Busy)
+        }
+        Opinion::Failed => {
+            ("x", format!("{observer_name} has declared {subject_name} failed."), Tone::Bad)
+        }
     };
-    Cell {
-        text: text.to_owned(),
-        says: description,
-        group: opinion as u32,
-        tone,
-    }
+    Cell { text: text.to_owned(), says: description, group: opinion as u32, tone }
 }

@@ -91,9 +91,7 @@ impl DatabaseDriver {
             Completion::Unlock => self.database.finish_commit(),
             Completion::Reply(query, outcome, value) => self.reply(query, outcome, value, run),
             Completion::Answer(coordinator, answer) => {
-                self.settings
-                    .coordinators
-                    .send_response(coordinator, answer, run);
+                self.settings.coordinators.send_response(coordinator, answer, run);
             }
             Completion::Stored(lsn, request) => self.handle_stored(lsn, request, run),
         }
@@ -101,11 +99,7 @@ impl DatabaseDriver {
 
     pub(super) fn handle_stored(&mut self, lsn: Lsn, request: Request, run: &mut dyn Runtime) {
         if let Some(keys) = &mut self.stored_keys
-            && self
-                .log
-                .wal()
-                .value_at(self.promotion_checkpoint.head, request.key)
-                .is_none()
+            && self.log.wal().value_at(self.promotion_checkpoint.head, request.key).is_none()
         {
             keys.insert(request.key);
         }

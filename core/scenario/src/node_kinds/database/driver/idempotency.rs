@@ -49,10 +49,8 @@ impl DatabaseDriver {
         };
         run.note_seen(query.task, self.log.session_position());
         let wal = self.log.wal();
-        let earlier_commit = wal.find_commit(
-            self.promotion_checkpoint.head,
-            CommitLookupKey::Idempotency(key),
-        );
+        let earlier_commit =
+            wal.find_commit(self.promotion_checkpoint.head, CommitLookupKey::Idempotency(key));
         earlier_commit
             .is_none_or(|commit| keys.admit_recovered_write(query.task, key, commit.at, run))
             && keys.admit_write(query.task, key, run)
@@ -67,12 +65,7 @@ impl DatabaseDriver {
         if let Some(keys) = &mut self.idempotency
             && let Some(key) = IdempotencyKey::of(request, run)
         {
-            keys.record_outcome(
-                key,
-                request.request,
-                (outcome, self.log.session_position()),
-                run,
-            );
+            keys.record_outcome(key, request.request, (outcome, self.log.session_position()), run);
         }
     }
 }

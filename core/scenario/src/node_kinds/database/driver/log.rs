@@ -83,8 +83,7 @@ impl Log {
 
     /// The last record of the primary, durable or not.
     pub(super) fn last_lsn(&self) -> Lsn {
-        self.tail
-            .map_or(self.acknowledged_lsn, |(_, last_lsn)| last_lsn)
+        self.tail.map_or(self.acknowledged_lsn, |(_, last_lsn)| last_lsn)
     }
 
     pub(super) fn acknowledged_lsn(&self) -> Lsn {
@@ -93,9 +92,7 @@ impl Log {
 
     /// The session position that includes all acknowledged records.
     pub(super) fn session_position(&self) -> u32 {
-        self.replication
-            .as_ref()
-            .map_or(0, Replication::session_position)
+        self.replication.as_ref().map_or(0, Replication::session_position)
     }
 
     /// Appends a record on the primary. `observations` are emitted when a replica first makes the record visible.
@@ -189,8 +186,7 @@ impl Log {
             self.wal = run.letters().shared(node);
             self.drive_replication(run, |store, run| store.recover(incarnation, run));
         } else {
-            self.events
-                .push_back(LogEvent::Promoted(self.durable_lsn()));
+            self.events.push_back(LogEvent::Promoted(self.durable_lsn()));
         }
     }
 
@@ -237,9 +233,7 @@ impl Log {
 
     pub(super) fn record_count(&self) -> u64 {
         let replication = self.replication.as_ref();
-        replication.map_or(self.disk.records(), |replication| {
-            replication.store().records()
-        })
+        replication.map_or(self.disk.records(), |replication| replication.store().records())
     }
 
     pub(super) fn must_hand_over(&self) -> Option<bool> {

@@ -189,11 +189,8 @@ impl DatabaseDriver {
     /// Resumes the prepared transactions and the outbox of a log.
     fn promote(&mut self, head: Lsn, run: &mut dyn Runtime) {
         self.promotion_checkpoint = self.log.checkpoint(head, run);
-        self.database = Database::recover(
-            self.settings.isolation,
-            self.settings.initial_row.clone(),
-            &[],
-        );
+        self.database =
+            Database::recover(self.settings.isolation, self.settings.initial_row.clone(), &[]);
         self.recover_branches(run);
         if self.settings.outbox.is_some() {
             let events = self.log.wal().unpublished_events(head);
@@ -221,10 +218,7 @@ impl DatabaseDriver {
     fn report_transactions(&self, run: &mut dyn Runtime) {
         if self.is_replica && !self.settings.transactions.is_empty() {
             run.report(&[
-                (
-                    ReportName::Transactions,
-                    self.open_transactions.len() as u64,
-                ),
+                (ReportName::Transactions, self.open_transactions.len() as u64),
                 (ReportName::Waiting, self.database.waiting() as u64),
             ]);
         }
@@ -283,8 +277,7 @@ impl Driver for DatabaseDriver {
     }
 
     fn job_ended(&mut self, number: u32, done: bool, run: &mut dyn Runtime) {
-        self.log
-            .drive_replication(run, |store, run| store.job_ended(number, done, run));
+        self.log.drive_replication(run, |store, run| store.job_ended(number, done, run));
         self.drain_and_report(run);
     }
 
@@ -300,9 +293,7 @@ impl Driver for DatabaseDriver {
 
     fn timer(&mut self, key: TimerKey, run: &mut dyn Runtime) {
         match (EmbeddedStore::timer_key(key), key.timer) {
-            (Some(key), _) => self
-                .log
-                .drive_replication(run, |store, run| store.timer(key, run)),
+            (Some(key), _) => self.log.drive_replication(run, |store, run| store.timer(key, run)),
             (None, timers::STATEMENT) => self.finish_statement_work(key.setting, run),
             (None, timers::DEADLOCK_CHECK) => self.check_deadlock(key.setting, run),
             (None, timers::PLAIN_REQUEST) => self.finish_plain_work(key.setting, run),
@@ -337,8 +328,7 @@ impl Driver for DatabaseDriver {
     }
 
     fn deregister(&mut self, run: &mut dyn Runtime) {
-        self.log
-            .drive_replication(run, |store, run| store.deregister(run));
+        self.log.drive_replication(run, |store, run| store.deregister(run));
         self.drain_and_report(run);
     }
 
@@ -360,8 +350,7 @@ impl Driver for DatabaseDriver {
     }
 
     fn configured(&mut self, run: &mut dyn Runtime) {
-        self.log
-            .drive_replication(run, |store, run| store.configured(run));
+        self.log.drive_replication(run, |store, run| store.configured(run));
         self.drain_events(run);
     }
 

@@ -14,13 +14,8 @@ use super::wal::{Lsn, Record};
 impl DatabaseDriver {
     pub(super) fn relay_event(&mut self, lsn: Lsn, request: Request, run: &mut dyn Runtime) {
         if let Some(outbox) = self.settings.outbox {
-            let event = Outgoing {
-                program: 0,
-                request,
-            };
-            let delay = outbox
-                .events_per_checkpoint
-                .map_or(outbox.poll_interval, |_| Span::ZERO);
+            let event = Outgoing { program: 0, request };
+            let delay = outbox.events_per_checkpoint.map_or(outbox.poll_interval, |_| Span::ZERO);
             self.relay.add(lsn.0, event, delay, run);
         }
     }
@@ -41,9 +36,7 @@ impl DatabaseDriver {
         let Some(outbox) = self.settings.outbox else {
             return;
         };
-        let Some(event) = self
-            .relay
-            .attempt_ended(request, outcome, outbox.poll_interval, run)
+        let Some(event) = self.relay.attempt_ended(request, outcome, outbox.poll_interval, run)
         else {
             return;
         };

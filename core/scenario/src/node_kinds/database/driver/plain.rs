@@ -15,20 +15,12 @@ impl DatabaseDriver {
             return self.dispatch_query(query, run);
         };
         let request = &query.request;
-        let sampler = if request.verb.mutates() {
-            &times.write
-        } else {
-            &times.read
-        };
+        let sampler = if request.verb.mutates() { &times.write } else { &times.read };
         let service_time = run.work(DrawKey::leg(request.fortune, request.attempt, 0), sampler);
         run.note_work(query.task, request.request, service_time);
         self.last_request_number += 1;
-        self.plain_requests
-            .insert(self.last_request_number, (query, service_time));
-        let key = TimerKey {
-            timer: timers::PLAIN_REQUEST,
-            setting: self.last_request_number,
-        };
+        self.plain_requests.insert(self.last_request_number, (query, service_time));
+        let key = TimerKey { timer: timers::PLAIN_REQUEST, setting: self.last_request_number };
         run.wake_after(service_time, key);
     }
 

@@ -54,9 +54,9 @@ pub(super) struct Replication {
 /// The key and value of the user write that an entry in the store's log represents, or zeros if it represents none.
 fn user_write(wal: &Wal, key: u32, value: u32) -> (u32, u32) {
     match wal.record(Lsn(value)) {
-        Some(Record::Committed(commit)) if key == HEAD_KEY => commit
-            .value
-            .map_or((0, 0), |value| (commit.request.key, value)),
+        Some(Record::Committed(commit)) if key == HEAD_KEY => {
+            commit.value.map_or((0, 0), |value| (commit.request.key, value))
+        }
         Some(_) | None => (0, 0),
     }
 }
@@ -91,8 +91,7 @@ impl Replication {
         run: &mut dyn Runtime,
         action: impl FnOnce(&mut dyn Driver, &mut dyn Runtime),
     ) {
-        self.store
-            .drive(run, &|key, value| user_write(wal, key, value), action);
+        self.store.drive(run, &|key, value| user_write(wal, key, value), action);
     }
 
     fn submit(&mut self, purpose: RequestPurpose, wal: &Wal, run: &mut dyn Runtime) {
@@ -112,21 +111,14 @@ impl Replication {
                 (query.task, Verb::Read, HEAD_KEY, session)
             }
         };
-        let request = Request {
-            verb,
-            key,
-            ..Request::internal(random_key).with_payload(payload)
-        };
+        let request = Request { verb, key, ..Request::internal(random_key).with_payload(payload) };
         self.pending.insert(task, purpose);
         self.drive(wal, run, |store, run| store.act(task, &request, run));
     }
 
     /// Replicates a record. If the term has just ended, the record is dropped, and the next poll reports the demotion.
     pub(super) fn append(&mut self, lsn: Lsn, wal: &Wal, run: &mut dyn Runtime) {
-        if let Some(term) = self
-            .leader_term
-            .filter(|term| self.store().leads() == Some(*term))
-        {
+        if let Some(term) = self.leader_term.filter(|term| self.store().leads() == Some(*term)) {
             self.submit(RequestPurpose::Append(term, lsn), wal, run);
         }
     }

@@ -71,11 +71,8 @@ impl DatabaseDriver {
         run: &mut dyn Runtime,
     ) {
         let request = query.request;
-        let value = if request.verb.mutates() {
-            None
-        } else {
-            self.log.wal().value_at(head, request.key)
-        };
+        let value =
+            if request.verb.mutates() { None } else { self.log.wal().value_at(head, request.key) };
         let owner = TransactionOwner::Caller(query, value.unwrap_or(0));
         let standby_head = (!self.log.is_primary()).then_some(head);
         let transaction = self.begin_transaction(owner, request, procedure, standby_head);
@@ -95,22 +92,17 @@ impl DatabaseDriver {
         self.load_row(request.key);
         let mut standby =
             standby.map(|head| Box::new((head, self.row_snapshot(head, request.key))));
-        let database = standby
-            .as_mut()
-            .map_or(&mut self.database, |snapshot| &mut snapshot.1);
+        let database = standby.as_mut().map_or(&mut self.database, |snapshot| &mut snapshot.1);
         if self.settings.fencing && fencing_token(&request) > 0 {
             // The fence orders this transaction after the commits of earlier lock holders. Its response waits for them.
             database.expose_commits();
         }
         database.begin(transaction);
         if fencing_token(&request) > 0 {
-            self.fence
-                .pass(request.key, fencing_token(&request), request.request);
+            self.fence.pass(request.key, fencing_token(&request), request.request);
         }
-        let (row, columns) = (
-            request.key % self.settings.row_count,
-            self.settings.initial_row.len(),
-        );
+        let (row, columns) =
+            (request.key % self.settings.row_count, self.settings.initial_row.len());
         let state = OpenTransaction {
             owner,
             request,
@@ -140,8 +132,7 @@ impl DatabaseDriver {
         if let Some(CommitRecord { request, .. }) =
             wal.find_commit(head, CommitLookupKey::Fence(key))
         {
-            self.fence
-                .pass(key, fencing_token(request), request.request);
+            self.fence.pass(key, fencing_token(request), request.request);
         }
     }
 
@@ -150,8 +141,7 @@ impl DatabaseDriver {
         let wal = self.log.wal();
         let columns = self.row_items(key).zip(&self.settings.initial_row);
         let row = columns.map(|(item, initial_value)| {
-            wal.item_version_at(head, item)
-                .map_or(*initial_value, |version| version.value)
+            wal.item_version_at(head, item).map_or(*initial_value, |version| version.value)
         });
         Database::recover(Isolation::Snapshot, row.collect(), &[])
     }
@@ -166,20 +156,13 @@ impl DatabaseDriver {
             return self.end_transaction(transaction, Ok(()), run);
         };
         let request = &state.request;
-        let key = DrawKey::leg(
-            request.fortune,
-            request.attempt,
-            state.statement_index as u16,
-        );
+        let key = DrawKey::leg(request.fortune, request.attempt, state.statement_index as u16);
         let time = run.work(key, &statement.service_time);
         state.service_time = time;
         if let TransactionOwner::Caller(query, _) = state.owner {
             run.note_work(query.task, request.request, time);
         }
-        let key = TimerKey {
-            timer: timers::STATEMENT,
-            setting: transaction,
-        };
+        let key = TimerKey { timer: timers::STATEMENT, setting: transaction };
         run.wake_after(time, key);
     }
 
@@ -220,10 +203,7 @@ impl DatabaseDriver {
             && let Some(state) = self.open_transactions.get_mut(&transaction)
         {
             state.deadlock_check = Some(run.now() + timeout);
-            let key = TimerKey {
-                timer: timers::DEADLOCK_CHECK,
-                setting: transaction,
-            };
+            let key = TimerKey { timer: timers::DEADLOCK_CHECK, setting: transaction };
             run.wake_after(timeout, key);
         }
     }
@@ -280,19 +260,13 @@ impl DatabaseDriver {
         let newer_holder = self.fence.newer(request.key, token);
         let newer_holder = newer_holder.filter(|_| token > 0 && execution_result.is_ok());
         let is_fenced = newer_holder.is_some() && self.settings.fencing;
-        let result = if is_fenced {
-            Err(Abort::Outdated)
-        } else {
-            execution_result
-        };
+        let result = if is_fenced { Err(Abort::Outdated) } else { execution_result };
         if result.is_err() {
             self.database.abort(transaction);
         }
         let result = result.and_then(|()| self.database.begin_commit(transaction));
         let result = result.map(|commit| self.renumber_commit(commit));
-        let has_writes = result
-            .as_ref()
-            .is_ok_and(|commit| !commit.writes.is_empty());
+        let has_writes = result.as_ref().is_ok_and(|commit| !commit.writes.is_empty());
         let mut observations = self.commit_observations(&request, &result);
         if let Some(newer) = newer_holder.filter(|_| is_fenced || has_writes) {
             observations.push(Observed::Outdated {
@@ -302,10 +276,8 @@ impl DatabaseDriver {
             });
         }
         let reply = reply_completion(query, value, &result);
-        let can_reply_now = !has_writes
-            && result
-                .as_ref()
-                .is_ok_and(|commit| self.saw_only_acknowledged(commit));
+        let can_reply_now =
+            !has_writes && result.as_ref().is_ok_and(|commit| self.saw_only_acknowledged(commit));
         // A saga sends every step as a write, and observers then expect it in the replicated log.
         let is_logged = has_writes || self.can_lose_commits && request.verb.mutates();
         if let Some(commit) = result.ok().filter(|_| is_logged) {
@@ -319,11 +291,7 @@ impl DatabaseDriver {
             };
             return self.commit(record, observations, reply, run);
         }
-        for completion in observations
-            .into_iter()
-            .map(Completion::Observe)
-            .chain([reply])
-        {
+        for completion in observations.into_iter().map(Completion::Observe).chain([reply]) {
             if can_reply_now {
                 self.complete(completion, run);
             } else {
@@ -371,9 +339,8 @@ impl DatabaseDriver {
         let mut observed = transaction_observations(request.request, result);
         if self.can_lose_commits && result.as_ref().is_ok_and(|commit| commit.number > 0) {
             let (wal, last_lsn) = (self.log.wal(), self.log.last_lsn());
-            let versions = self
-                .row_items(request.key)
-                .filter_map(|item| wal.item_version_at(last_lsn, item));
+            let versions =
+                self.row_items(request.key).filter_map(|item| wal.item_version_at(last_lsn, item));
             let commit = versions.map(|version| version.commit).max().unwrap_or(0);
             let (request, change) = (request.request, TransactionChange::Follows { commit });
             observed.insert(0, Observed::Transaction { request, change });
@@ -419,12 +386,6 @@ pub(super) fn transaction_observations(
     let reads = reads.map(|&(item, commit)| TransactionChange::Read { item, commit });
     let writes = commit.writes.iter();
     let writes = writes.map(|&(item, value)| TransactionChange::Wrote { item, value });
-    let end = TransactionChange::Committed {
-        commit: commit.number,
-    };
-    reads
-        .chain(writes)
-        .chain([end])
-        .map(to_observation)
-        .collect()
+    let end = TransactionChange::Committed { commit: commit.number };
+    reads.chain(writes).chain([end]).map(to_observation).collect()
 }

@@ -66,10 +66,7 @@ impl Branches {
     }
 
     pub(super) fn arrival_times(&self) -> Vec<Instant> {
-        self.executing
-            .values()
-            .map(|branch| branch.arrived)
-            .collect()
+        self.executing.values().map(|branch| branch.arrived).collect()
     }
 
     pub(super) fn in_doubt_count(&self) -> u64 {
@@ -152,11 +149,7 @@ impl DatabaseDriver {
             command.transaction,
             None,
         );
-        let state = ExecutingBranch {
-            transaction,
-            coordinator,
-            arrived: run.now(),
-        };
+        let state = ExecutingBranch { transaction, coordinator, arrived: run.now() };
         self.branches.executing.insert(branch, state);
         run.entered();
         run.note_load();
@@ -187,8 +180,7 @@ impl DatabaseDriver {
                 };
                 self.await_decision(transaction, &prepared, run);
                 let record = Rc::new(Record::Prepared(prepared));
-                self.log
-                    .append(record, vec![state_observation(branch, Turn::Prepared)], run);
+                self.log.append(record, vec![state_observation(branch, Turn::Prepared)], run);
                 Answer::Yes(branch)
             }
             Err(reason) => {
@@ -259,15 +251,10 @@ impl DatabaseDriver {
         };
         self.branches.committed.insert(branch);
         // A prepared transaction always commits.
-        let commit = self
-            .database
-            .begin_commit(in_doubt.transaction)
-            .unwrap_or_default();
+        let commit = self.database.begin_commit(in_doubt.transaction).unwrap_or_default();
         let reads = Vec::new();
-        let commit = Commit {
-            reads: in_doubt.reads,
-            ..self.renumber_commit(Commit { reads, ..commit })
-        };
+        let commit =
+            Commit { reads: in_doubt.reads, ..self.renumber_commit(Commit { reads, ..commit }) };
         let record = CommitRecord {
             request: in_doubt.request,
             at: run.local_now(),
@@ -289,8 +276,7 @@ impl DatabaseDriver {
         } else if let Some(in_doubt) = self.branches.remove_in_doubt(branch) {
             self.database.abort(in_doubt.transaction);
             let record = Rc::new(Record::RolledBack(branch));
-            self.log
-                .append(record, vec![state_observation(branch, Turn::Aborted)], run);
+            self.log.append(record, vec![state_observation(branch, Turn::Aborted)], run);
         }
     }
 
@@ -298,10 +284,7 @@ impl DatabaseDriver {
         let wal = self.log.wal();
         self.branches.committed.contains(&branch)
             || wal
-                .find_commit(
-                    self.promotion_checkpoint.head,
-                    CommitLookupKey::Branch(branch),
-                )
+                .find_commit(self.promotion_checkpoint.head, CommitLookupKey::Branch(branch))
                 .is_some()
     }
 
@@ -313,8 +296,7 @@ impl DatabaseDriver {
             };
             self.load_row(prepared.request.key);
             self.last_request_number += 1;
-            self.database
-                .restore_prepared(self.last_request_number, &prepared.vote);
+            self.database.restore_prepared(self.last_request_number, &prepared.vote);
             // The failover may have lost the branch's commit, so tell observers that the branch is in doubt again.
             run.observe(state_observation(prepared.branch, Turn::Prepared));
             self.await_decision(self.last_request_number, prepared, run);

@@ -165,8 +165,7 @@ impl Wal {
         }
         self.emit_observations(head, run);
         run.note_timeline(self.timelines.len() as u32);
-        self.timelines
-            .push(head, self.entry(head).map(|entry| entry.timeline));
+        self.timelines.push(head, self.entry(head).map(|entry| entry.timeline));
         (self.acknowledged_lsn, self.tail) = (head, head);
         for lsn in dropped_lsns {
             let entry = &mut self.entries[lsn.0 as usize - 1];
@@ -199,11 +198,9 @@ impl Wal {
     /// The commits of the newest timeline, if there has been a failover.
     pub(super) fn stored_commits(&self) -> Option<Vec<(u32, u32, u32)>> {
         let commit = |(_, entry): (Lsn, &Entry)| match &*entry.record {
-            Record::Committed(committed) => Some((
-                committed.request.key,
-                committed.value.unwrap_or(0),
-                committed.number,
-            )),
+            Record::Committed(committed) => {
+                Some((committed.request.key, committed.value.unwrap_or(0), committed.number))
+            }
             Record::Prepared(_) | Record::RolledBack(_) | Record::Relayed(_) => None,
         };
         (self.timelines.len() > 1).then(|| self.walk_back(self.tail).filter_map(commit).collect())
@@ -279,23 +276,15 @@ impl Wal {
 
     /// True if the log ending at `head` contains `lsn`, which must not exceed `head`.
     fn contains(&self, head: Lsn, lsn: Lsn) -> bool {
-        self.entry(head)
-            .zip(self.entry(lsn))
-            .is_some_and(|(head_entry, entry)| {
-                head_entry.timeline == entry.timeline
-                    || self
-                        .timelines
-                        .fork_point(head_entry.timeline, entry.timeline)
-                        >= lsn
-            })
+        self.entry(head).zip(self.entry(lsn)).is_some_and(|(head_entry, entry)| {
+            head_entry.timeline == entry.timeline
+                || self.timelines.fork_point(head_entry.timeline, entry.timeline) >= lsn
+        })
     }
 
     fn latest_version<T: Copy>(&self, head: Lsn, versions: &[(Lsn, T)]) -> Option<(Lsn, T)> {
         let candidates = &versions[..versions.partition_point(|(lsn, _)| *lsn <= head)];
-        candidates
-            .iter()
-            .rfind(|(lsn, _)| self.contains(head, *lsn))
-            .copied()
+        candidates.iter().rfind(|(lsn, _)| self.contains(head, *lsn)).copied()
     }
 
     /// The value of a key as of a head.
@@ -338,9 +327,7 @@ impl Entry {
         };
         run.note_commit(&committed.request, committed.number, true);
         if committed.changes_data() {
-            let change = TransactionChange::Lost {
-                commit: committed.number,
-            };
+            let change = TransactionChange::Lost { commit: committed.number };
             let request = committed.request.request;
             run.observe(Observed::Transaction { request, change });
         }

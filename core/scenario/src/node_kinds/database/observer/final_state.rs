@@ -59,10 +59,8 @@ impl RowVersions<'_> {
     fn last_at_rest(&self) -> Option<usize> {
         let requests = self.0.iter().map(|(row, _)| row.transaction.request);
         let last_version_of: SortedMap<_, _> = requests.zip(0..).collect();
-        let finished_versions = self
-            .0
-            .iter()
-            .take_while(|(_, progress)| *progress == RequestProgress::Finished);
+        let finished_versions =
+            self.0.iter().take_while(|(_, progress)| *progress == RequestProgress::Finished);
         let (mut open_until, mut at_rest) = (0, None);
         for (index, (row, _)) in finished_versions.enumerate() {
             open_until = last_version_of[&row.transaction.request].max(open_until);
@@ -76,10 +74,7 @@ impl RowVersions<'_> {
     /// The final values, minus the changes made by in-flight requests.
     fn without_in_flight(&self, final_row: &RowVersion<'_>) -> Vec<i64> {
         let mut values = final_row.after.clone();
-        for (row, _) in self
-            .0
-            .iter()
-            .filter(|(_, progress)| *progress == RequestProgress::InFlight)
+        for (row, _) in self.0.iter().filter(|(_, progress)| *progress == RequestProgress::InFlight)
         {
             for (value, (before, after)) in values.iter_mut().zip(row.before.iter().zip(&row.after))
             {
@@ -91,18 +86,9 @@ impl RowVersions<'_> {
 
     fn check(&self, invariant: &Formula, final_row: &RowVersion<'_>) -> InvariantResult {
         let holds_finally = holds(invariant, &final_row.after);
-        let count = |target| {
-            self.0
-                .iter()
-                .filter(|(_, progress)| *progress == target)
-                .count()
-        };
+        let count = |target| self.0.iter().filter(|(_, progress)| *progress == target).count();
         if count(RequestProgress::Finished) == self.0.len() {
-            return if holds_finally {
-                InvariantResult::Holds
-            } else {
-                InvariantResult::Violated
-            };
+            return if holds_finally { InvariantResult::Holds } else { InvariantResult::Violated };
         }
         // The initial values need not meet an invariant of the final state.
         let is_untouched = count(RequestProgress::InFlight) == self.0.len();
@@ -145,10 +131,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
             );
             unknown_rows += usize::from(find(InvariantResult::Unknown).is_some());
             checked_rows += usize::from(
-                versions
-                    .0
-                    .iter()
-                    .any(|(_, progress)| *progress == RequestProgress::Finished),
+                versions.0.iter().any(|(_, progress)| *progress == RequestProgress::Finished),
             );
         }
     }

@@ -38,10 +38,7 @@ impl Ended {
 
     /// True if a conflict with another transaction aborted this transaction.
     pub fn is_aborted(&self) -> bool {
-        matches!(
-            self.end,
-            Err(Abort::Conflict | Abort::Deadlock | Abort::Outdated)
-        )
+        matches!(self.end, Err(Abort::Conflict | Abort::Deadlock | Abort::Outdated))
     }
 }
 
@@ -118,10 +115,6 @@ impl Derived for Transactions {
 pub(in crate::node_kinds) fn surviving_commits(facts: &Facts<'_>) -> SortedSet<(u16, u32)> {
     let transactions = facts.get::<Transactions>();
     let node = |transaction: &Ended| facts.plan.shape.processes[transaction.process as usize].node;
-    let survivors = transactions
-        .ended()
-        .filter(|transaction| !transaction.is_lost);
-    survivors
-        .filter_map(|transaction| Some((node(transaction), transaction.commit()?)))
-        .collect()
+    let survivors = transactions.ended().filter(|transaction| !transaction.is_lost);
+    survivors.filter_map(|transaction| Some((node(transaction), transaction.commit()?))).collect()
 }

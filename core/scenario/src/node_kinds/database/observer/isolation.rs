@@ -60,19 +60,12 @@ pub fn history(ended: &[Ended]) -> History {
         aborted: transaction.commit().is_none(),
         reads: transaction.reads.iter().map(to_read).collect(),
     });
-    History {
-        transactions: transactions.collect(),
-        versions,
-        ..History::default()
-    }
+    History { transactions: transactions.collect(), versions, ..History::default() }
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
     let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<IsolationReports>());
-    let count = transactions
-        .ended()
-        .filter(|transaction| transaction.commit().is_some())
-        .count();
+    let count = transactions.ended().filter(|transaction| transaction.commit().is_some()).count();
     let committed_count = Unit::Count.print(count as f64);
     let databases = transactional_databases(facts.plan);
     let mut per_database = databases.zip(transactions.0.iter().zip(&reports.0));
@@ -95,24 +88,17 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
 
 fn evidence(settings: &Settings, transactions: &[Ended], finding: &Finding) -> Evidence {
     let edges = finding.edges.iter();
-    let descriptions: Vec<_> = edges
-        .clone()
-        .map(|edge| describe_edge(settings, transactions, edge))
-        .collect();
+    let descriptions: Vec<_> =
+        edges.clone().map(|edge| describe_edge(settings, transactions, edge)).collect();
     let cycle_transactions = || edges.clone().map(|edge| &transactions[edge.from as usize]);
-    let last_commit_at = cycle_transactions()
-        .map(|transaction| transaction.at)
-        .max()
-        .unwrap_or_default();
-    let mut processes: Vec<_> = cycle_transactions()
-        .map(|transaction| transaction.process)
-        .collect();
+    let last_commit_at =
+        cycle_transactions().map(|transaction| transaction.at).max().unwrap_or_default();
+    let mut processes: Vec<_> =
+        cycle_transactions().map(|transaction| transaction.process).collect();
     processes.dedup();
     Evidence {
         at: last_commit_at.as_secs(),
-        requests: cycle_transactions()
-            .map(|transaction| transaction.request)
-            .collect(),
+        requests: cycle_transactions().map(|transaction| transaction.request).collect(),
         processes,
         says: format!("{}.", capital(&descriptions.join(", and "))),
     }

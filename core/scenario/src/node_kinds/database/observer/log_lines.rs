@@ -30,8 +30,5 @@ pub(super) fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(Stri
         Abort::Outdated => "stale fencing token",
         Abort::Deadlock => "deadlock",
     };
-    Some((
-        format!("aborts the transaction of request {request}: {reason}"),
-        true,
-    ))
+    Some((format!("aborts the transaction of request {request}: {reason}"), true))
 }

@@ -67,10 +67,7 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
                     .filter(|transaction| transaction.is_aborted() || !aborted_only);
                 course.count(matches.map(|transaction| transaction.at))
             };
-            vec![Line::new(
-                "aborted",
-                course.shares(&count_per_bin(true), &count_per_bin(false)),
-            )]
+            vec![Line::new("aborted", course.shares(&count_per_bin(true), &count_per_bin(false)))]
         },
     }],
     tables: &[table::node_table],
@@ -137,9 +134,7 @@ fn measured_transactions<'a>(
     transactions: &'a Transactions,
 ) -> impl Iterator<Item = &'a Ended> {
     let (from, to) = facts.window();
-    transactions
-        .ended()
-        .filter(move |transaction| (from..to).contains(&transaction.at))
+    transactions.ended().filter(move |transaction| (from..to).contains(&transaction.at))
 }
 
 pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
@@ -153,22 +148,14 @@ pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
                 Err(Abort::Outdated) => Mechanism::Fenced,
                 _ => Mechanism::Unknown,
             };
-            mechanism
-                .at(transaction.process)
-                .hits(transaction.request, transaction.at)
+            mechanism.at(transaction.process).hits(transaction.request, transaction.at)
         });
-    divide_by_total(
-        measured_transactions(facts, &transactions).count(),
-        parts.collect(),
-    )
+    divide_by_total(measured_transactions(facts, &transactions).count(), parts.collect())
 }
 
 pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
-    let (transactions, reports, (from, to)) = (
-        facts.get::<Transactions>(),
-        facts.get::<IsolationReports>(),
-        facts.window(),
-    );
+    let (transactions, reports, (from, to)) =
+        (facts.get::<Transactions>(), facts.get::<IsolationReports>(), facts.window());
     let mut mechanisms = SortedMap::new();
     for race in races::races(facts) {
         let mechanism = match race.kind {
@@ -178,16 +165,11 @@ pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
         };
         mechanisms.extend([(race.request, mechanism), (race.rival, mechanism)]);
     }
-    let in_cycles = reports
-        .in_cycles(&transactions)
-        .filter(|transaction| (from..to).contains(&transaction.at));
+    let in_cycles =
+        reports.in_cycles(&transactions).filter(|transaction| (from..to).contains(&transaction.at));
     let parts = in_cycles.map(|transaction| {
-        let mechanism = mechanisms
-            .get(&transaction.request)
-            .unwrap_or(&Mechanism::Unknown);
-        mechanism
-            .at(transaction.process)
-            .hits(transaction.request, transaction.at)
+        let mechanism = mechanisms.get(&transaction.request).unwrap_or(&Mechanism::Unknown);
+        mechanism.at(transaction.process).hits(transaction.request, transaction.at)
     });
     let committed = measured_transactions(facts, &transactions)
         .filter(|transaction| transaction.commit().is_some());
@@ -208,21 +190,15 @@ pub(crate) fn partial_requests(facts: &Facts<'_>) -> Vec<Part> {
         .ended()
         .filter(|transaction| transaction.commit() > Some(0) && is_finished(transaction))
     {
-        commits
-            .entry(transaction.request)
-            .or_insert((0_u32, transaction))
-            .0 += 1;
+        commits.entry(transaction.request).or_insert((0_u32, transaction)).0 += 1;
     }
     let mut commit_counts: Vec<_> = commits.values().map(|(count, _)| *count).collect();
     netsplit_base::sort::ascending(&mut commit_counts);
-    let below_median = commits
-        .values()
-        .filter(|(count, _)| *count < commit_counts[commit_counts.len() / 2]);
+    let below_median =
+        commits.values().filter(|(count, _)| *count < commit_counts[commit_counts.len() / 2]);
     below_median
         .map(|(_, first_commit)| {
-            Mechanism::Unknown
-                .at(first_commit.process)
-                .hits(first_commit.request, first_commit.at)
+            Mechanism::Unknown.at(first_commit.process).hits(first_commit.request, first_commit.at)
         })
         .collect()
 }

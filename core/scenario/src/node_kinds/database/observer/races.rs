@@ -50,16 +50,12 @@ pub fn races(facts: &Facts<'_>) -> Vec<Race> {
     let transactions = facts.get::<Transactions>();
     let mut races = Vec::new();
     for ((_, settings), history) in transactional_databases(facts.plan).zip(&transactions.0) {
-        races.extend(
-            rules::find_violations(settings, history)
-                .iter()
-                .map(|breach| Race {
-                    kind: RaceKind::Violation,
-                    at: breach.transaction.at,
-                    request: breach.transaction.request,
-                    rival: breach.transaction.request,
-                }),
-        );
+        races.extend(rules::find_violations(settings, history).iter().map(|breach| Race {
+            kind: RaceKind::Violation,
+            at: breach.transaction.at,
+            request: breach.transaction.request,
+            rival: breach.transaction.request,
+        }));
         for (index, transaction) in history.iter().enumerate() {
             let mut predecessors = history[..index].iter().rev().take(SEARCH_WINDOW);
             let mut successors = history[index..].iter().take(SEARCH_WINDOW);
@@ -68,10 +64,9 @@ pub fn races(facts: &Facts<'_>) -> Vec<Race> {
                 Ok(1..) => {
                     predecessors.find_map(|other| Some((other, anomaly(other, transaction)?)))
                 }
-                Err(Abort::Conflict) => predecessors
-                    .chain(successors)
-                    .find(contends)
-                    .zip(Some(RaceKind::Conflict)),
+                Err(Abort::Conflict) => {
+                    predecessors.chain(successors).find(contends).zip(Some(RaceKind::Conflict))
+                }
                 Err(Abort::Deadlock) => successors.find(contends).zip(Some(RaceKind::Deadlock)),
                 _ => None,
             };
@@ -112,10 +107,7 @@ fn missed_items(reader: &Ended, writer: &Ended) -> impl Iterator<Item = u32> {
 }
 
 fn written_value(transaction: &Ended, item: u32) -> Option<i64> {
-    let write = transaction
-        .writes
-        .iter()
-        .find(|(candidate, _)| *candidate == item);
+    let write = transaction.writes.iter().find(|(candidate, _)| *candidate == item);
     write.map(|(_, value)| *value)
 }
 
@@ -126,10 +118,7 @@ fn contends(facts: &Facts<'_>, settings: &Settings, aborted: &Ended, other: &End
     let (Some(victim), Some(rival)) = (operation(aborted), operation(other)) else {
         return false;
     };
-    let row = other
-        .writes
-        .first()
-        .map(|(item, _)| item / settings.columns.len() as u32);
+    let row = other.writes.first().map(|(item, _)| item / settings.columns.len() as u32);
     row == Some(victim.key % settings.row_count)
         && aborted.request != other.request
         && victim.arrived < other.at
@@ -147,15 +136,10 @@ pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Acce
             if commit == 0 {
                 return Some((item, settings.initial_row[column(item)]));
             }
-            let writer = history
-                .iter()
-                .find(|other| other.commit() == Some(commit))?;
+            let writer = history.iter().find(|other| other.commit() == Some(commit))?;
             Some((item, written_value(writer, item)?))
         };
-        for transaction in history
-            .iter()
-            .filter(|transaction| transaction.request == request)
-        {
+        for transaction in history.iter().filter(|transaction| transaction.request == request) {
             let focus = focus.filter(|item| written_value(transaction, *item).is_some());
             let format_values = |values: &mut dyn Iterator<Item = (u32, i64)>| {
                 let values = values.filter(|(item, _)| focus.is_none_or(|focus| focus == *item));
@@ -163,9 +147,7 @@ pub fn accesses(facts: &Facts<'_>, request: u32, focus: Option<u32>) -> Vec<Acce
                     |(item, value)| format!("{} = {value}", settings.columns[column(item)]);
                 values.map(format_item).collect::<Vec<_>>().join(", ")
             };
-            let breach = breaches
-                .iter()
-                .find(|breach| breach.transaction == transaction);
+            let breach = breaches.iter().find(|breach| breach.transaction == transaction);
             accesses.push(Access {
                 at: transaction.at,
                 process: transaction.process,

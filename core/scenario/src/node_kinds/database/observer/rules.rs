@@ -33,15 +33,10 @@ pub(super) fn row_versions<'a>(
     settings: &Settings,
     transactions: &'a [Ended],
 ) -> impl Iterator<Item = RowVersion<'a>> {
-    let (columns, initial_row) = (
-        settings.initial_row.len() as u32,
-        settings.initial_row.clone(),
-    );
+    let (columns, initial_row) = (settings.initial_row.len() as u32, settings.initial_row.clone());
     let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let mut by_commit: SortedMap<u32, Vec<i64>> = SortedMap::new();
-    let commits = transactions
-        .iter()
-        .filter(|transaction| !transaction.writes.is_empty());
+    let commits = transactions.iter().filter(|transaction| !transaction.writes.is_empty());
     commits.map(move |transaction| {
         let number = transaction.writes[0].0 / columns;
         let values = rows.entry(number).or_insert_with(|| initial_row.clone());
@@ -55,12 +50,7 @@ pub(super) fn row_versions<'a>(
         if let (Some(_), Some(commit)) = (transaction.follows, transaction.commit()) {
             by_commit.insert(commit, values.clone());
         }
-        RowVersion {
-            number,
-            before,
-            after: values.clone(),
-            transaction,
-        }
+        RowVersion { number, before, after: values.clone(), transaction }
     })
 }
 
@@ -92,9 +82,7 @@ pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
     let breaches = databases().flat_map(|((_, settings), ended)| find_violations(settings, ended));
     let breaches: Vec<_> = breaches.collect();
     let ended = databases().flat_map(|(_, ended)| ended);
-    let count = ended
-        .filter(|transaction| !transaction.writes.is_empty())
-        .count();
+    let count = ended.filter(|transaction| !transaction.writes.is_empty()).count();
     let commits = Unit::Count.print(count as f64);
     let summary = match breaches.first() {
         None => format!(
@@ -106,12 +94,7 @@ pub(super) fn check_after_each_commit(facts: &Facts<'_>) -> Judgement {
             violation.condition.text()
         ),
     };
-    Judgement::checked(
-        count,
-        "committed writes",
-        summary,
-        breaches.first().map(evidence),
-    )
+    Judgement::checked(count, "committed writes", summary, breaches.first().map(evidence))
 }
 
 pub(super) fn new_violation<'a>(
@@ -129,15 +112,9 @@ pub(super) fn new_violation<'a>(
 }
 
 pub(super) fn evidence(violation: &Violation<'_>) -> Evidence {
-    let Violation {
-        settings,
-        transaction: ended,
-        ..
-    } = violation;
+    let Violation { settings, transaction: ended, .. } = violation;
     let columns = settings.columns.iter().zip(&violation.values);
-    let values: Vec<_> = columns
-        .map(|(name, value)| format!("{name} = {value}"))
-        .collect();
+    let values: Vec<_> = columns.map(|(name, value)| format!("{name} = {value}")).collect();
     let row_suffix = match settings.row_count {
         1 => String::new(),
         _ => format!(" in row {}", violation.row),

@@ -33,16 +33,12 @@ pub(super) fn node_table(
     let observations = recording.observations.iter();
     let observations = observations.filter(|observation| processes.contains(&observation.process));
     let writes = observations.filter_map(|observation| match observation.what {
-        Observed::Transaction {
-            change: TransactionChange::Wrote { item, value },
-            ..
-        } => Some((observation.at, item, value)),
+        Observed::Transaction { change: TransactionChange::Wrote { item, value }, .. } => {
+            Some((observation.at, item, value))
+        }
         _ => None,
     });
-    Some(Box::new(RowTable {
-        settings: settings.clone(),
-        writes: writes.collect(),
-    }))
+    Some(Box::new(RowTable { settings: settings.clone(), writes: writes.collect() }))
 }
 
 impl NodeTable for RowTable {
@@ -90,15 +86,8 @@ impl RowTable {
                 None => format!("{name} = {value}"),
             },
             group,
-            tone: if violated_rule.is_some() {
-                Tone::Bad
-            } else {
-                Tone::Plain
-            },
+            tone: if violated_rule.is_some() { Tone::Bad } else { Tone::Plain },
         };
-        StateTableRow {
-            label: format!("row {number}"),
-            cells: cells.map(cell).collect(),
-        }
+        StateTableRow { label: format!("row {number}"), cells: cells.map(cell).collect() }
     }
 }

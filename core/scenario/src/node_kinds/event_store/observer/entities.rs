@@ -75,11 +75,7 @@ const METRICS: [MetricDefinition; 4] = [
         line: Some(("to_replay", "all")),
         text: "The largest number of events that an event store replayed after a restart. The number of replayed events is not reported if no event store restarted.",
         applies: has_event_stores,
-        measure: |facts| {
-            replays(facts)
-                .map(|(events, _)| f64::from(events))
-                .reduce(f64::max)
-        },
+        measure: |facts| replays(facts).map(|(events, _)| f64::from(events)).reduce(f64::max),
         note: no_note,
     },
     MetricDefinition {
@@ -92,12 +88,8 @@ const METRICS: [MetricDefinition; 4] = [
         text: "Number of event-sourced entities whose balance at the end of the run differs from the sum of their event amounts.",
         applies: has_event_stores,
         measure: |facts| {
-            let wrong_count = facts
-                .get::<Histories>()
-                .0
-                .iter()
-                .map(History::final_wrong_count)
-                .sum::<usize>();
+            let wrong_count =
+                facts.get::<Histories>().0.iter().map(History::final_wrong_count).sum::<usize>();
             Some(wrong_count as f64)
         },
         note: no_note,
@@ -125,11 +117,7 @@ fn replays<'a>(facts: &Facts<'a>) -> impl Iterator<Item = (u32, Span)> + use<'a>
     // An unfinished replay may turn out to be the longest, so no replays are returned until all have finished.
     let mut stores = facts.plan.nodes_with::<Settings>();
     let all_ready = !stores.any(|(node, _)| facts.recording.unfinished.is_unready(node.first));
-    let observations = facts
-        .recording
-        .observations
-        .iter()
-        .take_while(move |_| all_ready);
+    let observations = facts.recording.observations.iter().take_while(move |_| all_ready);
     observations.filter_map(|observation| match observation.what {
         Observed::Source(SourceChange::Replayed { events, took }) => Some((events, took.into())),
         _ => None,
@@ -152,10 +140,7 @@ impl Account {
     }
 
     fn was_wrong_at(&self, at: Instant) -> bool {
-        self.divergence_changes
-            .partition_point(|(changed_at, _)| *changed_at <= at)
-            % 2
-            == 1
+        self.divergence_changes.partition_point(|(changed_at, _)| *changed_at <= at) % 2 == 1
     }
 
     /// Records whether the balances have diverged or converged after an event or a restart.
@@ -207,12 +192,7 @@ impl History {
 
     fn record_change(&mut self, at: Instant, change: SourceChange) {
         match change {
-            SourceChange::Appended {
-                entity,
-                id,
-                amount,
-                balance,
-            } => {
+            SourceChange::Appended { entity, id, amount, balance } => {
                 self.append_times.push(at);
                 let account = self.accounts.entry(entity).or_default();
                 account.event_count += 1;
@@ -244,12 +224,8 @@ impl History {
 
     /// The number of events that a restart at time `at` would have to replay.
     fn replay_backlog_at(&self, at: Instant) -> f64 {
-        let events = self
-            .append_times
-            .partition_point(|appended_at| *appended_at <= at);
-        let snapshots = self
-            .snapshots
-            .partition_point(|(taken_at, _)| *taken_at <= at);
+        let events = self.append_times.partition_point(|appended_at| *appended_at <= at);
+        let snapshots = self.snapshots.partition_point(|(taken_at, _)| *taken_at <= at);
         let snapshot_events = snapshots.checked_sub(1).map(|last| self.snapshots[last].1);
         events as f64 - f64::from(snapshot_events.unwrap_or(0))
     }
@@ -275,10 +251,7 @@ pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
     for history in &facts.get::<Histories>().0 {
         let cause =
             Mechanism::FaultyHandler.at(facts.plan.shape.topology.nodes[history.node].first);
-        let wrong_accounts = history
-            .accounts
-            .values()
-            .filter(|account| account.is_wrong());
+        let wrong_accounts = history.accounts.values().filter(|account| account.is_wrong());
         for (at, event) in wrong_accounts.filter_map(|account| account.divergence_changes.last()) {
             let request = event.and_then(|id| id.checked_sub(written_by(0)));
             parts.push(cause.hits(request.unwrap_or(NO_REQUEST), *at));
@@ -291,9 +264,7 @@ pub(crate) fn wrong_states(facts: &Facts<'_>) -> Vec<Part> {
 pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i64)> {
     let history = History::of(facts, node, &facts.plan.shape.topology.nodes[node]);
     let increments = history.diverged_at.iter().map(|at| (*at, 1));
-    increments
-        .chain(history.converged_at.iter().map(|at| (*at, -1)))
-        .collect()
+    increments.chain(history.converged_at.iter().map(|at| (*at, -1))).collect()
 }
 
 /// Chart lines for a value of the event stores over time.
@@ -303,9 +274,7 @@ fn chart_lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> V
     let sample_time = |sample: usize| Instant(sample as u64 * bin).min(facts.recording.end);
     let sum = |sample| {
         let stores = histories.0.iter();
-        stores
-            .map(|history| value(history, sample_time(sample)))
-            .sum()
+        stores.map(|history| value(history, sample_time(sample))).sum()
     };
     vec![Line::new("all", course.moments().map(sum).collect())]
 }
@@ -349,16 +318,9 @@ fn check(facts: &Facts<'_>) -> Judgement {
             let process = facts.plan.shape.topology.nodes[history.node].first;
             facts.recording.unfinished.is_unready(process)
         });
-    let accounts = ready_stores
-        .iter()
-        .flat_map(|history| history.accounts.values());
-    let (entities, wrong_count) = (
-        accounts.clone().count(),
-        accounts
-            .clone()
-            .filter(|account| account.is_wrong())
-            .count(),
-    );
+    let accounts = ready_stores.iter().flat_map(|history| history.accounts.values());
+    let (entities, wrong_count) =
+        (accounts.clone().count(), accounts.clone().filter(|account| account.is_wrong()).count());
     let events: u32 = accounts.map(|account| account.event_count).sum();
     let summary = if wrong_count == 0 {
         format!(
@@ -369,9 +331,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
             "Entities whose balance differs from the sum of their event amounts: {wrong_count} of {entities}."
         )
     };
-    let violation = ready_stores
-        .iter()
-        .find_map(|history| evidence(facts, history));
+    let violation = ready_stores.iter().find_map(|history| evidence(facts, history));
     Judgement::checked(events as usize, "stored events", summary, violation)
         .unless_unfinished(unready_stores.len(), "event store replays")
         .of_final_state(facts)
@@ -379,10 +339,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
 
 /// The entity whose balance has been wrong for longest.
 fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
-    let wrong_accounts = history
-        .accounts
-        .iter()
-        .filter(|(_, account)| account.is_wrong());
+    let wrong_accounts = history.accounts.iter().filter(|(_, account)| account.is_wrong());
     let last_divergence = |account: &Account| account.divergence_changes.last().copied();
     let (entity, account) =
         wrong_accounts.min_by_key(|(_, account)| last_divergence(account).map(|(at, _)| at))?;
@@ -411,18 +368,12 @@ fn evidence(facts: &Facts<'_>, history: &History) -> Option<Evidence> {
 /// The log line for a replay.
 fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
     match observation.what {
-        Observed::Source(SourceChange::Replayed { events, took }) => Some((
-            format!(
-                "replayed {} in {}",
-                counted(events, "event"),
-                Span::from(took)
-            ),
-            false,
-        )),
-        Observed::Source(SourceChange::Rebuilt { took }) => Some((
-            format!("rebuilt its projection in {}", Span::from(took)),
-            false,
-        )),
+        Observed::Source(SourceChange::Replayed { events, took }) => {
+            Some((format!("replayed {} in {}", counted(events, "event"), Span::from(took)), false))
+        }
+        Observed::Source(SourceChange::Rebuilt { took }) => {
+            Some((format!("rebuilt its projection in {}", Span::from(took)), false))
+        }
         _ => None,
     }
 }

@@ -85,11 +85,7 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
         log.add(SubscriptionHistory {
             processes: store.first..store.first + 1,
             replaying,
-            counters: vec![Counter::new((
-                "wrong balance",
-                Tone::Bad,
-                wrong_balance_deltas,
-            ))],
+            counters: vec![Counter::new(("wrong balance", Tone::Bad, wrong_balance_deltas))],
             ..reader("Current state", &state_offsets)
         });
     }

@@ -135,9 +135,7 @@ impl Derived for ProjectionHistories {
         for (node, settings) in facts.plan.nodes_with::<ProjectionSettings>() {
             let store_node = shape.routes[settings.route as usize].to as usize;
             let store_process = shape.topology.nodes[store_node].first;
-            let store = stores
-                .iter()
-                .position(|(store, _)| store.first == store_process);
+            let store = stores.iter().position(|(store, _)| store.first == store_process);
             let instances = node.processes().map(|process| ProjectionReplica {
                 process,
                 route: settings.route,
@@ -154,11 +152,7 @@ impl Derived for ProjectionHistories {
                 }
             }
         }
-        Self {
-            append_times: appended,
-            event_ids: ids,
-            replicas: followers,
-        }
+        Self { append_times: appended, event_ids: ids, replicas: followers }
     }
 }
 
@@ -171,23 +165,15 @@ impl ProjectionReplica {
 
     /// True if the projection made no progress during the cool-down, and has been idle for more than twice its longest earlier pause.
     fn has_stalled(&self, cool_down: Instant, end: Instant) -> bool {
-        let last_progress = self
-            .offset_history
-            .last()
-            .map_or(Instant::ZERO, |(at, _)| *at);
-        let pauses = self
-            .offset_history
-            .windows(2)
-            .map(|pair| pair[1].0 - pair[0].0);
+        let last_progress = self.offset_history.last().map_or(Instant::ZERO, |(at, _)| *at);
+        let pauses = self.offset_history.windows(2).map(|pair| pair[1].0 - pair[0].0);
         last_progress < cool_down && end - last_progress > pauses.max().unwrap_or(Span::ZERO) * 2
     }
 
     /// The projection's offset at an instant.
     fn offset_at(&self, at: Instant) -> u32 {
         let steps = self.offset_history.partition_point(|(step, _)| *step <= at);
-        steps
-            .checked_sub(1)
-            .map_or(0, |last| self.offset_history[last].1)
+        steps.checked_sub(1).map_or(0, |last| self.offset_history[last].1)
     }
 }
 
@@ -220,10 +206,7 @@ fn max_lag(facts: &Facts<'_>) -> Option<f64> {
 
 /// The lag of the slowest projection instance over time, in events.
 fn lag_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, histories) = (
-        Course::of(facts.recording),
-        facts.get::<ProjectionHistories>(),
-    );
+    let (course, histories) = (Course::of(facts.recording), facts.get::<ProjectionHistories>());
     let bin = facts.recording.bin.0;
     let backlog = |follower: &ProjectionReplica, at: Instant| {
         let log_length =
@@ -232,16 +215,10 @@ fn lag_lines(facts: &Facts<'_>) -> Vec<Line> {
     };
     let max_backlog = |sample: usize| {
         let at = Instant(sample as u64 * bin).min(facts.recording.end);
-        let lags = histories
-            .replicas
-            .iter()
-            .map(|follower| backlog(follower, at));
+        let lags = histories.replicas.iter().map(|follower| backlog(follower, at));
         lags.fold(0.0, f64::max)
     };
-    vec![Line::new(
-        "maximum",
-        course.moments().map(max_backlog).collect(),
-    )]
+    vec![Line::new("maximum", course.moments().map(max_backlog).collect())]
 }
 
 /// Compares the final state of each projection with the log of its event store.
@@ -255,10 +232,7 @@ fn check(facts: &Facts<'_>) -> Judgement {
     let end = facts.recording.end;
     let lagging_followers = histories.replicas.iter().filter_map(|follower| {
         let is_missing = |id: &u32| {
-            !facts
-                .recording
-                .unfinished
-                .stores_event(follower.process, follower.route, *id)
+            !facts.recording.unfinished.stores_event(follower.process, follower.route, *id)
         };
         let first_missing = histories.event_ids[follower.store][..expected_events(follower)]
             .iter()
@@ -266,9 +240,8 @@ fn check(facts: &Facts<'_>) -> Judgement {
         Some((follower, first_missing))
     });
     let lagging_followers: Vec<_> = lagging_followers.collect();
-    let Some(&(follower, applied_count)) = lagging_followers
-        .iter()
-        .find(|(follower, _)| follower.has_stalled(to, end))
+    let Some(&(follower, applied_count)) =
+        lagging_followers.iter().find(|(follower, _)| follower.has_stalled(to, end))
     else {
         let summary = "Every projection applied all events of the measurement window.".to_owned();
         let events = histories.replicas.iter().map(expected_events).sum();

@@ -48,38 +48,25 @@ pub(super) fn node_table(
     let observations = observations.filter(|observation| observation.process == process);
     let changes = observations.filter_map(|observation| {
         let (entity, event, balance) = match observation.what {
-            Observed::Source(SourceChange::Appended {
-                entity,
-                id,
-                amount,
-                balance,
-            }) => (entity, Some((id, amount)), balance),
+            Observed::Source(SourceChange::Appended { entity, id, amount, balance }) => {
+                (entity, Some((id, amount)), balance)
+            }
             Observed::Source(SourceChange::Restored { entity, balance }) => (entity, None, balance),
             _ => return None,
         };
-        Some(BalanceChange {
-            at: observation.at,
-            entity,
-            event,
-            balance,
-        })
+        Some(BalanceChange { at: observation.at, entity, event, balance })
     });
     let changes: Vec<_> = changes.collect();
     let mut indices: SortedMap<_, Vec<u32>> = SortedMap::new();
     for (index, change) in (0..).zip(&changes) {
         indices.entry(change.entity).or_default().push(index);
     }
-    Some(Box::new(Balances {
-        changes,
-        indices_by_entity: indices,
-    }))
+    Some(Box::new(Balances { changes, indices_by_entity: indices }))
 }
 
 impl NodeTable for Balances {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let change_count = self
-            .changes
-            .partition_point(|change| change.at <= moment.at);
+        let change_count = self.changes.partition_point(|change| change.at <= moment.at);
         let mut shown_entities: Vec<u32> = Vec::new();
         for change in self.changes[..change_count].iter().rev() {
             if !shown_entities.contains(&change.entity) {
@@ -107,15 +94,9 @@ impl Balances {
         let cells = (start..end).rev().map(|index| {
             let change = &self.changes[indices[index] as usize];
             let previous_change = index.checked_sub(1).map(|last| indices[last] as usize);
-            cell(
-                change,
-                previous_change.map_or(0, |previous| self.changes[previous].balance),
-            )
+            cell(change, previous_change.map_or(0, |previous| self.changes[previous].balance))
         });
-        StateTableRow {
-            label: format!("entity {entity}"),
-            cells: cells.collect(),
-        }
+        StateTableRow { label: format!("entity {entity}"), cells: cells.collect() }
     }
 }
 
@@ -131,11 +112,7 @@ fn cell(change: &BalanceChange, old_balance: i32) -> Cell {
     };
     let request = id - written_by(0);
     let is_correct = balance - old_balance == amount;
-    let mismatch_note = if is_correct {
-        ""
-    } else {
-        ", which does not match the event"
-    };
+    let mismatch_note = if is_correct { "" } else { ", which does not match the event" };
     Cell {
         text: format!("+{amount}"),
         says: format!(

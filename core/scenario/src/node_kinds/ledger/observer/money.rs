@@ -23,29 +23,19 @@ fn max_units_per_order(ledger: &Settings) -> u32 {
             let target = &mut max_units_by_state[usize::from(transition.into)];
             *target = units_after.max(*target);
         }
-        max_units_by_state
-            .iter()
-            .flatten()
-            .copied()
-            .max()
-            .unwrap_or(0)
+        max_units_by_state.iter().flatten().copied().max().unwrap_or(0)
     };
     let mut relax_all = || ledger.state_names.iter().fold(0, |_, _| relax_once());
     // The first round covers every acyclic path. A second round raises the maximum only if a cycle reserves units.
     let acyclic_max = relax_all();
-    if relax_all() == acyclic_max {
-        acyclic_max
-    } else {
-        u32::MAX
-    }
+    if relax_all() == acyclic_max { acyclic_max } else { u32::MAX }
 }
 
 pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
     let orders = facts.get::<Orders>();
     let ledgers = facts.plan.nodes_with::<Settings>();
-    let ledgers: Vec<_> = ledgers
-        .map(|(node, ledger)| (node, max_units_per_order(ledger)))
-        .collect();
+    let ledgers: Vec<_> =
+        ledgers.map(|(node, ledger)| (node, max_units_per_order(ledger))).collect();
     let excess = |(number, order): (&u32, &Order)| {
         let mut order_states = ledgers.iter().zip(&order.0);
         let is_completed = order_states
@@ -67,17 +57,15 @@ pub(in crate::node_kinds) fn money_conserved(facts: &Facts<'_>) -> Judgement {
         overcharges.len(),
         orders.0.len()
     );
-    let evidence = overcharges
-        .first()
-        .map(|(number, node, order_state, allowed_units)| Evidence {
-            at: order_state.changed_at.as_secs(),
-            requests: vec![*number],
-            processes: vec![node.first],
-            says: format!(
-                "{} has taken too much for order {number} (units taken: {}, due: {allowed_units}).",
-                node.label, order_state.reserved_units
-            ),
-        });
+    let evidence = overcharges.first().map(|(number, node, order_state, allowed_units)| Evidence {
+        at: order_state.changed_at.as_secs(),
+        requests: vec![*number],
+        processes: vec![node.first],
+        says: format!(
+            "{} has taken too much for order {number} (units taken: {}, due: {allowed_units}).",
+            node.label, order_state.reserved_units
+        ),
+    });
     Judgement::checked(orders.0.len(), "orders", summary, evidence)
         .unless_unfinished(orders.1, "orders")
         .of_final_state(facts)

@@ -41,14 +41,10 @@ impl RouterDriver {
     }
 
     pub(super) fn recover_transactions(&mut self, run: &mut dyn Runtime) {
-        let records = self
-            .disk
-            .durable()
-            .iter()
-            .filter_map(|log_record| match log_record {
-                LogRecord::Pair(record, _) => Some(*record),
-                LogRecord::Moved(_) => None,
-            });
+        let records = self.disk.durable().iter().filter_map(|log_record| match log_record {
+            LogRecord::Pair(record, _) => Some(*record),
+            LogRecord::Moved(_) => None,
+        });
         let log: Vec<_> = records.collect();
         self.step_transactions(run, |pairs, out| *pairs = Pairs::recover(&log, out));
     }
@@ -62,11 +58,7 @@ impl RouterDriver {
     ) {
         let is_cross_shard =
             self.durable_placement[keys[0] as usize] != self.durable_placement[keys[1] as usize];
-        run.observe(Observed::Paired {
-            request,
-            keys,
-            apart: is_cross_shard,
-        });
+        run.observe(Observed::Paired { request, keys, apart: is_cross_shard });
         self.step_transactions(run, |pairs, out| pairs.durable(ticket, out));
     }
 
@@ -87,8 +79,7 @@ impl RouterDriver {
             self.step_transactions(run, |pairs, out| pairs.written(part.ticket, out));
         } else {
             self.call_count += 1;
-            self.writes_to_retry
-                .insert(self.call_count, KeyOperation::Part(part, call));
+            self.writes_to_retry.insert(self.call_count, KeyOperation::Part(part, call));
             run.wake_after(RETRY_DELAY, Timer::Retry.key(self.call_count));
         }
     }
@@ -127,21 +118,14 @@ impl RouterDriver {
             Output::Admit(request, ticket) => {
                 let ticket = Some(ticket);
                 self.route_to_shard(
-                    KeyOperation::Request(ForwardedRequest {
-                        lock_ticket: ticket,
-                        ..request
-                    }),
+                    KeyOperation::Request(ForwardedRequest { lock_ticket: ticket, ..request }),
                     run,
                 );
             }
             Output::Read(request, part) => self.route_to_shard(read_operation(request, part), run),
             Output::Found(Pair { request, keys }, values) => {
                 for (key, value) in keys.into_iter().zip(values) {
-                    run.observe(Observed::Found {
-                        request,
-                        key,
-                        value,
-                    });
+                    run.observe(Observed::Found { request, key, value });
                 }
             }
             Output::Persist(record, ticket) => self.persist(record, ticket, run),
@@ -166,12 +150,7 @@ impl RouterDriver {
 }
 
 fn read_operation(request: ForwardedRequest, part: Part) -> KeyOperation {
-    let call = Errand {
-        verb: Verb::Read,
-        key: part.key,
-        value: 0,
-        ..request.outbound_call()
-    };
+    let call = Errand { verb: Verb::Read, key: part.key, value: 0, ..request.outbound_call() };
     KeyOperation::Part(part, call)
 }
 

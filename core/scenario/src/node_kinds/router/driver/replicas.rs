@@ -30,11 +30,7 @@ pub(super) struct PeerState {
 
 impl PeerState {
     pub(super) fn new(number: u32, count: u32) -> Self {
-        Self {
-            replica_number: number,
-            replica_count: count,
-            ..Self::default()
-        }
+        Self { replica_number: number, replica_count: count, ..Self::default() }
     }
 
     pub(super) fn is_coordinator(&self) -> bool {
@@ -72,10 +68,7 @@ impl RouterDriver {
         if self.peer_state.is_only_replica() || migration.from == migration.to {
             return self.begin_migration(migration, run);
         }
-        let number = self
-            .peer_state
-            .handovers
-            .start(migration, 1..self.peer_state.replica_count);
+        let number = self.peer_state.handovers.start(migration, 1..self.peer_state.replica_count);
         let freeze = HandoverMessage::new(number, migration.key, HandoverStep::Freeze);
         self.peer_state.broadcast(freeze, run);
         run.wake_after(DRAIN_TIMEOUT, Timer::Drain.key(number));
@@ -84,8 +77,7 @@ impl RouterDriver {
     /// Tells the other replicas where a key is, now that its move has finished or failed.
     pub(super) fn end_handover(&mut self, key: u32, run: &mut dyn Runtime) {
         if let Some(number) = self.peer_state.handovers.end(key) {
-            self.peer_state
-                .broadcast(self.thaw_message(number, key), run);
+            self.peer_state.broadcast(self.thaw_message(number, key), run);
         }
     }
 
@@ -110,8 +102,7 @@ impl RouterDriver {
                 }
             }
             _ if !self.peer_state.handovers.is_open(number) => {
-                self.peer_state
-                    .send(from, self.thaw_message(number, key), run);
+                self.peer_state.send(from, self.thaw_message(number, key), run);
             }
             _ => {
                 if let Some(migration) = self.peer_state.handovers.drained(number, from) {
@@ -157,10 +148,6 @@ impl RouterDriver {
     }
 
     fn thaw_message(&self, number: u32, key: u32) -> HandoverMessage {
-        HandoverMessage::new(
-            number,
-            key,
-            HandoverStep::Thaw(self.durable_placement[key as usize]),
-        )
+        HandoverMessage::new(number, key, HandoverStep::Thaw(self.durable_placement[key as usize]))
     }
 }

@@ -70,9 +70,7 @@ fn check_single_owner(facts: &Facts<'_>) -> Judgement {
         let key_events = key_events(facts, router);
         let mut shard_by_key: SortedMap<u32, usize> = SortedMap::new();
         for (_, key, shard, event) in key_events {
-            let other_owner = shard_by_key
-                .insert(key, shard)
-                .filter(|owner| *owner != shard);
+            let other_owner = shard_by_key.insert(key, shard).filter(|owner| *owner != shard);
             let KeyEvent::Written(call) = event else {
                 continue;
             };
@@ -109,9 +107,7 @@ fn key_events<'a>(
         );
     }
     // At the same instant, a migration precedes a write.
-    sort::by_key(&mut key_events, |(at, _, _, event)| {
-        (*at, matches!(event, KeyEvent::Written(_)))
-    });
+    sort::by_key(&mut key_events, |(at, _, _, event)| (*at, matches!(event, KeyEvent::Written(_))));
     key_events
 }
 
@@ -121,17 +117,12 @@ fn migration_events<'a>(
     router: &RouterSettings,
 ) -> impl Iterator<Item = (Instant, u32, usize, KeyEvent<'a>)> {
     let plan = facts.plan;
-    facts
-        .observations_of(node)
-        .filter_map(move |observation| match observation.what {
-            Observed::Moved { key, to, .. } => Some((
-                observation.at,
-                key,
-                shard_node(plan, router, to),
-                KeyEvent::Moved,
-            )),
-            _ => None,
-        })
+    facts.observations_of(node).filter_map(move |observation| match observation.what {
+        Observed::Moved { key, to, .. } => {
+            Some((observation.at, key, shard_node(plan, router, to), KeyEvent::Moved))
+        }
+        _ => None,
+    })
 }
 
 fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judgement {
@@ -147,10 +138,7 @@ fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judg
         processes: shards.iter().map(|shard| nodes[*shard].first).collect(),
         says: description,
     };
-    Judgement::failed(
-        "Writes to one key went to two different shards.".to_owned(),
-        evidence,
-    )
+    Judgement::failed("Writes to one key went to two different shards.".to_owned(), evidence)
 }
 
 fn check_residency(facts: &Facts<'_>) -> Judgement {

@@ -59,51 +59,26 @@ impl History {
     }
 
     pub fn observe(&mut self, &Observation { at, what, .. }: &Observation) {
-        if let Observed::Found {
-            request,
-            key,
-            value,
-        } = what
-        {
+        if let Observed::Found { request, key, value } = what {
             self.transactions
                 .entry((key, written_by(request)))
                 .or_insert((request, Instant::NEVER));
-            self.reads.push(Read {
-                request,
-                key,
-                value,
-                began: at,
-                ended: at,
-            });
+            self.reads.push(Read { request, key, value, began: at, ended: at });
             self.know(key, value, at);
         } else if let Observed::Paired { request, keys, .. } = what {
             for key in keys {
                 self.commits.entry(key).or_default().push((at, request));
-                self.transactions
-                    .insert((key, written_by(request)), (request, at));
+                self.transactions.insert((key, written_by(request)), (request, at));
                 self.know(key, written_by(request), at);
             }
         }
     }
 
     pub fn call(&mut self, call: &StoreCall) {
-        let StoreCall {
-            request,
-            key,
-            value,
-            invoked: began,
-            completed: ended,
-            ..
-        } = *call;
+        let StoreCall { request, key, value, invoked: began, completed: ended, .. } = *call;
         if call.outcome == Some(Outcome::Success) {
             self.know(key, value, ended);
-            let read = Read {
-                request,
-                key,
-                value,
-                began,
-                ended,
-            };
+            let read = Read { request, key, value, began, ended };
             self.reads.extend((call.kind == Verb::Read).then_some(read));
         }
     }
@@ -153,14 +128,9 @@ fn first_violation(facts: &Facts<'_>) -> Option<Evidence> {
     let calls = facts.recording.store_calls.iter();
     let retried_writes = calls.filter(|call| call.kind == Verb::Write && call.attempts > 1);
     let retried_values = &retried_writes.map(|call| call.value).collect();
-    let histories: Vec<_> = routers(facts.plan)
-        .map(|(node, _)| History::of(facts, node))
-        .collect();
+    let histories: Vec<_> = routers(facts.plan).map(|(node, _)| History::of(facts, node)).collect();
     let violations = histories.iter().flat_map(|history| {
-        history
-            .reads
-            .iter()
-            .filter_map(|read| history.fault(read, retried_values))
+        history.reads.iter().filter_map(|read| history.fault(read, retried_values))
     });
     violations.min_by(|left, right| left.at.total_cmp(&right.at))
 }
@@ -168,13 +138,10 @@ fn first_violation(facts: &Facts<'_>) -> Option<Evidence> {
 /// The numbers of all commits and of cross-shard commits.
 fn commit_counts(facts: &Facts<'_>) -> [u32; 2] {
     let observations = facts.recording.observations.iter();
-    observations.fold(
-        [0; 2],
-        |[total, cross_shard], observation| match observation.what {
-            Observed::Paired { apart, .. } => [total + 1, cross_shard + u32::from(apart)],
-            _ => [total, cross_shard],
-        },
-    )
+    observations.fold([0; 2], |[total, cross_shard], observation| match observation.what {
+        Observed::Paired { apart, .. } => [total + 1, cross_shard + u32::from(apart)],
+        _ => [total, cross_shard],
+    })
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {

@@ -87,23 +87,10 @@ fn cells(keys: KeyCounts) -> Vec<Cell> {
             format!("+{}", format_count(change)),
             format!("keys to migrate in: {}", format_count(change)),
         ),
-        _ => (
-            format_count(change),
-            format!("keys to migrate out: {}", format_count(-change)),
-        ),
+        _ => (format_count(change), format!("keys to migrate out: {}", format_count(-change))),
     };
     vec![
-        Cell {
-            says: format!("keys: {current}"),
-            text: current,
-            group: 0,
-            tone: Tone::Plain,
-        },
-        Cell {
-            text,
-            says,
-            group: 1,
-            tone: if change == 0 { Tone::Plain } else { Tone::Busy },
-        },
+        Cell { says: format!("keys: {current}"), text: current, group: 0, tone: Tone::Plain },
+        Cell { text, says, group: 1, tone: if change == 0 { Tone::Plain } else { Tone::Busy } },
     ]
 }

@@ -83,11 +83,7 @@ impl<'a> StepEffects<'a> {
         let mut executions: SortedMap<_, ExecutionCounts> = SortedMap::new();
         for observation in &facts.recording.observations {
             if let Observed::Saga { saga, change } = observation.what
-                && let SagaChange::Step {
-                    step,
-                    effect,
-                    change: 0,
-                } = change
+                && let SagaChange::Step { step, effect, change: 0 } = change
             {
                 let count = executions.entry(Key { saga, step }).or_default();
                 count.actions += usize::from(effect == Effect::Acted);
@@ -109,28 +105,18 @@ impl<'a> StepEffects<'a> {
     /// The anomaly of a finished or abandoned saga, and its step. A definite anomaly takes precedence over `Unknown`.
     pub(super) fn anomaly(&mut self, saga: &Saga) -> Option<(Anomaly, u32)> {
         let steps = 0..saga.steps.len() as u32;
-        steps
-            .filter_map(|step| Some((self.check(saga, step)?, step)))
-            .min()
+        steps.filter_map(|step| Some((self.check(saga, step)?, step))).min()
     }
 
     fn check(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {
         let tracked_anomaly = self.check_tracked(saga, step);
-        let Some(call) = self
-            .facts
-            .plan
-            .orchestrator(saga.process)
-            .and_then(|settings| settings.call(step))
+        let Some(call) =
+            self.facts.plan.orchestrator(saga.process).and_then(|settings| settings.call(step))
         else {
             return tracked_anomaly;
         };
-        let kind = self
-            .facts
-            .recording
-            .kinds
-            .get(saga.request() as usize)
-            .copied()
-            .unwrap_or_default();
+        let kind =
+            self.facts.recording.kinds.get(saga.request() as usize).copied().unwrap_or_default();
         let untracked = self.untracked_cache.entry((saga.process, step, kind));
         let untracked =
             untracked.or_insert_with(|| UntrackedEffects::of(self.facts.plan, call, kind));
@@ -138,12 +124,8 @@ impl<'a> StepEffects<'a> {
         // An event may perform the action or compensation that is missing from the tracked commits.
         let undone_by_event = untracked.undoes_by_event && effect == Some(Effect::Compensated);
         let acted_by_event = untracked.acts_by_event && effect.is_some();
-        let is_lost = |store: &u16| {
-            self.facts
-                .get::<LostWrites>()
-                .0
-                .contains(&(*store, saga.request()))
-        };
+        let is_lost =
+            |store: &u16| self.facts.get::<LostWrites>().0.contains(&(*store, saga.request()));
         let unknown_due_to_event = Some(Anomaly::Unknown(UnknownReason::Event));
         match tracked_anomaly {
             Some(Anomaly::NotUndone) if undone_by_event => unknown_due_to_event,
@@ -165,24 +147,14 @@ impl<'a> StepEffects<'a> {
         let Some(call) = orchestrator.and_then(|settings| settings.call(step)) else {
             return state_anomaly;
         };
-        let key = Key {
-            saga: saga.number,
-            step,
-        };
+        let key = Key { saga: saga.number, step };
         let executions = self.executions.get(&key).copied().unwrap_or_default();
-        let kind = self
-            .facts
-            .recording
-            .kinds
-            .get(saga.request() as usize)
-            .copied();
+        let kind = self.facts.recording.kinds.get(saga.request() as usize).copied();
         let saga_writes = self.facts.recording.saga_writes();
         let remaining_writes =
             &saga_writes[saga_writes.partition_point(|write| write.step < key)..];
         let data = StepTransactions {
-            pairing: self
-                .pairings
-                .get(self.facts.plan, key, kind.unwrap_or_default()),
+            pairing: self.pairings.get(self.facts.plan, key, kind.unwrap_or_default()),
             writes: &remaining_writes
                 [..remaining_writes.partition_point(|write| write.step == key)],
             surviving_commits: &self.surviving_commits,
@@ -193,18 +165,13 @@ impl<'a> StepEffects<'a> {
             let is_pending = self.facts.recording.unfinished.has(saga.request());
             state_anomaly.or(data.check_completed(is_pending))
         } else if !is_completed && (action_writes || !data.pairing.compensations.is_empty()) {
-            let late_anomaly = || {
-                data.commits_after_compensation(self.facts.plan)
-                    .then_some(Anomaly::Late)
-            };
+            let late_anomaly =
+                || data.commits_after_compensation(self.facts.plan).then_some(Anomaly::Late);
             data.check_rolled_back()
                 .into_iter()
                 .chain(late_anomaly())
                 .min()
-                .or_else(|| {
-                    data.unverifiable_reason(self.facts.plan)
-                        .map(Anomaly::Unknown)
-                })
+                .or_else(|| data.unverifiable_reason(self.facts.plan).map(Anomaly::Unknown))
         } else if call.idempotent {
             state_anomaly
         } else if is_completed {
@@ -229,11 +196,8 @@ fn check_state(step: &SagaStep, is_completed: bool) -> Option<Anomaly> {
 }
 
 fn check_balance(action_count: usize, undo_count: usize) -> Option<Anomaly> {
-    let anomaly = if action_count > undo_count {
-        Anomaly::NotUndone
-    } else {
-        Anomaly::Overcompensated
-    };
+    let anomaly =
+        if action_count > undo_count { Anomaly::NotUndone } else { Anomaly::Overcompensated };
     (action_count != undo_count).then_some(anomaly)
 }
 
@@ -248,9 +212,7 @@ struct StepTransactions<'a> {
 impl StepTransactions<'_> {
     fn surviving_count(&self, write: &SagaWrite) -> usize {
         let commits = write.commits.iter();
-        commits
-            .filter(|commit| self.surviving_commits.contains(commit))
-            .count()
+        commits.filter(|commit| self.surviving_commits.contains(commit)).count()
     }
 
     /// The surviving commits of each selected transaction of the action, or of the compensation.
@@ -293,24 +255,20 @@ impl StepTransactions<'_> {
             .writes
             .iter()
             .filter(|write| !write.compensates && self.surviving_count(write) > 0);
-        committed_actions
-            .map(|write| write.procedure)
-            .find_map(|action| {
-                let compensations = self.pairing.compensations.keys();
-                let mut local_undos = compensations
-                    .filter(|undo| undo.node == action.node)
-                    .peekable();
-                if local_undos.peek().is_none() {
-                    return Some(UnknownReason::OtherDatabase);
-                }
-                let mut matching_undos = local_undos.filter(|undo| {
-                    let undo = &self.pairing.compensations[undo];
-                    undo.scope != Scope::Auxiliary && undo.actions.contains(&action)
-                });
-                matching_undos
-                    .any(|undo| repeats(plan, *undo, action))
-                    .then_some(UnknownReason::Repeated)
-            })
+        committed_actions.map(|write| write.procedure).find_map(|action| {
+            let compensations = self.pairing.compensations.keys();
+            let mut local_undos = compensations.filter(|undo| undo.node == action.node).peekable();
+            if local_undos.peek().is_none() {
+                return Some(UnknownReason::OtherDatabase);
+            }
+            let mut matching_undos = local_undos.filter(|undo| {
+                let undo = &self.pairing.compensations[undo];
+                undo.scope != Scope::Auxiliary && undo.actions.contains(&action)
+            });
+            matching_undos
+                .any(|undo| repeats(plan, *undo, action))
+                .then_some(UnknownReason::Repeated)
+        })
     }
 
     fn has_lost_write(&self) -> bool {
@@ -331,19 +289,12 @@ impl StepTransactions<'_> {
         let compensations = self.pairing.compensations.iter();
         let required_undos = compensations.filter(|(_, undo)| undo.scope != Scope::Auxiliary);
         let has_no_undo = |action: &Procedure| {
-            !required_undos
-                .clone()
-                .any(|(_, undo)| undo.actions.contains(action))
+            !required_undos.clone().any(|(_, undo)| undo.actions.contains(action))
         };
-        if self
-            .commit_counts(false, has_no_undo)
-            .any(|count| count > 0)
-        {
+        if self.commit_counts(false, has_no_undo).any(|count| count > 0) {
             return Some(Anomaly::NotUndone);
         }
-        required_undos
-            .filter_map(|(compensation, undo)| self.check_undo(*compensation, undo))
-            .min()
+        required_undos.filter_map(|(compensation, undo)| self.check_undo(*compensation, undo)).min()
     }
 
     fn check_undo(&self, procedure: Procedure, undo: &Undo) -> Option<Anomaly> {
@@ -357,10 +308,8 @@ impl StepTransactions<'_> {
                 self.commit_counts(true, is_equivalent).sum(),
             );
         }
-        let undo_count = self
-            .commit_counts(true, |compensation| *compensation == procedure)
-            .max()
-            .unwrap_or(0);
+        let undo_count =
+            self.commit_counts(true, |compensation| *compensation == procedure).max().unwrap_or(0);
         if undo.actions.is_empty() {
             return self.executions.check(undo_count);
         }

@@ -118,11 +118,7 @@ impl Saga {
             // A deposed leader may give up a saga that its successor has ended.
             SagaChange::GivenUp if self.outcome().is_some() => {}
             SagaChange::GivenUp => (self.progress, self.given_up) = (at, true),
-            SagaChange::Step {
-                step,
-                effect,
-                change,
-            } => {
+            SagaChange::Step { step, effect, change } => {
                 if let Some(step) = self.steps.get_mut(step as usize) {
                     step.effect = Some((effect, at));
                     step.moved += i64::from(change);
@@ -141,10 +137,7 @@ pub fn sagas(plan: &Plan, recording: &Recording, until: Instant) -> Vec<Saga> {
         if let Observed::Saga { saga, change } = what {
             // A saga's first observation comes from its orchestrator, which logs before it sends any command.
             let begin = || Saga::begin(plan, at, process, saga);
-            sagas
-                .entry(saga)
-                .or_insert_with(begin)
-                .record_change(at, change);
+            sagas.entry(saga).or_insert_with(begin).record_change(at, change);
         }
     }
     sagas.into_values().collect()

@@ -56,16 +56,12 @@ fn inconclusive_if_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     let (plan, unreachable_pairs) = (facts.plan, separated(facts));
     let node = |process: u32| plan.shape.processes[process as usize].node;
     let is_stalled = |saga: &&Saga| {
-        let Some(orchestrator) = plan
-            .orchestrator(saga.process)
-            .filter(|_| saga.is_under_way())
+        let Some(orchestrator) = plan.orchestrator(saga.process).filter(|_| saga.is_under_way())
         else {
             return false;
         };
-        let (idle_time, timeout) = (
-            facts.recording.end - saga.progress,
-            orchestrator.patience.timeout,
-        );
+        let (idle_time, timeout) =
+            (facts.recording.end - saga.progress, orchestrator.patience.timeout);
         let mut callees = saga.steps.iter().map(|step| node(step.participant));
         let is_cut_off =
             callees.any(|callee| unreachable_pairs.contains(&(orchestrator.node, callee)));
@@ -85,9 +81,7 @@ fn inconclusive_if_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
 pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
     let mut effects = StepEffects::of(facts);
     let finished_sagas = sagas.iter().filter(|saga| !saga.is_under_way());
-    let anomalies = finished_sagas
-        .clone()
-        .filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
+    let anomalies = finished_sagas.clone().filter_map(|saga| Some((saga, effects.anomaly(saga)?)));
     let (unchecked_sagas, violations): (Vec<_>, Vec<_>) =
         anomalies.partition(|(_, (anomaly, _))| matches!(anomaly, Anomaly::Unknown(_)));
     if let Some(&(saga, anomaly)) = violations.first() {
@@ -104,13 +98,8 @@ pub fn all_or_compensated(facts: &Facts<'_>, sagas: &[Saga]) -> Judgement {
     if let Some(&(saga, anomaly)) = unchecked_sagas.first() {
         return Judgement::inconclusive(describe_anomaly(facts.plan, saga, anomaly));
     }
-    let [completed, compensation_rate] =
-        [SagaOutcome::Completed, SagaOutcome::Compensated].map(|outcome| {
-            sagas
-                .iter()
-                .filter(|saga| saga.outcome() == Some(outcome))
-                .count()
-        });
+    let [completed, compensation_rate] = [SagaOutcome::Completed, SagaOutcome::Compensated]
+        .map(|outcome| sagas.iter().filter(|saga| saga.outcome() == Some(outcome)).count());
     let summary = format!(
         "Sagas: {} started, {} finished ({completed} completed, {compensation_rate} compensated).",
         sagas.len(),
@@ -125,9 +114,7 @@ fn describe_anomaly(plan: &Plan, saga: &Saga, (anomaly, step): (Anomaly, u32)) -
         Some(SagaOutcome::Compensated) => "was rolled back",
         None => "was abandoned",
     };
-    let call = plan
-        .orchestrator(saga.process)
-        .and_then(|settings| settings.call(step));
+    let call = plan.orchestrator(saga.process).and_then(|settings| settings.call(step));
     let problem = match anomaly {
         Anomaly::Missing => "never took effect, or its write was lost",
         Anomaly::Duplicated => "took effect more than once",
@@ -173,10 +160,7 @@ fn check_money_in_all_protocols(facts: &Facts<'_>) -> Judgement {
     let ledger_result = ledger::has_ledgers(plan).then(|| ledger::money_conserved(facts));
     let two_phase_result =
         two_phase::has_transfers(plan).then(|| two_phase::check_money_conserved(facts));
-    let results = saga_result
-        .into_iter()
-        .chain(ledger_result)
-        .chain(two_phase_result);
+    let results = saga_result.into_iter().chain(ledger_result).chain(two_phase_result);
     let worst_result =
         results.min_by_key(|result| (result.holds != Holds::No, result.holds == Holds::Yes));
     worst_result.unwrap_or_else(|| Judgement::empty("finished sagas"))
@@ -202,10 +186,7 @@ pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     );
     let summary = match first_unbalanced {
         None => format!("{balance_text}."),
-        Some(_) => format!(
-            "{balance_text}: {} is unaccounted for.",
-            dollars(unaccounted)
-        ),
+        Some(_) => format!("{balance_text}: {} is unaccounted for.", dollars(unaccounted)),
     };
     let evidence = first_unbalanced.map(|saga| {
         let description = format!(

@@ -89,14 +89,8 @@ pub(in crate::node_kinds) fn unfinished_requests(facts: &Facts<'_>) -> SortedSet
 fn compensation_rate(facts: &Facts<'_>) -> Option<f64> {
     let sagas = facts.get::<AllSagas>();
     let is_compensated = |saga: &&Saga| saga.outcome() == Some(SagaOutcome::Compensated);
-    let compensated_count = sagas
-        .measured_finished(facts)
-        .filter(is_compensated)
-        .count();
-    share(
-        compensated_count as u64,
-        sagas.measured_finished(facts).count() as u64,
-    )
+    let compensated_count = sagas.measured_finished(facts).filter(is_compensated).count();
+    share(compensated_count as u64, sagas.measured_finished(facts).count() as u64)
 }
 
 /// The compensated sagas, each at its orchestrator.
@@ -105,11 +99,8 @@ pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
     let compensated_sagas = sagas
         .measured_finished(facts)
         .filter(|saga| saga.outcome() == Some(SagaOutcome::Compensated));
-    let parts = compensated_sagas.map(|saga| {
-        Mechanism::Unknown
-            .at(saga.process)
-            .hits(saga.request(), saga.begun)
-    });
+    let parts = compensated_sagas
+        .map(|saga| Mechanism::Unknown.at(saga.process).hits(saga.request(), saga.begun));
     divide_by_total(sagas.measured_finished(facts).count(), parts.collect())
 }
 
@@ -118,36 +109,22 @@ pub(crate) fn p99_saga(facts: &Facts<'_>) -> Option<Part> {
     let sagas = facts.get::<AllSagas>();
     let ((from, to), end) = (facts.window(), censoring_time(facts));
     let duration = |saga: &Saga| saga.outcome().map_or(end, |_| saga.progress) - saga.begun;
-    let mut measured_sagas = sagas
-        .0
-        .iter()
-        .filter(|saga| (from..to).contains(&saga.begun));
+    let mut measured_sagas = sagas.0.iter().filter(|saga| (from..to).contains(&saga.begun));
     let mut durations: Vec<Span> = measured_sagas.clone().map(duration).collect();
     let [p99] = quantiles(&mut durations, [0.99]);
     let saga = measured_sagas.find(|saga| Some(duration(saga)) == p99)?;
     Some(Part {
         amount: p99?.as_secs(),
-        ..Mechanism::Unknown
-            .at(saga.process)
-            .hits(saga.request(), saga.begun)
+        ..Mechanism::Unknown.at(saga.process).hits(saga.request(), saga.begun)
     })
 }
 
 /// The abandoned sagas, each attributed to the participant whose compensation was outstanding.
 pub(crate) fn abandoned_sagas(facts: &Facts<'_>) -> Vec<Part> {
     let part = |saga: &Saga| {
-        let process = saga
-            .waits_for()
-            .map_or(saga.process, |step| saga.steps[step as usize].participant);
-        Mechanism::Unknown
-            .at(process)
-            .hits(saga.request(), saga.progress)
+        let process =
+            saga.waits_for().map_or(saga.process, |step| saga.steps[step as usize].participant);
+        Mechanism::Unknown.at(process).hits(saga.request(), saga.progress)
     };
-    facts
-        .get::<AllSagas>()
-        .0
-        .iter()
-        .filter(|saga| saga.given_up)
-        .map(part)
-        .collect()
+    facts.get::<AllSagas>().0.iter().filter(|saga| saga.given_up).map(part).collect()
 }

@@ -57,65 +57,41 @@ fn step_cell(moment: &Moment<'_>, saga: &Saga, index: u32, step: &SagaStep) -> C
     let description = format!("step {}, {verb} at {participant}", index + 1);
     let is_awaited = saga.awaits(index);
     let (text, status, tone) = match step.effect {
-        Some((Effect::Compensated, at)) => (
-            "C",
-            format!("compensated at {:.3} s", at.as_secs()),
-            Tone::Plain,
-        ),
+        Some((Effect::Compensated, at)) => {
+            ("C", format!("compensated at {:.3} s", at.as_secs()), Tone::Plain)
+        }
         Some((Effect::Refused, at)) => {
             ("R", format!("rejected at {:.3} s", at.as_secs()), Tone::Bad)
         }
-        Some((Effect::Acted, at)) if saga.given_up => (
-            "A",
-            format!("done at {:.3} s, never compensated", at.as_secs()),
-            Tone::Bad,
-        ),
+        Some((Effect::Acted, at)) if saga.given_up => {
+            ("A", format!("done at {:.3} s, never compensated", at.as_secs()), Tone::Bad)
+        }
         Some((Effect::Acted, at)) => ("A", format!("done at {:.3} s", at.as_secs()), Tone::Good),
         None if is_awaited => ("\u{2026}", "not confirmed yet".to_owned(), Tone::Busy),
         None => ("", "not started".to_owned(), Tone::Plain),
     };
-    Cell {
-        text: text.to_owned(),
-        says: format!("{description}: {status}"),
-        group: index,
-        tone,
-    }
+    Cell { text: text.to_owned(), says: format!("{description}: {status}"), group: index, tone }
 }
 
 /// The state of the whole saga.
 fn status_cell(saga: &Saga) -> Cell {
     let since = saga.progress.as_secs();
     let (text, status, tone) = match saga.phase {
-        Phase::Ended(SagaOutcome::Completed) => (
-            "completed",
-            format!("completed at {since:.3} s"),
-            Tone::Good,
-        ),
-        Phase::Ended(SagaOutcome::Compensated) => (
-            "compensated",
-            format!("compensated at {since:.3} s"),
-            Tone::Plain,
-        ),
+        Phase::Ended(SagaOutcome::Completed) => {
+            ("completed", format!("completed at {since:.3} s"), Tone::Good)
+        }
+        Phase::Ended(SagaOutcome::Compensated) => {
+            ("compensated", format!("compensated at {since:.3} s"), Tone::Plain)
+        }
         Phase::Acting { .. } | Phase::Compensating { .. } if saga.given_up => {
             ("abandoned", format!("abandoned at {since:.3} s"), Tone::Bad)
         }
-        Phase::Acting { .. } => (
-            "running",
-            format!("no progress since {since:.3} s"),
-            Tone::Busy,
-        ),
-        Phase::Compensating { .. } => (
-            "compensating",
-            format!("no progress since {since:.3} s"),
-            Tone::Busy,
-        ),
+        Phase::Acting { .. } => ("running", format!("no progress since {since:.3} s"), Tone::Busy),
+        Phase::Compensating { .. } => {
+            ("compensating", format!("no progress since {since:.3} s"), Tone::Busy)
+        }
     };
-    Cell {
-        text: text.to_owned(),
-        says: status,
-        group: u32::MAX,
-        tone,
-    }
+    Cell { text: text.to_owned(), says: status, group: u32::MAX, tone }
 }
 
 /// Selects the sagas to show: unfinished sagas, oldest first, followed by the most recently finished sagas.

@@ -20,10 +20,8 @@ pub(super) struct UntrackedEffects {
 impl UntrackedEffects {
     pub(super) fn of(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
         let footprint = |target| Footprint::of_call(plan, target, kind);
-        let (action, undo) = (
-            footprint(step.action),
-            step.compensation.map(footprint).unwrap_or_default(),
-        );
+        let (action, undo) =
+            (footprint(step.action), step.compensation.map(footprint).unwrap_or_default());
         Self {
             acts_by_event: causes_writes(plan, action.topics),
             undoes_by_event: causes_writes(plan, undo.topics),
@@ -59,10 +57,8 @@ impl Derived for LostWrites {
     fn of(facts: &Facts<'_>) -> Self {
         let node = |process: u32| facts.plan.shape.processes[process as usize].node;
         let losses = facts.get::<StoreLosses>();
-        let lost_writes = losses
-            .0
-            .iter()
-            .filter_map(|loss| Some((node(loss.process), loss.request()?)));
+        let lost_writes =
+            losses.0.iter().filter_map(|loss| Some((node(loss.process), loss.request()?)));
         Self(lost_writes.collect())
     }
 }

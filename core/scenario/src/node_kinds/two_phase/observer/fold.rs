@@ -44,21 +44,12 @@ pub struct Part {
 impl Part {
     /// A branch that has not been prepared.
     pub fn at(participant: u32) -> Self {
-        Self {
-            participant,
-            promised: None,
-            ready: None,
-            end: None,
-            lost: None,
-        }
+        Self { participant, promised: None, ready: None, end: None, lost: None }
     }
 
     /// The branch's in-doubt period. If the branch has no outcome yet, the period ends at `until`.
     pub fn doubt(&self, until: Instant) -> Option<Doubt> {
-        Some(Doubt {
-            since: self.promised?,
-            until: self.end.map_or(until, |(_, at)| at),
-        })
+        Some(Doubt { since: self.promised?, until: self.end.map_or(until, |(_, at)| at) })
     }
 }
 
@@ -157,19 +148,11 @@ pub(in crate::node_kinds) fn transactions(
     // The incarnation in which each process last began each transaction. A deposed leader may still run its own attempt.
     let mut incarnations: SortedMap<(u64, u32), u16> = SortedMap::new();
     for Observation { at, process, what } in observations[..past_count].iter().copied() {
-        let Observed::Commitment {
-            transaction,
-            change,
-        } = what
-        else {
+        let Observed::Commitment { transaction, change } = what else {
             continue;
         };
-        let own_attempt = || {
-            (
-                transaction,
-                *incarnations.get(&(transaction, process)).unwrap_or(&0),
-            )
-        };
+        let own_attempt =
+            || (transaction, *incarnations.get(&(transaction, process)).unwrap_or(&0));
         match change {
             CommitmentChange::Begun { life } => {
                 incarnations.insert((transaction, process), life);

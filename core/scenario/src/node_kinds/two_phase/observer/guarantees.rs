@@ -53,9 +53,8 @@ fn lost_branch_evidence(plan: &Plan, transaction: &Transaction) -> Option<Eviden
 }
 
 fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
-    let mut losses = transactions
-        .iter()
-        .filter_map(|transaction| lost_branch_evidence(plan, transaction));
+    let mut losses =
+        transactions.iter().filter_map(|transaction| lost_branch_evidence(plan, transaction));
     if let Some(first_loss) = losses.next() {
         let (count, total) = (losses.count() + 1, transactions.len());
         let summary = format!(
@@ -65,41 +64,29 @@ fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
     }
     let violation = transactions.iter().find(|transaction| is_torn(transaction));
     let with_outcome = |decision| {
-        transactions
-            .iter()
-            .filter(move |transaction| transaction.outcome() == Some(decision))
+        transactions.iter().filter(move |transaction| transaction.outcome() == Some(decision))
     };
     let summary = format!(
         "Transactions: {} started, {} committed, {} aborted, {} undecided.",
         transactions.len(),
         with_outcome(Decision::Committed).count(),
         with_outcome(Decision::Aborted).count(),
-        transactions
-            .iter()
-            .filter(|transaction| transaction.outcome().is_none())
-            .count(),
+        transactions.iter().filter(|transaction| transaction.outcome().is_none()).count(),
     );
     let evidence = violation.map(|transaction| {
         let is_committed = |part: &&Part| matches!(part.end, Some((Turn::Committed, _)));
         let committed_parts = transaction.parts.iter().filter(is_committed);
-        let names: Vec<_> = committed_parts
-            .map(|part| node_label(plan, part.participant))
-            .collect();
-        let committers = if names.is_empty() {
-            node_label(plan, transaction.process)
-        } else {
-            names.join(", ")
-        };
+        let names: Vec<_> =
+            committed_parts.map(|part| node_label(plan, part.participant)).collect();
+        let committers =
+            if names.is_empty() { node_label(plan, transaction.process) } else { names.join(", ") };
         let description = format!(
             "The transaction of request {} was not atomic: it committed only at {committers}.",
             transaction.request()
         );
         evidence(transaction, transaction.begun, description)
     });
-    let count = transactions
-        .iter()
-        .filter(|transaction| transaction.is_decided())
-        .count();
+    let count = transactions.iter().filter(|transaction| transaction.is_decided()).count();
     Judgement::checked(count, "decided transactions", summary, evidence)
 }
 
@@ -113,9 +100,7 @@ pub(super) fn evidence(transaction: &Transaction, at: Instant, description: Stri
     Evidence {
         at: at.as_secs(),
         requests: vec![transaction.request()],
-        processes: std::iter::once(transaction.process)
-            .chain(participants)
-            .collect(),
+        processes: std::iter::once(transaction.process).chain(participants).collect(),
         says: description,
     }
 }

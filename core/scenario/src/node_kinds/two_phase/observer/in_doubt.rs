@@ -78,10 +78,7 @@ pub(super) fn check(facts: &Facts<'_>) -> Judgement {
         );
         evidence(transaction, *since, description)
     });
-    let parts = transactions
-        .0
-        .iter()
-        .flat_map(|transaction| &transaction.parts);
+    let parts = transactions.0.iter().flat_map(|transaction| &transaction.parts);
     let prepared_count = parts.filter(|part| part.promised.is_some()).count();
     Judgement::checked(prepared_count, "prepared transactions", summary, evidence)
         .unless_unfinished(slow_count, "transactions")

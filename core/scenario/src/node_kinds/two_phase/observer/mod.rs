@@ -91,12 +91,7 @@ const METRICS: [MetricDefinition; 7] = [
         applies: has_transactions,
         measure: |facts| {
             let transactions = facts.get::<AllTransactions>();
-            Some(
-                transactions
-                    .in_doubt_periods()
-                    .map(|doubt| doubt.duration(facts).as_secs())
-                    .sum(),
-            )
+            Some(transactions.in_doubt_periods().map(|doubt| doubt.duration(facts).as_secs()).sum())
         },
         note: no_note,
     },
@@ -183,24 +178,18 @@ fn blocked_count(facts: &Facts<'_>) -> usize {
 fn abort_rate(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
-    let in_window = transactions
-        .0
-        .iter()
-        .filter(|transaction| (from..to).contains(&transaction.begun));
+    let in_window =
+        transactions.0.iter().filter(|transaction| (from..to).contains(&transaction.begun));
     let decisions: Vec<_> = in_window.filter_map(Transaction::outcome).collect();
-    let aborts = decisions
-        .iter()
-        .filter(|decision| **decision == Decision::Aborted);
+    let aborts = decisions.iter().filter(|decision| **decision == Decision::Aborted);
     share(aborts.count() as u64, decisions.len() as u64)
 }
 
 fn cross_shard_ratio(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let transactions = facts.get::<AllTransactions>();
-    let in_window = transactions
-        .0
-        .iter()
-        .filter(|transaction| (from..to).contains(&transaction.begun));
+    let in_window =
+        transactions.0.iter().filter(|transaction| (from..to).contains(&transaction.begun));
     let multi_shard = in_window.clone().filter(|transaction| {
         let mut pairs = transaction.parts.windows(2);
         pairs.any(|pair| pair[0].participant != pair[1].participant)
@@ -213,23 +202,16 @@ fn mean_message_count(
     facts: &Facts<'_>,
     weight_of: fn(&CoordinatorSettings) -> u64,
 ) -> Option<f64> {
-    let samples = facts
-        .recording
-        .observations
-        .iter()
-        .filter_map(|observation| match observation.what {
-            Observed::Commitment {
-                change: CommitmentChange::Ended { messages },
-                ..
-            } => Some((
+    let samples =
+        facts.recording.observations.iter().filter_map(|observation| match observation.what {
+            Observed::Commitment { change: CommitmentChange::Ended { messages }, .. } => Some((
                 u64::from(messages),
                 weight_of(coordinator_settings(facts.plan, observation.process)?),
             )),
             _ => None,
         });
-    let (sum, count) = samples.fold((0, 0), |(sum, count), (messages, weight)| {
-        (sum + messages, count + weight)
-    });
+    let (sum, count) =
+        samples.fold((0, 0), |(sum, count), (messages, weight)| (sum + messages, count + weight));
     share(sum, count)
 }
 
@@ -256,10 +238,8 @@ fn in_doubt_lines(facts: &Facts<'_>) -> Vec<Line> {
 
 /// The log line for a coordinator's decision.
 fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
-    let Observed::Commitment {
-        transaction,
-        change: CommitmentChange::Decided(decision),
-    } = observation.what
+    let Observed::Commitment { transaction, change: CommitmentChange::Decided(decision) } =
+        observation.what
     else {
         return None;
     };
@@ -268,10 +248,7 @@ fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
         Decision::Aborted => ("aborts", true),
     };
     let request = transaction as u32;
-    Some((
-        format!("{verb} the transaction of request {request}"),
-        is_problem,
-    ))
+    Some((format!("{verb} the transaction of request {request}"), is_problem))
 }
 
 /// The aborted transactions, each attributed to its coordinator.
@@ -284,12 +261,9 @@ pub(crate) fn aborted_transactions(facts: &Facts<'_>) -> Vec<Part> {
         .clone()
         .filter(|transaction| transaction.outcome() == Some(Decision::Aborted));
     let parts = aborts.map(|transaction| {
-        let mechanism = transaction
-            .decision
-            .map_or(Mechanism::PresumedAbort, |_| Mechanism::Unknown);
-        mechanism
-            .at(transaction.process)
-            .hits(transaction.request(), transaction.begun)
+        let mechanism =
+            transaction.decision.map_or(Mechanism::PresumedAbort, |_| Mechanism::Unknown);
+        mechanism.at(transaction.process).hits(transaction.request(), transaction.begun)
     });
     divide_by_total(decided_transactions.count(), parts.collect())
 }
@@ -311,11 +285,7 @@ pub(crate) fn mixed_outcomes(facts: &Facts<'_>) -> Vec<Part> {
             (state == unilateral_state).then_some((at, part.participant))
         });
         let (at, participant) = decisions.min()?;
-        Some(
-            Mechanism::UnilateralDecision
-                .at(participant)
-                .hits(transaction.request(), at),
-        )
+        Some(Mechanism::UnilateralDecision.at(participant).hits(transaction.request(), at))
     });
     parts.collect()
 }

@@ -10,16 +10,12 @@ use super::guarantees::evidence;
 use super::{AllTransactions, CoordinatorSettings, coordinator_settings};
 
 fn moves_money(coordinator: &CoordinatorSettings) -> bool {
-    coordinator
-        .parts
-        .iter()
-        .any(|step| step.moves != Moves::Nothing)
+    coordinator.parts.iter().any(|step| step.moves != Moves::Nothing)
 }
 
 /// True if a coordinator debits and credits accounts.
 pub(in crate::node_kinds) fn has_transfers(plan: &Plan) -> bool {
-    plan.nodes_with::<CoordinatorSettings>()
-        .any(|(_, settings)| moves_money(settings))
+    plan.nodes_with::<CoordinatorSettings>().any(|(_, settings)| moves_money(settings))
 }
 
 /// True if as many debits as credits take effect. A branch that is still in doubt will follow the decision.
@@ -32,9 +28,7 @@ fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
     };
     let count = |moves: Moves| {
         let branches = transfer.parts.iter().zip(steps);
-        branches
-            .filter(|(part, step)| step.moves == moves && takes_effect(part))
-            .count()
+        branches.filter(|(part, step)| step.moves == moves && takes_effect(part)).count()
     };
     count(Moves::Debit) == count(Moves::Credit)
 }
@@ -42,11 +36,7 @@ fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
 pub(in crate::node_kinds) fn check_money_conserved(facts: &Facts<'_>) -> Judgement {
     let transactions = facts.get::<AllTransactions>();
     let (mut decided_count, mut violations) = (0, Vec::new());
-    for transfer in transactions
-        .0
-        .iter()
-        .filter(|transfer| transfer.is_decided())
-    {
+    for transfer in transactions.0.iter().filter(|transfer| transfer.is_decided()) {
         if let Some(settings) = coordinator_settings(facts.plan, transfer.process)
             .filter(|settings| moves_money(settings))
         {

@@ -37,11 +37,8 @@ impl NodeTable for TransactionTable {
         // In-doubt transactions come first, oldest on top; the others follow, newest on top.
         sort::by_key(&mut own_transactions, |transaction| {
             let in_doubt = is_in_doubt(transaction);
-            let sort_key = if in_doubt {
-                transaction.begun.0
-            } else {
-                u64::MAX - transaction.begun.0
-            };
+            let sort_key =
+                if in_doubt { transaction.begun.0 } else { u64::MAX - transaction.begun.0 };
             (Reverse(in_doubt), sort_key)
         });
         own_transactions.truncate(MAX_ROWS);
@@ -72,29 +69,20 @@ fn branch_cell(moment: &Moment<'_>, index: u32, part: &Part) -> Cell {
     let participant = moment.name(part.participant);
     let format_time = |at: Instant| format!("{:.3} s", at.as_secs());
     let (text, status, tone) = match (part.end, part.ready.or(part.promised)) {
-        (Some((Turn::Committed, when)), _) => (
-            "C",
-            format!("committed at {}", format_time(when)),
-            Tone::Good,
-        ),
-        (Some((Turn::Aborted | Turn::Prepared | Turn::PreCommitted, when)), _) => (
-            "A",
-            format!("aborted at {}", format_time(when)),
-            Tone::Plain,
-        ),
+        (Some((Turn::Committed, when)), _) => {
+            ("C", format!("committed at {}", format_time(when)), Tone::Good)
+        }
+        (Some((Turn::Aborted | Turn::Prepared | Turn::PreCommitted, when)), _) => {
+            ("A", format!("aborted at {}", format_time(when)), Tone::Plain)
+        }
         (None, Some(when)) if part.ready.is_some() => (
             "R",
-            format!(
-                "pre-committed at {}: all participants voted yes",
-                format_time(when)
-            ),
+            format!("pre-committed at {}: all participants voted yes", format_time(when)),
             Tone::Busy,
         ),
-        (None, Some(when)) => (
-            "P",
-            format!("prepared at {}; its account is locked", format_time(when)),
-            Tone::Busy,
-        ),
+        (None, Some(when)) => {
+            ("P", format!("prepared at {}; its account is locked", format_time(when)), Tone::Busy)
+        }
         (None, None) if part.lost.is_some() => ("L", "lost by its store".to_owned(), Tone::Bad),
         (None, None) => ("", "not prepared".to_owned(), Tone::Plain),
     };
@@ -112,10 +100,5 @@ fn decision_cell(transaction: &Transaction) -> Cell {
         Some(Decision::Aborted) => ("aborted", "the coordinator decided to abort", Tone::Plain),
         None => ("open", "not decided", Tone::Busy),
     };
-    Cell {
-        text: text.to_owned(),
-        says: description.to_owned(),
-        group: u32::MAX,
-        tone,
-    }
+    Cell { text: text.to_owned(), says: description.to_owned(), group: u32::MAX, tone }
 }

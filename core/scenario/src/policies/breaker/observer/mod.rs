@@ -19,10 +19,7 @@ pub(crate) const BREAKERS: Observer = Observer {
         applies: has_breakers,
         check: rules::check,
     }],
-    timelines: &[TimelineDefinition {
-        applies: has_breakers,
-        find: timeline::timelines,
-    }],
+    timelines: &[TimelineDefinition { applies: has_breakers, find: timeline::timelines }],
     tells: &[log_line],
     rows: &[rows],
     route_marks: &[route_badge],
@@ -43,9 +40,7 @@ fn route_badge(moment: &Moment<'_>, route: u32) -> Option<Mark> {
     let from = plan.shape.routes[route as usize].from;
     let caller = &plan.shape.topology.nodes[from as usize];
     let count = |target_state| {
-        let states = caller
-            .processes()
-            .map(|process| moment.breaker(process, route as u16));
+        let states = caller.processes().map(|process| moment.breaker(process, route as u16));
         states.filter(|state| *state == target_state).count()
     };
     let (open, half_open) = (count(BreakerState::Open), count(BreakerState::HalfOpen));
@@ -60,11 +55,9 @@ fn route_badge(moment: &Moment<'_>, route: u32) -> Option<Mark> {
             says: describe(half_open, "half-open"),
             tone: Tone::Busy,
         }),
-        (open, _) => Some(Mark {
-            letter: "O".to_owned(),
-            says: describe(open, "open"),
-            tone: Tone::Bad,
-        }),
+        (open, _) => {
+            Some(Mark { letter: "O".to_owned(), says: describe(open, "open"), tone: Tone::Bad })
+        }
     }
 }
 

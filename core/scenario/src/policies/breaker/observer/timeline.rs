@@ -41,15 +41,8 @@ pub(super) fn timelines(facts: &Facts<'_>) -> Vec<StateTimeline> {
     vec![StateTimeline {
         id: "breakers".to_owned(),
         title: "Circuit breakers".to_owned(),
-        definition: definition
-            .into_iter()
-            .flatten()
-            .collect::<Vec<_>>()
-            .join(" "),
-        rows: breakers
-            .into_iter()
-            .map(|(label, changes)| row(label, &changes, end))
-            .collect(),
+        definition: definition.into_iter().flatten().collect::<Vec<_>>().join(" "),
+        rows: breakers.into_iter().map(|(label, changes)| row(label, &changes, end)).collect(),
     }]
 }
 
@@ -58,15 +51,9 @@ fn breaker_histories(plan: &Plan, recording: &Recording) -> Vec<(String, Changes
     let mut changes_by_breaker: SortedMap<(u16, u32), Changes> = SortedMap::new();
     for observation in &recording.observations {
         if let Observed::Breaker { route, to, .. } = observation.what {
-            let history = changes_by_breaker
-                .entry((route, observation.process))
-                .or_default();
+            let history = changes_by_breaker.entry((route, observation.process)).or_default();
             // A crash resets the breaker to closed, even if it was closed already.
-            if history
-                .last()
-                .map_or(BreakerState::Closed, |(_, state)| *state)
-                != to
-            {
+            if history.last().map_or(BreakerState::Closed, |(_, state)| *state) != to {
                 history.push((observation.at, to));
             }
         }
@@ -101,8 +88,5 @@ fn row(label: String, changes: &Changes, end: Instant) -> StateTimelineRow {
             BreakerState::HalfOpen => Tone::Busy,
         },
     };
-    StateTimelineRow {
-        label,
-        spans: states.iter().zip(ends).take(MAX_SPANS).map(span).collect(),
-    }
+    StateTimelineRow { label, spans: states.iter().zip(ends).take(MAX_SPANS).map(span).collect() }
 }

@@ -36,17 +36,9 @@ pub enum How {
     /// Two logs share an index and term, but differ in that entry or before it.
     Mismatch { index: u32, term: u32 },
     /// A leader lacks a committed entry.
-    Incomplete {
-        term: u32,
-        index: u32,
-        missing: LogEntry,
-    },
+    Incomplete { term: u32, index: u32, missing: LogEntry },
     /// Two replicas apply different entries at one index.
-    Differs {
-        index: u32,
-        first: LogEntry,
-        other: Option<LogEntry>,
-    },
+    Differs { index: u32, first: LogEntry, other: Option<LogEntry> },
 }
 
 /// An entry that was committed.
@@ -120,10 +112,9 @@ impl InvariantChecker {
         let length = self.logs.all()[replica].length();
         self.matching_lengths[replica] = self.matching_lengths[replica].min(length);
         match observation.what {
-            Observed::Became {
-                role: ReplicaRole::Leader,
-                term,
-            } => self.elected(observation.at, replica, term),
+            Observed::Became { role: ReplicaRole::Leader, term } => {
+                self.elected(observation.at, replica, term)
+            }
             Observed::Appended { index, .. } => self.appended(observation.at, replica, index),
             Observed::Applied { index } => {
                 self.applied(observation.at, replica, previous_applied, index);
@@ -150,11 +141,7 @@ impl InvariantChecker {
             self.completeness_violation.get_or_insert(Breach {
                 at,
                 processes: vec![process, committed.applied_by],
-                how: How::Incomplete {
-                    term,
-                    index: index + 1,
-                    missing: committed.entry,
-                },
+                how: How::Incomplete { term, index: index + 1, missing: committed.entry },
             });
         }
     }
@@ -162,15 +149,11 @@ impl InvariantChecker {
     /// Extends the prefix of a replica's log that is known to match the committed entries.
     pub fn agree(&mut self, replica: usize) {
         let matching_length = &mut self.matching_lengths[replica];
-        let unchecked_commits = self
-            .committed_entries
-            .iter()
-            .skip(*matching_length as usize);
+        let unchecked_commits = self.committed_entries.iter().skip(*matching_length as usize);
         let entries = self.logs.all()[replica].entries.iter();
         let pairs = unchecked_commits.zip(entries.skip(*matching_length as usize));
-        *matching_length += pairs
-            .take_while(|(committed, entry)| committed.entry == **entry)
-            .count() as u32;
+        *matching_length +=
+            pairs.take_while(|(committed, entry)| committed.entry == **entry).count() as u32;
     }
 
     pub fn appended(&mut self, at: Instant, replica: usize, index: u32) {
@@ -188,10 +171,7 @@ impl InvariantChecker {
             self.log_matching_violation.get_or_insert(Breach {
                 at,
                 processes: vec![first_append.appended_by, process],
-                how: How::Mismatch {
-                    index,
-                    term: entry.term,
-                },
+                how: How::Mismatch { index, term: entry.term },
             });
         }
     }
@@ -215,18 +195,11 @@ impl InvariantChecker {
                 self.state_machine_violation.get_or_insert(Breach {
                     at,
                     processes: vec![committed_entry.applied_by, process],
-                    how: How::Differs {
-                        index,
-                        first: committed_entry.entry,
-                        other: entry,
-                    },
+                    how: How::Differs { index, first: committed_entry.entry, other: entry },
                 });
             }
             (None, Some(entry)) => {
-                let previous_term = self
-                    .committed_entries
-                    .last()
-                    .map_or(0, |last| last.known_in);
+                let previous_term = self.committed_entries.last().map_or(0, |last| last.known_in);
                 let term = log.role.map_or(0, |(_, term)| term);
                 self.committed_entries.push(CommittedEntry {
                     entry,
@@ -298,20 +271,12 @@ impl How {
             Self::Mismatch { index, term } => format!(
                 "{second_process} appends an entry of term {term} at index {index}, but that entry or its predecessor differs from the log of {first_process}"
             ),
-            Self::Incomplete {
-                term,
-                index,
-                missing,
-            } => format!(
+            Self::Incomplete { term, index, missing } => format!(
                 "{first_process} becomes leader of term {term} without entry {index} of term {} ({}), which {second_process} has applied",
                 missing.term,
                 missing.says()
             ),
-            Self::Differs {
-                index,
-                first,
-                other: entry,
-            } => {
+            Self::Differs { index, first, other: entry } => {
                 let description = entry.map_or("no entry".to_owned(), |entry| {
                     format!("{} of term {}", entry.says(), entry.term)
                 });

@@ -31,9 +31,8 @@ pub(crate) fn resurrected_items(facts: &Facts<'_>) -> Vec<Part> {
 pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
     let ((from, to), mut parts, mut total) = (facts.window(), Vec::new(), 0);
     for store in &facts.get::<AllWrites>().0 {
-        for (index, write) in store
-            .durable_writes()
-            .filter(|(_, write)| (from..to).contains(&write.at))
+        for (index, write) in
+            store.durable_writes().filter(|(_, write)| (from..to).contains(&write.at))
         {
             total += 1;
             parts.extend(
@@ -56,18 +55,9 @@ impl Derived for OutrankedWrites {
         for observation in &facts.recording.observations {
             if let Observed::Written { value, .. } = observation.what {
                 accepted_at.insert(value, observation.at);
-            } else if let Observed::Merged {
-                key, value, counts, ..
-            } = observation.what
-            {
-                let winner = current_values
-                    .entry((observation.process, key))
-                    .or_insert(value);
-                let loser = if counts {
-                    std::mem::replace(winner, value)
-                } else {
-                    value
-                };
+            } else if let Observed::Merged { key, value, counts, .. } = observation.what {
+                let winner = current_values.entry((observation.process, key)).or_insert(value);
+                let loser = if counts { std::mem::replace(winner, value) } else { value };
                 if accepted_at.get(&*winner) < accepted_at.get(&loser) {
                     outranked_values.insert(loser);
                 }

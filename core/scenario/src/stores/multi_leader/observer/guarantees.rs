@@ -13,11 +13,8 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
     let writes = facts.get::<AllWrites>();
     let mut stores = writes.0.iter();
-    let divergence = stores.find_map(|store| {
-        store
-            .diverged_key
-            .map(|(key, at)| divergence_evidence(store, key, at))
-    });
+    let divergence = stores
+        .find_map(|store| store.diverged_key.map(|(key, at)| divergence_evidence(store, key, at)));
     if let Some(evidence) = divergence {
         return Judgement::failed(evidence.says.clone(), evidence);
     }
@@ -29,9 +26,7 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
         let has_anti_entropy = settings.exchange < facts.plan.duration;
         let allowed_delay =
             settings.lag + IN_TRANSIT + settings.exchange * (2 * u64::from(has_anti_entropy));
-        for (write, accepted) in store
-            .durable_writes()
-            .take_while(|(_, accepted)| accepted.at < to)
+        for (write, accepted) in store.durable_writes().take_while(|(_, accepted)| accepted.at < to)
         {
             match store.replica_missing(write) {
                 None => converged_count += 1,
@@ -48,17 +43,10 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let violation =
         first_overdue.map(|(process, accepted)| missing_write_evidence(facts, process, accepted));
     let pass_summary = "The replicas converged: every write in the measurement window reached every replica, and replicas with the same writes had the same values.";
-    let summary = violation
-        .as_ref()
-        .map_or(pass_summary, |evidence| &evidence.says);
-    Judgement::checked(
-        converged_count,
-        "stored writes",
-        summary.to_owned(),
-        violation,
-    )
-    .unless_unfinished(pending_count, "replication of writes")
-    .of_final_state(facts)
+    let summary = violation.as_ref().map_or(pass_summary, |evidence| &evidence.says);
+    Judgement::checked(converged_count, "stored writes", summary.to_owned(), violation)
+        .unless_unfinished(pending_count, "replication of writes")
+        .of_final_state(facts)
 }
 
 /// The latest time at which a fault ends within the run.
@@ -103,11 +91,7 @@ pub(super) fn writer_request(write: &AcceptedWrite) -> Option<u32> {
 /// Checks that no replica exposes a write before its causal dependencies.
 pub(super) fn check_causal_order(facts: &Facts<'_>) -> Judgement {
     let writes = facts.get::<AllWrites>();
-    let violation_count: usize = writes
-        .0
-        .iter()
-        .map(|store| store.causal_violations.len())
-        .sum();
+    let violation_count: usize = writes.0.iter().map(|store| store.causal_violations.len()).sum();
     let first_evidence = writes.0.iter().find_map(|store| {
         let violation = store.causal_violations.first()?;
         Some(causal_violation_evidence(facts, store, violation))
@@ -119,11 +103,7 @@ pub(super) fn check_causal_order(facts: &Facts<'_>) -> Judgement {
         Some(evidence) if violation_count == 1 => evidence.says.clone(),
         Some(evidence) => format!("Found {violation_count} causal order violations. {}", evidence.says),
     };
-    let write_count = writes
-        .0
-        .iter()
-        .map(|store| store.accepted_writes.len())
-        .sum();
+    let write_count = writes.0.iter().map(|store| store.accepted_writes.len()).sum();
     Judgement::checked(write_count, "stored writes", summary, first_evidence)
 }
 
@@ -139,10 +119,7 @@ fn causal_violation_evidence(
     let [replica_name, origin_name] = processes.map(|process| facts.plan.process_label(process));
     Evidence {
         at: violation.at.as_secs(),
-        requests: [dependency, visible_write]
-            .into_iter()
-            .filter_map(writer_request)
-            .collect(),
+        requests: [dependency, visible_write].into_iter().filter_map(writer_request).collect(),
         processes: processes.to_vec(),
         says: format!(
             "At {:.3} s, {replica_name} made the write of {} to key {} visible before the write of {} to key {}, although {origin_name} had applied them in the opposite order.",

@@ -8,13 +8,7 @@ use super::writes::AllWrites;
 
 /// The log line for a replicated write that loses to the existing value.
 pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
-    let Observed::Merged {
-        key,
-        value,
-        counts: false,
-        ..
-    } = observation.what
-    else {
+    let Observed::Merged { key, value, counts: false, .. } = observation.what else {
         return None;
     };
     let writes = facts.get::<AllWrites>();

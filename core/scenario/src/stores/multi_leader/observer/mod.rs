@@ -58,10 +58,7 @@ pub(in crate::stores) const MULTI_LEADER: Observer = Observer {
         applies: has_multi_leader_store,
         lines: divergence_chart_lines,
     }],
-    losses: &[LossDefinition {
-        applies: |plan| has_data_type(plan, Data::Register),
-        find: losses,
-    }],
+    losses: &[LossDefinition { applies: |plan| has_data_type(plan, Data::Register), find: losses }],
     tables: &[table::build_table],
     tells: &[log_lines::log_line],
     ..Observer::NONE
@@ -174,9 +171,8 @@ fn conflict_counts(facts: &Facts<'_>) -> (u64, u64, u64) {
     let (from, to) = facts.window();
     let (mut conflicting, mut total, mut detected) = (0, 0, 0);
     for store in &facts.get::<AllWrites>().0 {
-        let measured_writes = store
-            .durable_writes()
-            .filter(|(_, write)| (from..to).contains(&write.at));
+        let measured_writes =
+            store.durable_writes().filter(|(_, write)| (from..to).contains(&write.at));
         for (write, accepted) in measured_writes {
             let has_conflict = store.concurrent_write(write).is_some();
             total += 1;
@@ -191,9 +187,8 @@ fn full_replication_p99(facts: &Facts<'_>) -> Option<f64> {
     let ((from, to), end) = (facts.window(), censoring_time(facts));
     let mut replication_delays = Vec::new();
     for store in &facts.get::<AllWrites>().0 {
-        let measured_writes = store
-            .durable_writes()
-            .filter(|(_, write)| (from..to).contains(&write.at));
+        let measured_writes =
+            store.durable_writes().filter(|(_, write)| (from..to).contains(&write.at));
         replication_delays.extend(measured_writes.map(|(write, accepted)| {
             let replicated_at = store.fully_replicated_at(write).min(end);
             replicated_at - accepted.at
@@ -208,8 +203,7 @@ fn last_fault_end(plan: &Plan) -> Option<Instant> {
     let faults = plan.faults.iter();
     let effective_faults = faults.filter(|fault| fault.effect.is_some() && fault.does_something());
     let ends = effective_faults.map(|fault| fault.to);
-    ends.filter(|end| *end < Instant::ZERO + plan.duration)
-        .max()
+    ends.filter(|end| *end < Instant::ZERO + plan.duration).max()
 }
 
 /// The time from the end of the last fault until every replica had all earlier writes.
@@ -217,19 +211,10 @@ fn convergence_time(facts: &Facts<'_>) -> Option<Span> {
     let healed_at = last_fault_end(facts.plan)?;
     let writes = facts.get::<AllWrites>();
     let catch_up_time = |store: &WriteHistory| {
-        let earlier_writes = store
-            .durable_writes()
-            .filter(|(_, write)| write.at < healed_at);
-        earlier_writes
-            .map(|(write, _)| store.fully_replicated_at(write))
-            .max()
+        let earlier_writes = store.durable_writes().filter(|(_, write)| write.at < healed_at);
+        earlier_writes.map(|(write, _)| store.fully_replicated_at(write)).max()
     };
-    let converged_at = writes
-        .0
-        .iter()
-        .filter_map(catch_up_time)
-        .max()
-        .unwrap_or(healed_at);
+    let converged_at = writes.0.iter().filter_map(catch_up_time).max().unwrap_or(healed_at);
     (converged_at != Instant::NEVER).then(|| converged_at.max(healed_at) - healed_at)
 }
 
@@ -272,9 +257,7 @@ fn store_losses(facts: &Facts<'_>, store: &WriteHistory) -> Vec<Loss> {
         let loss_times = attempts.iter().map(|attempt| attempt.lost_at());
         let at = loss_times.collect::<Option<Vec<_>>>()?.into_iter().max()?;
         let first_attempt = attempts[0];
-        acknowledged_values
-            .binary_search(&first_attempt.value)
-            .ok()?;
+        acknowledged_values.binary_search(&first_attempt.value).ok()?;
         Some(Loss {
             at,
             process: store.first_process + first_attempt.dot.replica,
@@ -306,17 +289,13 @@ pub(crate) fn stranded_writes(facts: &Facts<'_>) -> usize {
             return 0;
         }
         // A retry at another replica writes the same value.
-        let mut values: SortedSet<_> = at_risk_writes
-            .iter()
-            .map(|(_, write)| write.value)
-            .collect();
+        let mut values: SortedSet<_> =
+            at_risk_writes.iter().map(|(_, write)| write.value).collect();
         for (_, write) in safe_writes {
             values.remove(&write.value);
         }
         let acknowledged_values = acknowledged_write_values(facts, store).into_iter();
-        acknowledged_values
-            .filter(|value| values.contains(value))
-            .count()
+        acknowledged_values.filter(|value| values.contains(value)).count()
     };
     facts.get::<AllWrites>().0.iter().map(count_stranded).sum()
 }

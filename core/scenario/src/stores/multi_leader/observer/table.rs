@@ -32,10 +32,7 @@ struct MultiLeaderTable {
 pub(super) fn build_table(plan: &Plan, _: &Recording, node: u32) -> Option<Box<dyn NodeTable>> {
     let settings = plan.settings[0].nodes.get(node as usize)?;
     let data = settings.machine_as::<MultiLeaderSettings>()?.data;
-    Some(Box::new(MultiLeaderTable {
-        node,
-        data_type: data,
-    }))
+    Some(Box::new(MultiLeaderTable { node, data_type: data }))
 }
 
 impl NodeTable for MultiLeaderTable {
@@ -66,31 +63,19 @@ impl MultiLeaderTable {
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
-        let newest_first = observations[..past_count]
-            .iter()
-            .rev()
-            .filter(|observation| {
-                (node_info.first..node_info.first + node_info.members())
-                    .contains(&observation.process)
-            });
+        let newest_first = observations[..past_count].iter().rev().filter(|observation| {
+            (node_info.first..node_info.first + node_info.members()).contains(&observation.process)
+        });
         let (mut values, mut replaced_writes) = (ValuesByKey::new(), SortedSet::new());
         for observation in newest_first.take(SCAN_LIMIT) {
             let local_replica = observation.process - node_info.first;
             let is_register = self.data_type == Data::Register;
             let (key, value) = match observation.what {
-                Observed::Replaced {
-                    number, replica, ..
-                } => {
+                Observed::Replaced { number, replica, .. } => {
                     replaced_writes.insert((local_replica, replica, number));
                     continue;
                 }
-                Observed::Merged {
-                    key,
-                    value,
-                    number,
-                    replica,
-                    counts: true,
-                } if is_register => {
+                Observed::Merged { key, value, number, replica, counts: true } if is_register => {
                     let is_current = !replaced_writes.contains(&(local_replica, replica, number));
                     (key, is_current.then_some(value))
                 }
@@ -111,15 +96,9 @@ impl MultiLeaderTable {
 
 /// The header row, with the keys.
 fn header_row(values: &ValuesByKey) -> StateTableRow {
-    let cell = |key: &u32| Cell {
-        text: key.to_string(),
-        says: format!("key {key}"),
-        ..Cell::default()
-    };
-    StateTableRow {
-        label: "key".to_owned(),
-        cells: values.keys().map(cell).collect(),
-    }
+    let cell =
+        |key: &u32| Cell { text: key.to_string(), says: format!("key {key}"), ..Cell::default() };
+    StateTableRow { label: "key".to_owned(), cells: values.keys().map(cell).collect() }
 }
 
 fn value_cell(data: Data, key: u32, by_replica: &[Vec<u32>], replica: usize) -> Cell {
@@ -128,25 +107,14 @@ fn value_cell(data: Data, key: u32, by_replica: &[Vec<u32>], replica: usize) -> 
     let differs = by_replica.iter().any(|other| sorted(other) != local_values);
     let newest = local_values.last().copied().unwrap_or_default();
     let format_newest = |max| {
-        let labels: Vec<_> = local_values
-            .iter()
-            .rev()
-            .take(max)
-            .map(|value| format_value(data, *value))
-            .collect();
+        let labels: Vec<_> =
+            local_values.iter().rev().take(max).map(|value| format_value(data, *value)).collect();
         labels.join(", ")
     };
     let hidden_count = local_values.len().saturating_sub(MAX_SIBLINGS);
-    let overflow_suffix = if hidden_count > 0 {
-        format!(" +{hidden_count}")
-    } else {
-        String::new()
-    };
-    let divergence_note = if differs {
-        "; another replica has a different value"
-    } else {
-        ""
-    };
+    let overflow_suffix =
+        if hidden_count > 0 { format!(" +{hidden_count}") } else { String::new() };
+    let divergence_note = if differs { "; another replica has a different value" } else { "" };
     Cell {
         text: format_newest(MAX_SIBLINGS) + &overflow_suffix,
         says: match local_values.len() {
@@ -163,9 +131,6 @@ fn format_value(data: Data, value: u32) -> String {
     match data {
         Data::Register | Data::Counter => value.to_string(),
         Data::Set if value == 0 => "empty".to_owned(),
-        Data::Set => (0..ITEMS)
-            .filter(|item| value & 1 << item != 0)
-            .map(item_letter)
-            .collect(),
+        Data::Set => (0..ITEMS).filter(|item| value & 1 << item != 0).map(item_letter).collect(),
     }
 }

@@ -43,11 +43,7 @@ impl Derived for UndoneUpdates {
                 }
             }
             let attribute_to_merge = |write: &u32| {
-                attribute_write(
-                    Mechanism::Merged,
-                    store,
-                    &store.accepted_writes[*write as usize],
-                )
+                attribute_write(Mechanism::Merged, store, &store.accepted_writes[*write as usize])
             };
             undone.lost.extend(
                 audit
@@ -57,14 +53,9 @@ impl Derived for UndoneUpdates {
                     .chain(audit.undone_additions.iter())
                     .map(attribute_to_merge),
             );
-            undone.unchecked_replicas += audit
-                .incomplete_since
-                .values()
-                .filter(|since| **since < facts.window().1)
-                .count();
-            undone
-                .resurrected
-                .extend(audit.undone_removals.iter().map(attribute_to_merge));
+            undone.unchecked_replicas +=
+                audit.incomplete_since.values().filter(|since| **since < facts.window().1).count();
+            undone.resurrected.extend(audit.undone_removals.iter().map(attribute_to_merge));
         }
         undone
     }
@@ -73,25 +64,14 @@ impl Derived for UndoneUpdates {
 pub(super) fn check_updates_preserved(facts: &Facts<'_>) -> Judgement {
     let first_violation = facts.get::<UndoneUpdates>().first_violation.clone();
     let pass_summary = "On every replica, each counter and set reflected all the updates that the replica had received.";
-    let summary = first_violation
-        .as_ref()
-        .map_or(pass_summary, |evidence| &evidence.says);
-    let update_count = facts
-        .get::<AllWrites>()
-        .0
-        .iter()
-        .map(|store| store.applied_updates.len())
-        .sum();
-    Judgement::checked(
-        update_count,
-        "counter or set updates",
-        summary.to_owned(),
-        first_violation,
-    )
-    .unless_unfinished(
-        facts.get::<UndoneUpdates>().unchecked_replicas,
-        "replicas with missing updates",
-    )
+    let summary = first_violation.as_ref().map_or(pass_summary, |evidence| &evidence.says);
+    let update_count =
+        facts.get::<AllWrites>().0.iter().map(|store| store.applied_updates.len()).sum();
+    Judgement::checked(update_count, "counter or set updates", summary.to_owned(), first_violation)
+        .unless_unfinished(
+            facts.get::<UndoneUpdates>().unchecked_replicas,
+            "replicas with missing updates",
+        )
 }
 
 /// Name of an item of a set.
@@ -149,15 +129,10 @@ impl UpdateChecker {
             self.version_vectors.entry(applied.replica).or_default();
         merged_writes.add(accepted.dot);
         required_writes.join(&accepted.dependencies);
-        let key = self
-            .key_updates
-            .entry((applied.replica, accepted.key))
-            .or_default();
+        let key = self.key_updates.entry((applied.replica, accepted.key)).or_default();
         key.record_update(applied, accepted.dot.replica);
         if !merged_writes.includes(required_writes) {
-            self.incomplete_since
-                .entry(applied.replica)
-                .or_insert(applied.at);
+            self.incomplete_since.entry(applied.replica).or_insert(applied.at);
             return None;
         }
         self.incomplete_since.remove(&applied.replica);
@@ -203,11 +178,8 @@ impl KeyUpdates {
     }
 
     fn item_mismatch(&self, store: &WriteHistory, item: u8, is_present: bool) -> Option<Mismatch> {
-        let [additions, removals] = [&self.last_additions, &self.last_removals].map(|updates| {
-            updates
-                .range((item, 0)..(item + 1, 0))
-                .map(|(_, write)| *write)
-        });
+        let [additions, removals] = [&self.last_additions, &self.last_removals]
+            .map(|updates| updates.range((item, 0)..(item + 1, 0)).map(|(_, write)| *write));
         let write_at = |write: u32| &store.accepted_writes[write as usize];
         let is_unremoved = |addition: &u32| {
             !removals
@@ -216,9 +188,7 @@ impl KeyUpdates {
         };
         match (additions.filter(is_unremoved).max(), is_present) {
             (Some(addition), false) => Some(Mismatch::Missing(item, addition)),
-            (None, true) => removals
-                .max()
-                .map(|removal| Mismatch::Resurrected(item, removal)),
+            (None, true) => removals.max().map(|removal| Mismatch::Resurrected(item, removal)),
             (Some(_), true) | (None, false) => None,
         }
     }
@@ -237,10 +207,7 @@ fn mismatch_evidence(
     mismatch: Mismatch,
 ) -> Evidence {
     let write_at = |write: u32| &store.accepted_writes[write as usize];
-    let (key, process) = (
-        write_at(applied.write).key,
-        store.first_process + applied.replica,
-    );
+    let (key, process) = (write_at(applied.write).key, store.first_process + applied.replica);
     let replica_name = facts.plan.process_label(process);
     let (write, description) = match mismatch {
         Mismatch::Count(expected_count) => {
@@ -276,9 +243,6 @@ fn mismatch_evidence(
         at: applied.at.as_secs(),
         requests: writes.map(write_at).filter_map(writer_request).collect(),
         processes: vec![process],
-        says: format!(
-            "At {:.3} s, {replica_name} {description}.",
-            applied.at.as_secs()
-        ),
+        says: format!("At {:.3} s, {replica_name} {description}.", applied.at.as_secs()),
     }
 }

@@ -55,10 +55,7 @@ struct MergeTime {
     at: Instant,
 }
 
-const NOT_MERGED: MergeTime = MergeTime {
-    sequence_number: u32::MAX,
-    at: Instant::NEVER,
-};
+const NOT_MERGED: MergeTime = MergeTime { sequence_number: u32::MAX, at: Instant::NEVER };
 
 /// A causal order violation: a replica exposes a write without one of its dependencies.
 #[derive(Clone, Copy, Debug)]
@@ -108,11 +105,7 @@ pub(super) struct AllWrites(pub(super) Vec<WriteHistory>);
 impl Derived for AllWrites {
     fn of(facts: &Facts<'_>) -> Self {
         let stores = facts.plan.nodes_with::<MultiLeaderSettings>();
-        Self(
-            stores
-                .map(|(store, _)| WriteHistory::of(facts, store))
-                .collect(),
-        )
+        Self(stores.map(|(store, _)| WriteHistory::of(facts, store)).collect())
     }
 }
 
@@ -123,18 +116,11 @@ impl WriteHistory {
             builder.observe(sequence_number as u32, observation);
         }
         let mut writes = builder.writes;
-        for (index, write) in writes
-            .accepted_writes
-            .iter()
-            .enumerate()
-            .filter(|(_, write)| !write.lost_in_crash)
+        for (index, write) in
+            writes.accepted_writes.iter().enumerate().filter(|(_, write)| !write.lost_in_crash)
         {
             let key_and_origin = (write.key, write.dot.replica);
-            writes
-                .by_key
-                .entry(key_and_origin)
-                .or_default()
-                .push(index as u32);
+            writes.by_key.entry(key_and_origin).or_default().push(index as u32);
         }
         writes
     }
@@ -152,9 +138,7 @@ impl WriteHistory {
     /// The processes that have a write.
     pub(super) fn holders(&self, write: u32) -> impl Iterator<Item = u32> {
         let has_merged = move |replica: &u32| self.merged_at(write, *replica).at != Instant::NEVER;
-        (0..self.replica_count)
-            .filter(has_merged)
-            .map(|replica| self.first_process + replica)
+        (0..self.replica_count).filter(has_merged).map(|replica| self.first_process + replica)
     }
 
     /// A replica that does not have a write.
@@ -177,8 +161,7 @@ impl WriteHistory {
         let mut conflicts = other_replicas.filter_map(|other| {
             let other_writes = self.by_key.get(&(accepted.key, other))?;
             let was_known = |candidate: &u32| {
-                self.merged_at(*candidate, accepted.dot.replica)
-                    .sequence_number
+                self.merged_at(*candidate, accepted.dot.replica).sequence_number
                     < accepted.sequence_number
             };
             let known_count = other_writes.partition_point(was_known);
@@ -192,10 +175,7 @@ impl WriteHistory {
 
     /// True if a write of that value is lost.
     pub(super) fn is_value_lost(&self, value: u32) -> bool {
-        let mut matching_writes = self
-            .accepted_writes
-            .iter()
-            .filter(|write| write.value == value);
+        let mut matching_writes = self.accepted_writes.iter().filter(|write| write.value == value);
         matching_writes.any(|write| write.lost_at().is_some())
     }
 }
@@ -260,10 +240,7 @@ impl WritesBuilder {
     }
 
     fn observe(&mut self, turn: u32, observation: &Observation) {
-        let (at, local_replica) = (
-            observation.at,
-            observation.process - self.writes.first_process,
-        );
+        let (at, local_replica) = (observation.at, observation.process - self.writes.first_process);
         let write_index_of = |fold: &Self, replica: u8, number: u32| {
             let write_indices = &fold.write_indices[replica as usize];
             write_indices.get(number as usize - 1).copied()
@@ -274,35 +251,23 @@ impl WritesBuilder {
                 let dot = Dot { replica, number };
                 self.record_write((turn, at), dot, key, value);
             }
-            Observed::Merged {
-                number,
-                replica,
-                counts,
-                ..
-            } => {
+            Observed::Merged { number, replica, counts, .. } => {
                 self.last_merged_write = write_index_of(self, replica, number);
                 if let Some(write) = self.last_merged_write {
                     self.record_merge(
-                        MergeTime {
-                            sequence_number: turn,
-                            at,
-                        },
+                        MergeTime { sequence_number: turn, at },
                         local_replica,
                         write,
                         counts,
                     );
                 }
             }
-            Observed::Replaced {
-                number, replica, ..
-            } => {
+            Observed::Replaced { number, replica, .. } => {
                 if let Some(write) = write_index_of(self, replica, number) {
                     self.record_replacement(at, local_replica, write);
                 }
             }
-            Observed::Updated {
-                update, content, ..
-            } => {
+            Observed::Updated { update, content, .. } => {
                 let applied = self.last_merged_write.map(|write| AppliedUpdate {
                     at,
                     replica: local_replica,
@@ -326,10 +291,7 @@ impl WritesBuilder {
         for index in crashed_writes {
             let lost_write = &mut self.writes.accepted_writes[index as usize];
             lost_write.lost_in_crash = true;
-            self.key_progress
-                .entry(lost_write.key)
-                .or_default()
-                .pending_merges -= members;
+            self.key_progress.entry(lost_write.key).or_default().pending_merges -= members;
         }
         self.writes.accepted_writes.push(AcceptedWrite {
             dot,
@@ -356,12 +318,8 @@ impl WritesBuilder {
     fn record_merge(&mut self, now: MergeTime, local_replica: u32, write: u32, is_current: bool) {
         let index = write * self.writes.replica_count + local_replica;
         self.writes.merge_times[index as usize] = now;
-        let AcceptedWrite {
-            key,
-            dot,
-            dependencies,
-            ..
-        } = self.writes.accepted_writes[write as usize];
+        let AcceptedWrite { key, dot, dependencies, .. } =
+            self.writes.accepted_writes[write as usize];
         self.check_causal_order(now.at, local_replica, write, &dependencies);
         self.version_vectors[local_replica as usize].add(dot);
         let state = self.key_states.entry((local_replica, key)).or_default();
@@ -410,11 +368,8 @@ impl WritesBuilder {
         let was_partial = is_partial(accepted.current_replica_count);
         accepted.current_replica_count =
             accepted.current_replica_count.saturating_add_signed(change);
-        accepted.superseded_at = if accepted.current_replica_count == 0 {
-            at
-        } else {
-            Instant::NEVER
-        };
+        accepted.superseded_at =
+            if accepted.current_replica_count == 0 { at } else { Instant::NEVER };
         let progress = self.key_progress.entry(accepted.key).or_default();
         let differed = progress.partially_current_writes > 0;
         progress.partially_current_writes = progress.partially_current_writes
@@ -424,9 +379,7 @@ impl WritesBuilder {
         if differs != differed {
             self.divergent_key_count =
                 self.divergent_key_count + u32::from(differs) - u32::from(differed);
-            self.writes
-                .divergent_key_counts
-                .push((at, self.divergent_key_count));
+            self.writes.divergent_key_counts.push((at, self.divergent_key_count));
         }
     }
 
@@ -448,13 +401,11 @@ impl WritesBuilder {
             let first_unmerged = merged.of(other) as usize;
             self.write_indices[other as usize][first_unmerged]
         });
-        self.writes
-            .causal_violations
-            .extend(missing_write.map(|missing| CausalViolation {
-                at,
-                replica: local_replica,
-                visible_write: write,
-                missing_dependency: missing,
-            }));
+        self.writes.causal_violations.extend(missing_write.map(|missing| CausalViolation {
+            at,
+            replica: local_replica,
+            visible_write: write,
+            missing_dependency: missing,
+        }));
     }
 }

@@ -70,31 +70,22 @@ impl Decree {
     }
 
     fn ballots_before_decision(&self) -> impl Iterator<Item = BallotId> {
-        let chosen_at = self
-            .chosen
-            .as_ref()
-            .map_or(Instant::NEVER, |chosen| chosen.at);
-        let early_ballots = self
-            .ballot_start_times
-            .iter()
-            .filter(move |(_, at)| **at < chosen_at);
+        let chosen_at = self.chosen.as_ref().map_or(Instant::NEVER, |chosen| chosen.at);
+        let early_ballots = self.ballot_start_times.iter().filter(move |(_, at)| **at < chosen_at);
         early_ballots.map(|(ballot, _)| *ballot)
     }
 
     /// True if several proposers competed before the value was chosen.
     pub(super) fn is_contested(&self) -> bool {
-        let proposers: SortedSet<_> = self
-            .ballots_before_decision()
-            .map(BallotId::proposer)
-            .collect();
+        let proposers: SortedSet<_> =
+            self.ballots_before_decision().map(BallotId::proposer).collect();
         proposers.len() > 1
     }
 
     /// The time from the first ballot until a value was chosen, or until `end` if none was.
     pub(super) fn time_to_decide(&self, end: Instant) -> Span {
         let chosen_at = self.chosen.as_ref().map_or(end, |chosen| chosen.at);
-        self.started_at()
-            .map_or(Span::ZERO, |started_at| chosen_at.since(started_at))
+        self.started_at().map_or(Span::ZERO, |started_at| chosen_at.since(started_at))
     }
 }
 
@@ -127,12 +118,7 @@ impl Decrees {
 
     /// Applies the next observation.
     pub fn take(&mut self, observation: &Observation) {
-        let Observed::Decree {
-            decree,
-            ballot,
-            change,
-        } = observation.what
-        else {
+        let Observed::Decree { decree, ballot, change } = observation.what else {
             return;
         };
         let index = decree as usize - 1;
@@ -142,10 +128,7 @@ impl Decrees {
         let instance = &mut self.instances[index];
         let violation = match change {
             DecreeChange::Begun => {
-                instance
-                    .ballot_start_times
-                    .entry(ballot)
-                    .or_insert(observation.at);
+                instance.ballot_start_times.entry(ballot).or_insert(observation.at);
                 None
             }
             DecreeChange::Promised => None,
@@ -160,16 +143,10 @@ impl Decrees {
         if let Some(kind) = violation {
             let mut processes = vec![observation.process];
             if let ViolationKind::Changed { first }
-            | ViolationKind::WronglyLearned {
-                chosen: Some(first),
-            } = &kind
+            | ViolationKind::WronglyLearned { chosen: Some(first) } = &kind
             {
-                processes.extend(
-                    first
-                        .acceptors
-                        .iter()
-                        .filter(|other| **other != observation.process),
-                );
+                processes
+                    .extend(first.acceptors.iter().filter(|other| **other != observation.process));
             }
             let (DecreeChange::Accepted(value) | DecreeChange::Learned(value)) = change else {
                 return;
@@ -198,25 +175,15 @@ impl Decree {
         }
         self.acceptances.insert((ballot, observation.process));
         let ballot_range = (ballot, 0)..=(ballot, u32::MAX);
-        let acceptors: Vec<_> = self
-            .acceptances
-            .range(ballot_range)
-            .map(|(_, process)| *process)
-            .collect();
+        let acceptors: Vec<_> =
+            self.acceptances.range(ballot_range).map(|(_, process)| *process).collect();
         if acceptors.len() < quorum {
             return None;
         }
-        let chosen = ChosenValue {
-            at: observation.at,
-            ballot,
-            value,
-            acceptors,
-        };
+        let chosen = ChosenValue { at: observation.at, ballot, value, acceptors };
         let first_choice = self.chosen.get_or_insert(chosen);
         let is_different = first_choice.value != value;
-        is_different.then(|| ViolationKind::Changed {
-            first: first_choice.clone(),
-        })
+        is_different.then(|| ViolationKind::Changed { first: first_choice.clone() })
     }
 
     fn check_learned_value(&self, value: DecreeValue) -> Option<ViolationKind> {

@@ -15,10 +15,7 @@ use super::log_lines::{describe_ballot, describe_value};
 
 pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
     let stores = facts.get::<AllDecrees>();
-    let worst_store = stores
-        .0
-        .iter()
-        .min_by_key(|(_, store)| store.first_violation.is_none());
+    let worst_store = stores.0.iter().min_by_key(|(_, store)| store.first_violation.is_none());
     let Some((label, store)) = worst_store else {
         return Judgement::empty("Paxos stores");
     };
@@ -30,12 +27,7 @@ pub(super) fn check_agreement(facts: &Facts<'_>) -> Judgement {
     };
     let decrees = stores.0.iter().flat_map(|(_, store)| store.instances());
     let chosen_count = decrees.filter(|decree| decree.chosen.is_some()).count();
-    Judgement::checked(
-        chosen_count,
-        "chosen values",
-        format!("{label}: {summary}"),
-        evidence,
-    )
+    Judgement::checked(chosen_count, "chosen values", format!("{label}: {summary}"), evidence)
 }
 
 fn pass_summary(store: &Decrees) -> String {
@@ -62,9 +54,7 @@ fn evidence_of(plan: &Plan, store: &Decrees, violation: &Violation) -> Evidence 
         ViolationKind::WronglyLearned { chosen: None } => {
             format!("{name} learns {value} for slot {decree}, but no majority has accepted it")
         }
-        ViolationKind::WronglyLearned {
-            chosen: Some(chosen),
-        } => format!(
+        ViolationKind::WronglyLearned { chosen: Some(chosen) } => format!(
             "{name} learns {value} for slot {decree}, but a majority has accepted {}",
             describe_value(chosen.value)
         ),

@@ -7,12 +7,7 @@ use netsplit_engine::vocabulary::{BallotId, DecreeChange, DecreeValue, Observed}
 
 /// Describes a process's step in a decree.
 pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> {
-    let Observed::Decree {
-        decree,
-        ballot,
-        change,
-    } = observation.what
-    else {
+    let Observed::Decree { decree, ballot, change } = observation.what else {
         return None;
     };
     let node = facts.plan.shape.processes[observation.process as usize].node;
@@ -24,16 +19,10 @@ pub(super) fn log_line(facts: &Facts<'_>, observation: &Observation) -> Option<(
             format!("promises {ballot} for slot {decree} and will reject lower ballots")
         }
         DecreeChange::Accepted(value) => {
-            format!(
-                "accepts {} for slot {decree} in {ballot}",
-                describe_value(value)
-            )
+            format!("accepts {} for slot {decree} in {ballot}", describe_value(value))
         }
         DecreeChange::Learned(value) => {
-            format!(
-                "learns that {} was chosen for slot {decree}",
-                describe_value(value)
-            )
+            format!("learns that {} was chosen for slot {decree}", describe_value(value))
         }
     };
     Some((message, false))

@@ -76,9 +76,7 @@ const METRICS: [MetricDefinition; 3] = [
         applies: has_paxos_store,
         measure: |facts| {
             let decrees = facts.get::<AllDecrees>().in_measured_window(facts);
-            let times = decrees
-                .iter()
-                .map(|decree| decree.time_to_decide(facts.recording.end));
+            let times = decrees.iter().map(|decree| decree.time_to_decide(facts.recording.end));
             times.max().map(Span::as_secs)
         },
         note: no_note,

@@ -58,10 +58,8 @@ impl NodeTable for PaxosTable {
             says: format!("slot {decree}"),
             ..Cell::default()
         });
-        let mut rows = vec![StateTableRow {
-            label: "slot".to_owned(),
-            cells: header_cells.collect(),
-        }];
+        let mut rows =
+            vec![StateTableRow { label: "slot".to_owned(), cells: header_cells.collect() }];
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         rows.extend(node_info.processes().map(|process| {
             StateTableRow {
@@ -94,17 +92,10 @@ impl PaxosTable {
             newest_first.filter(|observation| node_info.processes().contains(&observation.process));
         let mut process_states = SortedMap::<_, ProcessState>::new();
         for observation in store_observations.take(SCAN_LIMIT) {
-            let Observed::Decree {
-                decree,
-                ballot,
-                change,
-            } = observation.what
-            else {
+            let Observed::Decree { decree, ballot, change } = observation.what else {
                 continue;
             };
-            let process_state = process_states
-                .entry((decree, observation.process))
-                .or_default();
+            let process_state = process_states.entry((decree, observation.process)).or_default();
             match change {
                 DecreeChange::Begun | DecreeChange::Promised => {
                     process_state.ballot.get_or_insert(ballot);
@@ -120,28 +111,15 @@ impl PaxosTable {
 
     fn cell(&self, moment: &Moment<'_>, decree: u32, part: ProcessState) -> Cell {
         let ballot_name = |ballot| describe_ballot(moment.plan, self.decrees.first_process, ballot);
-        let chosen = self
-            .decrees
-            .get(decree)
-            .and_then(|instance| instance.chosen.as_ref());
+        let chosen = self.decrees.get(decree).and_then(|instance| instance.chosen.as_ref());
         let chosen = chosen.filter(|chosen| chosen.at <= moment.at);
-        let promise_text = part
-            .ballot
-            .map(|ballot| format!("promised {}", ballot_name(ballot)));
+        let promise_text = part.ballot.map(|ballot| format!("promised {}", ballot_name(ballot)));
         let accept_text = part.accepted.map(|(ballot, value)| {
-            format!(
-                "accepted {} in {}",
-                describe_value(value),
-                ballot_name(ballot)
-            )
+            format!("accepted {} in {}", describe_value(value), ballot_name(ballot))
         });
-        let learn_text = part
-            .has_learned
-            .then(|| "learned the chosen value".to_owned());
-        let clauses: Vec<_> = [promise_text, accept_text, learn_text]
-            .into_iter()
-            .flatten()
-            .collect();
+        let learn_text = part.has_learned.then(|| "learned the chosen value".to_owned());
+        let clauses: Vec<_> =
+            [promise_text, accept_text, learn_text].into_iter().flatten().collect();
         if clauses.is_empty() {
             return Cell::default();
         }

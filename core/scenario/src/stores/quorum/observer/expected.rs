@@ -101,24 +101,18 @@ impl<'a> FreshnessModel<'a> {
 
     /// For one trial, the minimum time from the write's response to the read's request at which the read is fresh.
     fn min_fresh_age(&self, trial: u64) -> Span {
-        let mut draws = TrialDraws {
-            randomness: Luck::new(Seed(1)),
-            draw_index: trial * DRAWS_PER_TRIAL,
-        };
+        let mut draws =
+            TrialDraws { randomness: Luck::new(Seed(1)), draw_index: trial * DRAWS_PER_TRIAL };
         let (start, end) = self.plan.shape.routes[self.caller_route].endpoints;
         let mut pick_coordinator = || start + draws.draw().below(end - start);
         let (writer, reader) = (pick_coordinator(), pick_coordinator());
         let trip = |replica| {
             let mut delay =
                 |coordinator, kind| self.message_latency(coordinator, replica, kind, &mut draws);
-            let (write, acknowledgement) = (
-                delay(writer, MessageKind::Write),
-                delay(writer, MessageKind::Acknowledge),
-            );
-            let (read, answer) = (
-                delay(reader, MessageKind::Read),
-                delay(reader, MessageKind::Value),
-            );
+            let (write, acknowledgement) =
+                (delay(writer, MessageKind::Write), delay(writer, MessageKind::Acknowledge));
+            let (read, answer) =
+                (delay(reader, MessageKind::Read), delay(reader, MessageKind::Value));
             let fsync = self.node.fsync.as_ref();
             let fsync_time = fsync.map_or(Span::ZERO, |fsync| draws.sample(fsync));
             Trip {
@@ -156,11 +150,8 @@ impl<'a> FreshnessModel<'a> {
         if coordinator == replica {
             return Span::ZERO;
         }
-        let latency = draws.sample(
-            &self
-                .link_profile(self.peer_route, coordinator, replica)
-                .latency,
-        );
+        let latency =
+            draws.sample(&self.link_profile(self.peer_route, coordinator, replica).latency);
         let extra_delay = self.plan.settings[0].message_times[self.peer_route].of(kind);
         latency + extra_delay.map_or(Span::ZERO, |sampler| draws.sample(sampler))
     }

@@ -27,26 +27,19 @@ impl Derived for Hints {
         for observation in observations(facts) {
             match observation.what {
                 Observed::Hinted { key, home, .. } => {
-                    pending_hints
-                        .entry((observation.process, home, key))
-                        .or_insert(observation.at);
+                    pending_hints.entry((observation.process, home, key)).or_insert(observation.at);
                 }
                 Observed::HandedOver { key, home } => {
                     if let Some(from) = pending_hints.remove(&(observation.process, home, key)) {
-                        hints.push(Hint {
-                            stored_at: from,
-                            delivered_at: observation.at,
-                        });
+                        hints.push(Hint { stored_at: from, delivered_at: observation.at });
                     }
                 }
                 _ => {}
             }
         }
         let delivered_at = Instant::NEVER;
-        hints.extend(pending_hints.into_values().map(|from| Hint {
-            stored_at: from,
-            delivered_at,
-        }));
+        hints
+            .extend(pending_hints.into_values().map(|from| Hint { stored_at: from, delivered_at }));
         Self(hints)
     }
 }
@@ -58,10 +51,7 @@ fn observations<'a>(facts: &Facts<'a>) -> impl Iterator<Item = &'a Observation> 
 
 /// The changes in the number of hints, in time order.
 fn hint_count_changes(hints: &Hints) -> Vec<(Instant, i64)> {
-    let changes = hints
-        .0
-        .iter()
-        .flat_map(|hint| [(hint.stored_at, 1), (hint.delivered_at, -1)]);
+    let changes = hints.0.iter().flat_map(|hint| [(hint.stored_at, 1), (hint.delivered_at, -1)]);
     let mut changes: Vec<_> = changes.collect();
     sort::ascending(&mut changes);
     changes
@@ -88,10 +78,7 @@ pub(super) fn peak_hint_count(facts: &Facts<'_>) -> i64 {
 pub(super) fn handoff_delay_p99(facts: &Facts<'_>) -> Option<f64> {
     let (from, to) = facts.window();
     let hints = facts.get::<Hints>();
-    let measured_hints = hints
-        .0
-        .iter()
-        .filter(|hint| (from..to).contains(&hint.stored_at));
+    let measured_hints = hints.0.iter().filter(|hint| (from..to).contains(&hint.stored_at));
     let end = censoring_time(facts);
     let delays = measured_hints.map(|hint| hint.delivered_at.min(end) - hint.stored_at);
     let [p99] = quantiles(&mut delays.collect::<Vec<_>>(), [0.99]);

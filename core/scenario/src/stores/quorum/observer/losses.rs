@@ -27,9 +27,7 @@ fn acknowledged_writes<'a>(
 
 pub(super) fn find_losses(facts: &Facts<'_>) -> Vec<Loss> {
     let stores = quorum_stores(facts.plan);
-    stores
-        .flat_map(|(store, _)| discarded_writes(facts, store))
-        .collect()
+    stores.flat_map(|(store, _)| discarded_writes(facts, store)).collect()
 }
 
 /// The writes that were acknowledged although an earlier write still had the highest version on any disk.
@@ -48,17 +46,15 @@ fn discarded_writes(facts: &Facts<'_>, store: &NodeShape) -> Vec<Loss> {
     let lost_writes = writes.values().filter(|call| {
         let history = winners.get(&call.key).map_or(&[][..], Vec::as_slice);
         let past_versions = &history[..history.partition_point(|(at, _)| *at <= call.completed)];
-        past_versions
-            .last()
-            .is_none_or(|&(stored_at, (.., value))| {
-                let winner = writes.get(&(call.key, value));
-                winner.is_some_and(|winner| {
-                    let ended_at = stored_at.max(winner.completed);
-                    // A handler starts its next write at the same instant as its previous write ends.
-                    let is_previous = winner.request == call.request && winner.value < call.value;
-                    ended_at < call.invoked || is_previous && ended_at == call.invoked
-                })
+        past_versions.last().is_none_or(|&(stored_at, (.., value))| {
+            let winner = writes.get(&(call.key, value));
+            winner.is_some_and(|winner| {
+                let ended_at = stored_at.max(winner.completed);
+                // A handler starts its next write at the same instant as its previous write ends.
+                let is_previous = winner.request == call.request && winner.value < call.value;
+                ended_at < call.invoked || is_previous && ended_at == call.invoked
             })
+        })
     });
     let loss = |call: &&StoreCall| Loss {
         at: call.completed,

@@ -63,10 +63,7 @@ impl NodeTable for QuorumTable {
                 if self.ring.stores(replica, *key) {
                     version_cell(*key, key_versions, replica)
                 } else {
-                    Cell {
-                        says: format!("not a replica of key {key}"),
-                        ..Cell::default()
-                    }
+                    Cell { says: format!("not a replica of key {key}"), ..Cell::default() }
                 }
             };
             StateTableRow {
@@ -102,10 +99,7 @@ impl QuorumTable {
             };
             StateTableRow {
                 label: moment.name(spare).to_owned(),
-                cells: versions
-                    .keys()
-                    .map(|key| hint_cell(key).unwrap_or_default())
-                    .collect(),
+                cells: versions.keys().map(|key| hint_cell(key).unwrap_or_default()).collect(),
             }
         });
         rows.collect()
@@ -125,9 +119,7 @@ impl QuorumTable {
             let spare = observation.process;
             // The latest observation of a hint gives its state.
             match observation.what {
-                Observed::Hinted {
-                    key, value, home, ..
-                } if seen.insert((spare, key, home)) => {
+                Observed::Hinted { key, value, home, .. } if seen.insert((spare, key, home)) => {
                     hints.entry((spare, key)).or_insert((home, value));
                 }
                 Observed::HandedOver { key, home } => {
@@ -144,13 +136,10 @@ impl QuorumTable {
         let node_info = &moment.plan.shape.topology.nodes[self.node as usize];
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
-        let newest_first = observations[..past_count]
-            .iter()
-            .rev()
-            .filter_map(|observation| {
-                let replica = observation.process.wrapping_sub(node_info.first);
-                (replica < node_info.members()).then_some((replica, observation.what))
-            });
+        let newest_first = observations[..past_count].iter().rev().filter_map(|observation| {
+            let replica = observation.process.wrapping_sub(node_info.first);
+            (replica < node_info.members()).then_some((replica, observation.what))
+        });
         let mut versions = ReplicaVersions::new();
         for (replica, observed) in newest_first.take(SCAN_LIMIT) {
             let Some((key, version)) = stored_version(observed) else {
@@ -159,9 +148,8 @@ impl QuorumTable {
             if versions.len() == MAX_KEYS && !versions.contains_key(&key) {
                 continue;
             }
-            let key_versions = versions
-                .entry(key)
-                .or_insert_with(|| vec![None; node_info.members() as usize]);
+            let key_versions =
+                versions.entry(key).or_insert_with(|| vec![None; node_info.members() as usize]);
             let newest = &mut key_versions[replica as usize];
             *newest = Some(version).max(*newest);
         }
@@ -171,34 +159,18 @@ impl QuorumTable {
 
 /// The key and version in a `Stored` observation.
 fn stored_version(observed: Observed) -> Option<(u32, StoredVersion)> {
-    let Observed::Stored {
-        key,
-        value,
-        timestamp,
-        coordinator,
-    } = observed
-    else {
+    let Observed::Stored { key, value, timestamp, coordinator } = observed else {
         return None;
     };
-    let version = StoredVersion {
-        timestamp,
-        coordinator,
-        value,
-    };
+    let version = StoredVersion { timestamp, coordinator, value };
     Some((key, version))
 }
 
 /// The header row, with the keys.
 fn header_row(versions: &ReplicaVersions) -> StateTableRow {
-    let cell = |key: &u32| Cell {
-        text: key.to_string(),
-        says: format!("key {key}"),
-        ..Cell::default()
-    };
-    StateTableRow {
-        label: "key".to_owned(),
-        cells: versions.keys().map(cell).collect(),
-    }
+    let cell =
+        |key: &u32| Cell { text: key.to_string(), says: format!("key {key}"), ..Cell::default() };
+    StateTableRow { label: "key".to_owned(), cells: versions.keys().map(cell).collect() }
 }
 
 fn version_cell(key: u32, versions: &[Option<StoredVersion>], replica: u32) -> Cell {

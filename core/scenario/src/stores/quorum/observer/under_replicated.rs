@@ -18,19 +18,10 @@ pub(super) type Version = (u64, u8, u32);
 /// The key and version that a replica or a spare has made durable.
 pub fn stored_version(observation: &Observation) -> Option<(u32, Version)> {
     match observation.what {
-        Observed::Stored {
-            key,
-            value,
-            timestamp,
-            coordinator,
+        Observed::Stored { key, value, timestamp, coordinator }
+        | Observed::Hinted { key, value, timestamp, coordinator, .. } => {
+            Some((key, (timestamp, coordinator, value)))
         }
-        | Observed::Hinted {
-            key,
-            value,
-            timestamp,
-            coordinator,
-            ..
-        } => Some((key, (timestamp, coordinator, value))),
         _ => None,
     }
 }
@@ -46,8 +37,7 @@ struct KeyVersions {
 impl KeyVersions {
     /// Number of known versions up to and including `version`.
     fn count_up_to(&self, version: Option<Version>) -> usize {
-        self.durable_history
-            .partition_point(|(candidate, _)| Some(*candidate) <= version)
+        self.durable_history.partition_point(|(candidate, _)| Some(*candidate) <= version)
     }
 
     /// The versions that are newer than a replica's own.
@@ -99,9 +89,7 @@ impl ReplicaVersions {
         let index = versions.count_up_to(Some(version));
         let is_known = index > 0 && versions.durable_history[index - 1].0 == version;
         if !is_known {
-            versions
-                .durable_history
-                .insert(index, (version, observation.at));
+            versions.durable_history.insert(index, (version, observation.at));
             for replica in self.ring.replicas_of(key).map(|replica| replica as usize) {
                 self.missing_write_counts[replica] +=
                     i64::from(versions.newest_by_replica[replica] < Some(version));
@@ -124,10 +112,8 @@ impl ReplicaVersions {
     ) -> impl Iterator<Item = (u32, u32, Version, Instant)> {
         let replicas = 0..self.missing_write_counts.len();
         replicas.flat_map(move |replica| {
-            let owned_keys = self
-                .keys
-                .iter()
-                .filter(move |(key, _)| self.ring.stores(replica as u32, **key));
+            let owned_keys =
+                self.keys.iter().filter(move |(key, _)| self.ring.stores(replica as u32, **key));
             owned_keys.flat_map(move |(key, versions)| {
                 let missing_versions = versions.missing_versions(replica).iter();
                 let overdue_versions = missing_versions.filter(move |(_, at)| *at < before);
@@ -166,11 +152,7 @@ impl Derived for AllReplicaVersions {
 pub(super) fn count_missing_writes(facts: &Facts<'_>) -> usize {
     let (_, to) = facts.window();
     let versions = facts.get::<AllReplicaVersions>();
-    versions
-        .0
-        .iter()
-        .map(|store| store.missing_writes(to).count())
-        .sum()
+    versions.0.iter().map(|store| store.missing_writes(to).count()).sum()
 }
 
 /// A chart line of the missing writes of each replica.
@@ -191,10 +173,8 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     let (_, to) = facts.window();
     let versions = facts.get::<AllReplicaVersions>();
     let cutoff = to.min(Instant(facts.recording.end.0.saturating_sub(IN_TRANSIT.0)));
-    let first_missing_write = versions
-        .0
-        .iter()
-        .find_map(|store| store.missing_writes(cutoff).next());
+    let first_missing_write =
+        versions.0.iter().find_map(|store| store.missing_writes(cutoff).next());
     let violation = first_missing_write.map(|(replica, key, (.., value), at)| {
         let name = facts.plan.process_label(replica);
         Evidence {
@@ -208,17 +188,10 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
         }
     });
     let pass_summary = "At the end of the run, every replica has every write from the measurement window, or a newer write to the same key.";
-    let summary = violation
-        .as_ref()
-        .map_or(pass_summary, |evidence| &evidence.says);
+    let summary = violation.as_ref().map_or(pass_summary, |evidence| &evidence.says);
     let keys = versions.0.iter().flat_map(|store| store.keys.values());
     let written_keys = keys.filter(|key| key.durable_history.iter().any(|(_, at)| *at < to));
-    Judgement::checked(
-        written_keys.count(),
-        "stored writes",
-        summary.to_owned(),
-        violation,
-    )
-    .unless_unfinished(count_missing_writes(facts), "replication of writes")
-    .of_final_state(facts)
+    Judgement::checked(written_keys.count(), "stored writes", summary.to_owned(), violation)
+        .unless_unfinished(count_missing_writes(facts), "replication of writes")
+        .of_final_state(facts)
 }

@@ -23,9 +23,7 @@ fn call_fix(
     remedy: String,
     fields: &[(&str, Value)],
 ) -> CandidateFix {
-    let fix = fields
-        .iter()
-        .map(|(field, value)| (call.policy_path(field), value.clone()));
+    let fix = fields.iter().map(|(field, value)| (call.policy_path(field), value.clone()));
     CandidateFix::new(lab, remedy, fix.collect())
 }
 
@@ -34,9 +32,7 @@ fn round_up_duration(seconds: f64) -> Span {
     let decades = [1, 10, 100, 1000, 10_000, 100_000].into_iter();
     let mut spans =
         decades.flat_map(|decade| [1, 2, 5].map(|digit| Span::from_millis(digit * decade)));
-    spans
-        .find(|span| span.as_secs() >= seconds)
-        .unwrap_or(Span::from_millis(1_000_000))
+    spans.find(|span| span.as_secs() >= seconds).unwrap_or(Span::from_millis(1_000_000))
 }
 
 /// The mean time that a request spends in the callee.
@@ -61,9 +57,8 @@ pub(super) fn failure_fixes(
         }
         Some(Outcome::Timeout) => {
             fixes.extend(longer_timeout_fixes(system, run, failed));
-            let shorter_timeout = call
-                .max_attempt_duration()
-                .map(|old| round_up_duration(old.as_secs() / 5.0));
+            let shorter_timeout =
+                call.max_attempt_duration().map(|old| round_up_duration(old.as_secs() / 5.0));
             fixes.extend(outlier_detection_fix(system, call));
             fixes.extend(retry_fixes(system, call));
             fixes.extend(
@@ -81,16 +76,9 @@ pub(super) fn failure_fixes(
             fixes = raise_limit_fixes(system, call, ["connections", "size"], "connection-stampede");
         }
         Some(Outcome::BreakerOpen) => {
-            let remedy = format!(
-                "Set the time that the circuit breaker of {} stays open to 1 s",
-                call.name
-            );
-            fixes.push(call_fix(
-                call,
-                "circuit-breaker",
-                remedy,
-                &[("breaker.open", json!("1s"))],
-            ));
+            let remedy =
+                format!("Set the time that the circuit breaker of {} stays open to 1 s", call.name);
+            fixes.push(call_fix(call, "circuit-breaker", remedy, &[("breaker.open", json!("1s"))]));
         }
         Some(outcome) if call.settings.retried.contain(outcome) => {
             fixes.extend(retry_fixes(system, call));
@@ -98,10 +86,10 @@ pub(super) fn failure_fixes(
         }
         Some(outcome) => fixes.extend(retry_outcome_fix(system, call, outcome)),
     }
-    fixes.extend(health_check_fix(system, call).map(|change| CandidateFix {
-        change,
-        lab: "failure-detection",
-    }));
+    fixes.extend(
+        health_check_fix(system, call)
+            .map(|change| CandidateFix { change, lab: "failure-detection" }),
+    );
     fixes
 }
 
@@ -120,14 +108,7 @@ pub(super) fn skip_disconnected_fix(
         "Make {} skip replicas whose connection is broken, as a gRPC channel does",
         call.name
     );
-    applies.then(|| {
-        call_fix(
-            call,
-            "failure-detection",
-            remedy,
-            &[("reconnect", json!({}))],
-        )
-    })
+    applies.then(|| call_fix(call, "failure-detection", remedy, &[("reconnect", json!({}))]))
 }
 
 /// Candidate fixes that raise the limit of a call policy to 2 and to 8 times its value.
@@ -143,11 +124,7 @@ pub(super) fn raise_limit_fixes(
         let remedy = format!("Raise {field} of {} to {new_limit}", call.name);
         call_fix(call, lab, remedy, &[(&field, json!(new_limit))])
     };
-    old_limit
-        .into_iter()
-        .flat_map(|old| [2 * old, 8 * old])
-        .map(raise)
-        .collect()
+    old_limit.into_iter().flat_map(|old| [2 * old, 8 * old]).map(raise).collect()
 }
 
 /// Longer timeouts for a call whose attempts time out.
@@ -157,9 +134,8 @@ pub(super) fn longer_timeout_fixes(
     failed: &FailedAttempts,
 ) -> Vec<CandidateFix> {
     let call = &system.call(failed.route);
-    let Some(old_timeout) = call
-        .max_attempt_duration()
-        .filter(|_| failed.outcome == Some(Outcome::Timeout))
+    let Some(old_timeout) =
+        call.max_attempt_duration().filter(|_| failed.outcome == Some(Outcome::Timeout))
     else {
         return Vec::new();
     };
@@ -176,10 +152,7 @@ pub(super) fn longer_timeout_fixes(
         });
         CandidateFix::new("timeouts-and-deadlines", remedy, fix.collect())
     };
-    [min_timeout, 5.0 * min_timeout]
-        .map(round_up_duration)
-        .map(raise_to)
-        .into()
+    [min_timeout, 5.0 * min_timeout].map(round_up_duration).map(raise_to).into()
 }
 
 /// Raises a call's time limits to `limit`, and its callers' limits further. Appends each change to `new_limits` as (call name, field, new value).
@@ -193,10 +166,7 @@ fn raise_timeouts(
     if new_limits.iter().any(|(name, ..)| name == call.name) {
         return;
     }
-    for (field, old) in [
-        ("timeout", call.settings.timeout),
-        ("deadline", call.settings.deadline),
-    ] {
+    for (field, old) in [("timeout", call.settings.timeout), ("deadline", call.settings.deadline)] {
         if old.is_some_and(|old| old < limit) {
             new_limits.push((call.name.to_owned(), field, limit));
         }
@@ -221,9 +191,7 @@ fn backoff_settings(
     base: &str,
 ) -> (u32, Vec<(&'static str, Value)>) {
     let old_attempts = call.settings.retry.attempts;
-    let attempts = (old_attempts + extra_attempts)
-        .min(MAX_ATTEMPTS)
-        .max(old_attempts);
+    let attempts = (old_attempts + extra_attempts).min(MAX_ATTEMPTS).max(old_attempts);
     let fields = vec![
         ("retry.attempts", json!(attempts)),
         ("retry.backoff", json!("exponential")),
@@ -255,9 +223,7 @@ fn without_duplicate_writes(
     }
     if may_duplicate(system, call) {
         cure.change.description += ", for idempotent requests only";
-        cure.change
-            .settings
-            .push((call.policy_path("retry.idempotent_only"), json!(true)));
+        cure.change.settings.push((call.policy_path("retry.idempotent_only"), json!(true)));
     }
     Some(cure)
 }
@@ -279,18 +245,13 @@ fn retry_fixes(system: &System<'_>, call: &Call<'_>) -> Vec<CandidateFix> {
             continue;
         }
         let variant = |idempotent_only: bool, suffix: &str| {
-            let fields = [
-                &fields[..],
-                &[("retry.idempotent_only", json!(idempotent_only))],
-            ]
-            .concat();
+            let fields =
+                [&fields[..], &[("retry.idempotent_only", json!(idempotent_only))]].concat();
             call_fix(call, "retry-rules", format!("{remedy}, {suffix}"), &fields)
         };
         let with_writes = variant(false, "writes included");
-        let deduplicate = deduplication_fix(system, call.to).map(|change| CandidateFix {
-            change,
-            lab: "idempotency-keys",
-        });
+        let deduplicate = deduplication_fix(system, call.to)
+            .map(|change| CandidateFix { change, lab: "idempotency-keys" });
         if !may_have_unmodelled_writes(system, call) {
             fixes.push(variant(true, "for idempotent requests only"));
         }
@@ -362,33 +323,18 @@ pub(super) fn latency_fixes(
     let mut fixes = Vec::new();
     if system.node(call.to).members() > 1 {
         for (balance, target) in [
-            (
-                "least-outstanding",
-                "the replica with the fewest requests in flight",
-            ),
+            ("least-outstanding", "the replica with the fewest requests in flight"),
             ("nearest", "the nearest replica"),
         ] {
             let remedy = format!("Route the call {name} to {target}");
-            fixes.push(call_fix(
-                call,
-                "load-balancing",
-                remedy,
-                &[("balance", json!(balance))],
-            ));
+            fixes.push(call_fix(call, "load-balancing", remedy, &[("balance", json!(balance))]));
         }
     }
     if call.settings.hedge.is_none() && !may_duplicate(system, call) {
-        let remedy = format!(
-            "Hedge {name}: send a second attempt after {}",
-            format_duration(short_wait)
-        );
+        let remedy =
+            format!("Hedge {name}: send a second attempt after {}", format_duration(short_wait));
         let hedge = json!({ "after": short_wait.to_string(), "budget": "20%" });
-        fixes.push(call_fix(
-            call,
-            "hedged-requests",
-            remedy,
-            &[("hedge", hedge)],
-        ));
+        fixes.push(call_fix(call, "hedged-requests", remedy, &[("hedge", hedge)]));
     }
     fixes.extend(timeout_with_retries(system, call, short_wait));
     fixes
@@ -405,10 +351,7 @@ pub(super) fn fallback_fix(
         .handlers(call.from)
         .filter(|_| !call.settings.fallback && allows_fallback(system, call))?;
     let mut fields = vec![("fallback", json!("static"))];
-    let mut remedy = format!(
-        "Degrade gracefully: use a static fallback when {} fails",
-        call.name
-    );
+    let mut remedy = format!("Degrade gracefully: use a static fallback when {} fails", call.name);
     let timeout = limit.map(|limit| round_up_duration(limit / 4.0));
     if let Some(timeout) =
         timeout.or_else(|| (!system.has_time_limit(call)).then(|| round_up_duration(0.2)))

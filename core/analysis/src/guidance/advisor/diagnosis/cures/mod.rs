@@ -30,19 +30,10 @@ impl CandidateFix {
 
     /// Appends this fix to `steps`, dropping any earlier fix whose settings it overwrites completely.
     pub(super) fn appended_to(self, steps: &[Self]) -> Vec<Self> {
-        let overwrites = |path: &String| {
-            self.change
-                .settings
-                .iter()
-                .any(|(own_path, _)| own_path == path)
-        };
-        let is_still_needed = |step: &&Self| {
-            !step
-                .change
-                .settings
-                .iter()
-                .all(|(path, _)| overwrites(path))
-        };
+        let overwrites =
+            |path: &String| self.change.settings.iter().any(|(own_path, _)| own_path == path);
+        let is_still_needed =
+            |step: &&Self| !step.change.settings.iter().all(|(path, _)| overwrites(path));
         let mut steps: Vec<_> = steps.iter().filter(is_still_needed).cloned().collect();
         steps.push(self);
         steps
@@ -120,10 +111,7 @@ pub(super) fn candidate_fixes(
     fixes.extend(nodes::redundancy_fix(system));
     fixes.extend(advice.iter().filter(is_priority).map(fix_from_advice));
     fixes.extend(
-        symptoms
-            .saturated_pools
-            .iter()
-            .flat_map(|pool| bottleneck_fixes(system, pool.resource)),
+        symptoms.saturated_pools.iter().flat_map(|pool| bottleneck_fixes(system, pool.resource)),
     );
     // Extra capacity hides many mistakes, so propose it early only for a node with high mean utilisation.
     let is_overloaded = |node: &u16| run.nodes[*node as usize].utilisation >= Some(0.8);
@@ -133,18 +121,10 @@ pub(super) fn candidate_fixes(
             .flat_map(|node| nodes::capacity_fixes(system, node)),
     );
     fixes.extend(failures().flat_map(|attempts| attempt_fixes(system, run, attempts, is_injected)));
-    let suspect_nodes = || {
-        slowest_node
-            .into_iter()
-            .chain(system.faulted_nodes())
-            .take(MAX_SYMPTOMS)
-    };
+    let suspect_nodes =
+        || slowest_node.into_iter().chain(system.faulted_nodes()).take(MAX_SYMPTOMS);
     let calls_to = |node: u16| system.calls().filter(move |call| call.to == node);
-    let slow_calls = || {
-        suspect_nodes()
-            .flat_map(calls_to)
-            .filter(|_| limit.is_some())
-    };
+    let slow_calls = || suspect_nodes().flat_map(calls_to).filter(|_| limit.is_some());
     fixes.extend(slow_calls().flat_map(|call| calls::latency_fixes(system, &call, limit)));
     fixes.extend(saturated_nodes().flat_map(|node| nodes::capacity_fixes(system, node)));
     fixes.extend(nodes::topic_partition_fixes(system));
@@ -152,9 +132,7 @@ pub(super) fn candidate_fixes(
     let general_fixes = advice.iter().map(fix_from_advice).chain(switches);
     // Load shedding drops requests and fallbacks degrade responses, so both follow the lossless fixes above.
     let shedding = saturated_nodes().filter_map(|node| nodes::load_shedding_fix(system, node));
-    let bad_calls = failures()
-        .map(|attempts| system.call(attempts.route))
-        .chain(slow_calls());
+    let bad_calls = failures().map(|attempts| system.call(attempts.route)).chain(slow_calls());
     let fallbacks = bad_calls.filter_map(|call| calls::fallback_fix(system, &call, limit));
     if is_injected {
         fixes.extend(fallbacks.chain(general_fixes));
@@ -191,10 +169,7 @@ fn attempt_fixes(
 ) -> Vec<CandidateFix> {
     let mut fixes = calls::failure_fixes(system, run, failed);
     let position = if is_injected { 0 } else { fixes.len() };
-    fixes.splice(
-        position..position,
-        calls::skip_disconnected_fix(system, failed),
-    );
+    fixes.splice(position..position, calls::skip_disconnected_fix(system, failed));
     fixes
 }
 
@@ -206,10 +181,7 @@ fn fix_from_advice(advice: &Advice) -> CandidateFix {
 fn distinct_fixes(cures: Vec<CandidateFix>) -> Vec<CandidateFix> {
     let mut distinct: Vec<CandidateFix> = Vec::new();
     for cure in cures {
-        if distinct
-            .iter()
-            .all(|other| other.change.settings != cure.change.settings)
-        {
+        if distinct.iter().all(|other| other.change.settings != cure.change.settings) {
             distinct.push(cure);
         }
     }

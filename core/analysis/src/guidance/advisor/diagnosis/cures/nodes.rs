@@ -21,11 +21,7 @@ fn node_field_fix(
     field: &str,
     value: Value,
 ) -> CandidateFix {
-    CandidateFix::new(
-        lab,
-        remedy,
-        vec![(parameter_path("nodes", &node.name, field), value)],
-    )
+    CandidateFix::new(lab, remedy, vec![(parameter_path("nodes", &node.name, field), value)])
 }
 
 /// Candidate fixes that add capacity to a node, such as more replicas or threads, in increasing amounts.
@@ -38,48 +34,24 @@ pub(super) fn capacity_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFi
     } else if let Some(old) = scalable_replica_count(parameters) {
         for new in [old + old.div_ceil(2), 2 * old, 3 * old, 5 * old, 10 * old] {
             let remedy = format!("Scale {name} to {new} replicas");
-            fixes.push(node_field_fix(
-                node,
-                "scaling-cost",
-                remedy,
-                "replicas",
-                json!(new),
-            ));
+            fixes.push(node_field_fix(node, "scaling-cost", remedy, "replicas", json!(new)));
         }
     }
     if let Some(old) = parameters["concurrency"].as_u64() {
         for new in [2 * old, 4 * old, 16 * old] {
             let remedy = format!("Raise the concurrency limit of {name} to {new}");
-            fixes.push(node_field_fix(
-                node,
-                "scaling-cost",
-                remedy,
-                "concurrency",
-                json!(new),
-            ));
+            fixes.push(node_field_fix(node, "scaling-cost", remedy, "concurrency", json!(new)));
         }
     }
     if let Some(old) = parameters["queue"].as_u64() {
         let new_queue_limit = 10 * old.max(10);
         let remedy = format!("Raise the queue limit of {name} to {new_queue_limit}");
-        fixes.push(node_field_fix(
-            node,
-            "backpressure",
-            remedy,
-            "queue",
-            json!(new_queue_limit),
-        ));
+        fixes.push(node_field_fix(node, "backpressure", remedy, "queue", json!(new_queue_limit)));
     }
     if parameters["replication"]["mode"] == "single" {
         let remedy = format!("Add two read replicas to {name}; reads may be stale");
         let replication = json!({ "mode": "leader-follower", "replicas": 3, "reads": "any" });
-        fixes.push(node_field_fix(
-            node,
-            "read-replicas",
-            remedy,
-            "replication",
-            replication,
-        ));
+        fixes.push(node_field_fix(node, "read-replicas", remedy, "replication", replication));
     }
     fixes
 }
@@ -87,10 +59,7 @@ pub(super) fn capacity_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFi
 /// Candidate fixes that raise the CPU limit or add cores.
 fn cpu_fixes(node: &NodeShape, parameters: &Value) -> Vec<CandidateFix> {
     let (name, cpu) = (&node.name, &parameters["cpu"]);
-    let limits = cpu["limit"]
-        .as_f64()
-        .into_iter()
-        .flat_map(|old| [2.0 * old, 4.0 * old]);
+    let limits = cpu["limit"].as_f64().into_iter().flat_map(|old| [2.0 * old, 4.0 * old]);
     let limit_fixes = limits.map(|new| {
         let remedy = format!("Raise the CPU limit of {name} to {new}");
         node_field_fix(node, "cpu-throttling", remedy, "cpu.limit", json!(new))
@@ -125,11 +94,7 @@ fn autoscaling_fixes(node: &NodeShape, min: u64, max: u64) -> Vec<CandidateFix> 
         node_field_fix(node, "autoscaling", remedy, "autoscale.max", json!(new))
     });
     let min_fixes = [2 * min, 3 * min, 5 * min, 10 * min].map(|new| {
-        let raised_bounds = if new > max {
-            "minimum and maximum"
-        } else {
-            "minimum"
-        };
+        let raised_bounds = if new > max { "minimum and maximum" } else { "minimum" };
         let remedy = format!("Raise the autoscaler's {raised_bounds} for {name} to {new} replicas");
         CandidateFix::new(
             "autoscaling",
@@ -146,13 +111,9 @@ pub(super) fn scale_in_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     for (index, node, _) in system.nodes() {
         let parameters = system.parameters(index);
         let old_replicas = parameters["replicas"].as_u64().unwrap_or(1);
-        for new in [
-            old_replicas.saturating_sub(1),
-            old_replicas * 3 / 4,
-            old_replicas / 2,
-        ]
-        .into_iter()
-        .filter(|new| *new > 0)
+        for new in [old_replicas.saturating_sub(1), old_replicas * 3 / 4, old_replicas / 2]
+            .into_iter()
+            .filter(|new| *new > 0)
         {
             let remedy = format!("Reduce the replica count of {} to {new}", node.name);
             fixes.push(match autoscale_range(parameters) {
@@ -175,17 +136,9 @@ pub(super) fn scale_in_fixes(system: &System<'_>) -> Vec<CandidateFix> {
 pub(super) fn load_shedding_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
     let node = system.node(index);
     let queue_limit = node.concurrency?;
-    let remedy = format!(
-        "Shed load at {}: queue at most {queue_limit} requests per instance",
-        node.name
-    );
-    Some(node_field_fix(
-        node,
-        "backpressure",
-        remedy,
-        "queue",
-        json!(queue_limit),
-    ))
+    let remedy =
+        format!("Shed load at {}: queue at most {queue_limit} requests per instance", node.name);
+    Some(node_field_fix(node, "backpressure", remedy, "queue", json!(queue_limit)))
 }
 
 /// Candidate fixes that let each topic deliver more events in parallel.
@@ -228,9 +181,7 @@ fn scalable_replica_count(parameters: &Value) -> Option<u64> {
 pub(super) fn redundancy_fix(system: &System<'_>) -> Option<CandidateFix> {
     let is_real = |node: &u16| system.node(*node).name != UNTRACED_CONSUMERS;
     let nodes = system.faulted_nodes().filter(is_real);
-    let fixes: Vec<_> = nodes
-        .filter_map(|node| replication_fix(system, node))
-        .collect();
+    let fixes: Vec<_> = nodes.filter_map(|node| replication_fix(system, node)).collect();
     CandidateFix::merge_all(&fixes)
 }
 
@@ -238,14 +189,10 @@ fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
     let (node, parameters) = (system.node(index), system.parameters(index));
     let name = &node.name;
     let faults = system.expanded_json["faults"].as_array()?;
-    let zone = parameters["zones"]
-        .as_array()
-        .filter(|zones| zones.len() == 1);
-    let zone = zone.and_then(|zones| zones[0].as_str()).filter(|zone| {
-        faults
-            .iter()
-            .any(|fault| fault["target"] == format!("zone:{zone}"))
-    });
+    let zone = parameters["zones"].as_array().filter(|zones| zones.len() == 1);
+    let zone = zone
+        .and_then(|zones| zones[0].as_str())
+        .filter(|zone| faults.iter().any(|fault| fault["target"] == format!("zone:{zone}")));
     let mut fields = Vec::new();
     let mut instance = format!("leader:{name}");
     let is_single = system.initial_replicas(index) == 1;
@@ -263,10 +210,7 @@ fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
         instance = format!("{name}/1");
         format!("Run {replicas} replicas of {name}")
     } else if parameters["replication"].is_object() {
-        fields.push((
-            "replication".to_owned(),
-            json!({ "mode": "raft", "replicas": 3 }),
-        ));
+        fields.push(("replication".to_owned(), json!({ "mode": "raft", "replicas": 3 })));
         format!("Replicate {name} with Raft on 3 replicas")
     } else if parameters["topics"].is_object() {
         fields.push(("replicated".to_owned(), json!({})));
@@ -278,24 +222,17 @@ fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
         let (region, _) = zone.split_once('/')?;
         let all_zones = ["a", "b", "c"].map(|letter| format!("{region}/{letter}"));
         let other_zones = all_zones.into_iter().filter(|other| other != zone).take(2);
-        fields.push((
-            "zones".to_owned(),
-            [zone.to_owned()].into_iter().chain(other_zones).collect(),
-        ));
+        fields
+            .push(("zones".to_owned(), [zone.to_owned()].into_iter().chain(other_zones).collect()));
         remedy += " across three zones";
     }
     let mut fix = with_full_paths(node, &fields);
     // A fault on a node name hits all its processes. Retarget it so that it still hits only one, as in the original scenario.
     let stops_process = |fault: &Value| {
-        let is_outage = ["crash", "restart", "pause"]
-            .iter()
-            .any(|kind| fault["fault"] == *kind);
+        let is_outage = ["crash", "restart", "pause"].iter().any(|kind| fault["fault"] == *kind);
         is_single && fault["target"] == *name && is_outage
     };
-    let process_faults = faults
-        .iter()
-        .enumerate()
-        .filter(|(_, fault)| stops_process(fault));
+    let process_faults = faults.iter().enumerate().filter(|(_, fault)| stops_process(fault));
     fix.extend(process_faults.map(|(i, _)| (format!("faults.{i}.target"), json!(instance))));
     if fix.len() > fields.len() {
         remedy =
@@ -308,20 +245,17 @@ fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
 pub(super) fn guarantee_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     let mut fixes = Vec::new();
     for (index, node, kind) in system.nodes() {
-        let node_cures: Vec<_> = kind
-            .weaknesses()
-            .into_iter()
-            .map(|weakness| weakness.fix)
-            .collect();
+        let node_cures: Vec<_> =
+            kind.weaknesses().into_iter().map(|weakness| weakness.fix).collect();
         let combined_fix = (node_cures.len() > 1).then(|| node_cures.concat());
         fixes.extend(node_cures.into_iter().chain(combined_fix).map(|fix| {
             let remedy = format!("{} at {}", describe_fix(&fix), node.name);
             CandidateFix::new("consistency-spectrum", remedy, with_full_paths(node, &fix))
         }));
-        fixes.extend(deduplication_fix(system, index).map(|change| CandidateFix {
-            change,
-            lab: "idempotency-keys",
-        }));
+        fixes.extend(
+            deduplication_fix(system, index)
+                .map(|change| CandidateFix { change, lab: "idempotency-keys" }),
+        );
     }
     fixes
 }
@@ -329,28 +263,13 @@ pub(super) fn guarantee_fixes(system: &System<'_>) -> Vec<CandidateFix> {
 /// Longer leases for lock services, to outlast a paused holder.
 pub(super) fn longer_lease_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     let extend_lease = |index: u16, node: &NodeShape| {
-        let lease = system
-            .parameters(index)
-            .get("lease")
-            .filter(|_| system.traits(index).grants_locks)?;
+        let lease =
+            system.parameters(index).get("lease").filter(|_| system.traits(index).grants_locks)?;
         let lease = parse_parameter::<Span>(lease)? * 5;
-        let remedy = format!(
-            "Raise the lease of {} to {}",
-            node.name,
-            format_duration(lease)
-        );
-        Some(node_field_fix(
-            node,
-            "double-spend",
-            remedy,
-            "lease",
-            json!(lease.to_string()),
-        ))
+        let remedy = format!("Raise the lease of {} to {}", node.name, format_duration(lease));
+        Some(node_field_fix(node, "double-spend", remedy, "lease", json!(lease.to_string())))
     };
-    system
-        .nodes()
-        .filter_map(|(index, node, _)| extend_lease(index, node))
-        .collect()
+    system.nodes().filter_map(|(index, node, _)| extend_lease(index, node)).collect()
 }
 
 /// Candidate fixes that turn on one node flag, such as fencing. With `with_choices`, also tries each alternative value of a choice, such as the
@@ -377,22 +296,16 @@ pub(super) fn toggle_fixes(system: &System<'_>, with_choices: bool) -> Vec<Candi
                 }
                 _ => continue,
             };
-            fixes.extend(
-                values
-                    .into_iter()
-                    .filter(|new| new != current_value)
-                    .map(|new| {
-                        let value_text =
-                            new.as_str().map_or_else(|| new.to_string(), str::to_owned);
-                        node_field_fix(
-                            node,
-                            "",
-                            format!("Set {field} of {} to {value_text}", node.name),
-                            field,
-                            new,
-                        )
-                    }),
-            );
+            fixes.extend(values.into_iter().filter(|new| new != current_value).map(|new| {
+                let value_text = new.as_str().map_or_else(|| new.to_string(), str::to_owned);
+                node_field_fix(
+                    node,
+                    "",
+                    format!("Set {field} of {} to {value_text}", node.name),
+                    field,
+                    new,
+                )
+            }));
         }
     }
     fixes.truncate(MAX_TOGGLE_FIXES);

@@ -132,11 +132,7 @@ fn has_queueing_or_retries(summary: &Summary) -> bool {
 /// The requests whose latency is closest to the metric `id`. Ties, such as timeouts, are sampled evenly over time.
 fn requests_near(run: &Run, measured: &[u32], id: &str, only_successes: bool) -> Vec<u32> {
     let (recording, kind) = (&run.recording, split_metric_id(id).1);
-    let latency = run
-        .summary
-        .metric(id)
-        .and_then(|metric| metric.value)
-        .unwrap_or(0.0);
+    let latency = run.summary.metric(id).and_then(|metric| metric.value).unwrap_or(0.0);
     let target = Span::from_secs(latency);
     let distance = |request: &u32| {
         let actual = recording.operations[*request as usize].latency_until(recording.end);

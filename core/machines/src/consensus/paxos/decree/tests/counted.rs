@@ -88,18 +88,13 @@ impl ModelState {
     }
 
     fn deliver_to_client(&mut self, client: u32, payload: &ModelMessage) -> bool {
-        let completed_counts: Vec<_> = self
-            .clients
-            .iter()
-            .map(|client| client.completed_operations)
-            .collect();
+        let completed_counts: Vec<_> =
+            self.clients.iter().map(|client| client.completed_operations).collect();
         let client_state = &mut self.clients[client as usize];
         match (payload, client_state.completed_operations) {
             (ModelMessage::PutOk, 0) => {
-                (
-                    client_state.completed_operations,
-                    client_state.completed_before_read,
-                ) = (1, completed_counts);
+                (client_state.completed_operations, client_state.completed_before_read) =
+                    (1, completed_counts);
                 client_state.completed_before_read[client as usize] = 0;
                 self.send(SERVERS + client, (client + 1) % SERVERS, ModelMessage::Get);
             }
@@ -115,9 +110,7 @@ impl ModelState {
         let server = &mut self.servers[me as usize];
         if server.has_decided {
             let value = server.decree.accepted.as_ref().map(|last| last.value);
-            let answer = value
-                .filter(|_| payload == ModelMessage::Get)
-                .map(ModelMessage::GetOk);
+            let answer = value.filter(|_| payload == ModelMessage::Get).map(ModelMessage::GetOk);
             let has_reply = answer.is_some();
             if let Some(payload) = answer {
                 self.send(me, from, payload);
@@ -165,9 +158,7 @@ impl ModelState {
         let ballot = server.decree.stand(me, Ballot::default());
         let accepted = server.decree.accepted.clone();
         let new_value = || client;
-        server
-            .decree
-            .count_promise(me, ballot, accepted, QUORUM, new_value);
+        server.decree.count_promise(me, ballot, accepted, QUORUM, new_value);
         self.broadcast(me, &ModelMessage::Prepare(ballot));
     }
 
@@ -184,9 +175,7 @@ impl ModelState {
         }
         let accepted = accepted.map(|(ballot, value)| Accepted { ballot, value });
         let requester = server.current_client.expect("it has asked for promises");
-        let proposal = server
-            .decree
-            .count_promise(from, ballot, accepted, QUORUM, || requester);
+        let proposal = server.decree.count_promise(from, ballot, accepted, QUORUM, || requester);
         if let Some(value) = proposal {
             server.decree.accept(ballot, value).expect("it is its own");
             server.decree.count_accept(me, ballot, QUORUM);
@@ -213,10 +202,8 @@ impl ModelState {
         let decided_servers = self.servers.iter().filter(|server| server.has_decided);
         let learned_values = decided_servers.filter_map(|server| server.decree.accepted.as_ref());
         let read_values = self.clients.iter().filter_map(|client| client.read_value);
-        let values: BTreeSet<_> = learned_values
-            .map(|last| last.value)
-            .chain(read_values)
-            .collect();
+        let values: BTreeSet<_> =
+            learned_values.map(|last| last.value).chain(read_values).collect();
         assert!(values.len() <= 1, "{values:?} were chosen");
     }
 }
@@ -234,10 +221,7 @@ fn count_states(clients: u32) -> (u64, u64) {
     let (mut frontier, mut generated_count) = (VecDeque::from([initial_world]), 1);
     while let Some(world) = frontier.pop_front() {
         world.check_agreement();
-        for successor in world
-            .in_flight
-            .keys()
-            .filter_map(|message| world.after_delivery(message))
+        for successor in world.in_flight.keys().filter_map(|message| world.after_delivery(message))
         {
             generated_count += 1;
             if seen.insert(hash(&successor)) {
@@ -252,9 +236,7 @@ fn count_states(clients: u32) -> (u64, u64) {
 #[ignore = "needs the shared data"]
 fn shared_data_state_counts_match_stateright() {
     let text = std::fs::read_to_string(crate::shared_data::path(STATE_COUNTS_FILE)).unwrap();
-    let row = text
-        .lines()
-        .find_map(|line| line.strip_prefix("paxos,2 clients / 3 servers,"));
+    let row = text.lines().find_map(|line| line.strip_prefix("paxos,2 clients / 3 servers,"));
     let mut counts = row.expect("a row of two clients").split(',');
     let mut next_count = || -> u64 { counts.next().unwrap().parse().unwrap() };
     assert_eq!(count_states(2), (next_count(), next_count()));

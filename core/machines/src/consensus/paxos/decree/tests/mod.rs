@@ -27,10 +27,7 @@ fn an_acceptor_promises_only_higher_ballots_and_reports_its_accepted_value() {
     assert_eq!(decree.prepare(ballot(2, 0)), Ok(None));
     assert_eq!(decree.prepare(ballot(1, 1)), Err(ballot(2, 0)));
     assert_eq!(decree.accept(ballot(2, 0), 'a'), Ok(()));
-    let last_accepted = Accepted {
-        ballot: ballot(2, 0),
-        value: 'a',
-    };
+    let last_accepted = Accepted { ballot: ballot(2, 0), value: 'a' };
     assert_eq!(decree.prepare(ballot(3, 1)), Ok(Some(last_accepted)));
 }
 
@@ -67,16 +64,9 @@ fn a_value_is_chosen_once_by_a_quorum_in_the_current_ballot() {
     let old_ballot = decree.stand(0, Ballot::default());
     let current_ballot = decree.stand(0, Ballot::default());
     for from in [1, 2] {
-        assert_eq!(
-            decree.count_promise(from, old_ballot, None, QUORUM, || 'o'),
-            None
-        );
+        assert_eq!(decree.count_promise(from, old_ballot, None, QUORUM, || 'o'), None);
     }
-    assert_eq!(
-        decree.count_accept(1, current_ballot, QUORUM),
-        None,
-        "not proposed"
-    );
+    assert_eq!(decree.count_accept(1, current_ballot, QUORUM), None, "not proposed");
     let mut decree = Decree::default();
     let current_ballot = decree.stand(0, Ballot::default());
     for from in [1, 1, 2] {

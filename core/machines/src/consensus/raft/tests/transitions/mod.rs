@@ -15,10 +15,7 @@ use super::{Journal, Replica, TestEffect, TestInput, step};
 fn log_with_terms(terms: &[Term]) -> Log<u32> {
     let mut log = Log::default();
     let content = Content::Payload(Payload::Noop);
-    let entries = terms.iter().map(|term| Entry {
-        term: *term,
-        content: content.clone(),
-    });
+    let entries = terms.iter().map(|term| Entry { term: *term, content: content.clone() });
     entries.for_each(|entry| log.push(entry));
     log
 }
@@ -28,12 +25,7 @@ pub(super) fn log_position(term: Term, index: u64) -> Position {
 }
 
 fn follower_with_parameters(term: Term, terms: &[Term], parameters: Parameters) -> Replica {
-    let durable = Durable {
-        term,
-        voted_for: None,
-        snapshot: None,
-        log: log_with_terms(terms),
-    };
+    let durable = Durable { term, voted_for: None, snapshot: None, log: log_with_terms(terms) };
     Replica::recover(0, Members::first(3), parameters, durable, &mut Vec::new())
 }
 
@@ -60,10 +52,7 @@ pub(super) fn leader(term: Term, terms: &[Term]) -> Replica {
 
 fn into_leader(replica: Replica) -> Replica {
     let mut replica = into_candidate(replica);
-    let vote = RaftMessage::RequestVoteReply {
-        term: replica.term(),
-        granted: true,
-    };
+    let vote = RaftMessage::RequestVoteReply { term: replica.term(), granted: true };
     step(&mut replica, received_from(1, vote));
     replica
 }
@@ -93,18 +82,11 @@ pub(super) fn append_entries(
 
 fn append_reply(term: Term, appended: Appended) -> RaftMessage<u32, Journal> {
     let round = 0;
-    RaftMessage::AppendEntriesReply {
-        term,
-        appended,
-        round,
-    }
+    RaftMessage::AppendEntriesReply { term, appended, round }
 }
 
 fn write_request(request: u64) -> TestInput {
-    let command = ClientCommand::Execute {
-        stamp: None,
-        command: 7,
-    };
+    let command = ClientCommand::Execute { stamp: None, command: 7 };
     Input::Request { request, command }
 }
 
@@ -140,63 +122,20 @@ pub(super) fn client_replies(out: &[TestEffect]) -> Vec<ClientReply<u64>> {
 fn roles_change_as_figure_4_says() {
     use Role::{Candidate, Follower, Leader};
     let timeout = || Input::Timer(Timer::Election);
-    let vote = |term| {
-        received_from(
-            1,
-            RaftMessage::RequestVoteReply {
-                term,
-                granted: true,
-            },
-        )
-    };
+    let vote = |term| received_from(1, RaftMessage::RequestVoteReply { term, granted: true });
     let start = Position::default();
     let rows = [
         (follower(1, &[]), timeout(), Candidate, 2),
         (candidate(1, &[]), timeout(), Candidate, 3),
         (candidate(1, &[]), vote(2), Leader, 2),
         (candidate(1, &[]), vote(1), Candidate, 2),
-        (
-            candidate(1, &[]),
-            received_from(1, append_entries(2, start, &[], 0)),
-            Follower,
-            2,
-        ),
-        (
-            candidate(1, &[]),
-            received_from(1, append_entries(1, start, &[], 0)),
-            Candidate,
-            2,
-        ),
-        (
-            candidate(1, &[]),
-            received_from(1, request_vote(2, start)),
-            Candidate,
-            2,
-        ),
-        (
-            candidate(1, &[]),
-            received_from(1, request_vote(3, start)),
-            Follower,
-            3,
-        ),
-        (
-            leader(1, &[]),
-            received_from(1, append_entries(3, start, &[], 0)),
-            Follower,
-            3,
-        ),
-        (
-            leader(1, &[]),
-            received_from(1, request_vote(3, start)),
-            Follower,
-            3,
-        ),
-        (
-            leader(1, &[]),
-            received_from(1, append_reply(3, Appended::Stale)),
-            Follower,
-            3,
-        ),
+        (candidate(1, &[]), received_from(1, append_entries(2, start, &[], 0)), Follower, 2),
+        (candidate(1, &[]), received_from(1, append_entries(1, start, &[], 0)), Candidate, 2),
+        (candidate(1, &[]), received_from(1, request_vote(2, start)), Candidate, 2),
+        (candidate(1, &[]), received_from(1, request_vote(3, start)), Follower, 3),
+        (leader(1, &[]), received_from(1, append_entries(3, start, &[], 0)), Follower, 3),
+        (leader(1, &[]), received_from(1, request_vote(3, start)), Follower, 3),
+        (leader(1, &[]), received_from(1, append_reply(3, Appended::Stale)), Follower, 3),
         (leader(1, &[]), timeout(), Leader, 2),
     ];
     for (row, (mut replica, input, role, term)) in (0..).zip(rows) {
@@ -208,10 +147,7 @@ fn roles_change_as_figure_4_says() {
 #[test]
 fn a_vote_goes_to_one_candidate_whose_log_is_up_to_date() {
     let mut voted_replica = follower(2, &[1, 2]);
-    step(
-        &mut voted_replica,
-        received_from(1, request_vote(3, log_position(2, 2))),
-    );
+    step(&mut voted_replica, received_from(1, request_vote(3, log_position(2, 2))));
     let new_follower = || follower(2, &[1, 2]);
     for (row, (mut replica, sender, term, last_log, granted)) in (0..).zip([
         (new_follower(), 1, 3, log_position(2, 2), true),
@@ -224,10 +160,7 @@ fn a_vote_goes_to_one_candidate_whose_log_is_up_to_date() {
         (voted_replica.clone(), 2, 3, log_position(2, 2), false),
         (voted_replica.clone(), 2, 4, log_position(2, 2), true),
     ]) {
-        let out = step(
-            &mut replica,
-            received_from(sender, request_vote(term, last_log)),
-        );
+        let out = step(&mut replica, received_from(sender, request_vote(term, last_log)));
         let term = replica.term();
         let reply = RaftMessage::RequestVoteReply { term, granted };
         assert_eq!(sent_messages(&out), [reply], "row {row}");
@@ -240,11 +173,7 @@ fn a_replica_with_a_live_leader_grants_no_pre_vote() {
     let grants_pre_vote = |replica: &mut Replica, now| {
         let (term, last_log) = (replica.term(), log_position(9, 9));
         let mut out = Vec::new();
-        replica.step(
-            now,
-            received_from(2, RaftMessage::PreVote { term, last_log }),
-            &mut out,
-        );
+        replica.step(now, received_from(2, RaftMessage::PreVote { term, last_log }), &mut out);
         let [RaftMessage::PreVoteReply { granted, .. }] = sent_messages(&out)[..] else {
             panic!("one answer");
         };
@@ -252,10 +181,7 @@ fn a_replica_with_a_live_leader_grants_no_pre_vote() {
     };
     let timeout = Parameters::default().election_min.0;
     let mut replica = follower(1, &[]);
-    assert!(
-        grants_pre_vote(&mut replica, Instant(0)),
-        "it has heard of none"
-    );
+    assert!(grants_pre_vote(&mut replica, Instant(0)), "it has heard of none");
     let heartbeat = received_from(1, append_entries(1, Position::default(), &[], 0));
     replica.step(Instant(5), heartbeat, &mut Vec::new());
     assert!(!grants_pre_vote(&mut replica, Instant(5)));
@@ -267,19 +193,12 @@ fn a_replica_with_a_live_leader_grants_no_pre_vote() {
 
 #[test]
 fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
-    let parameters = Parameters {
-        pre_vote: true,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { pre_vote: true, ..Parameters::default() };
     let mut replica = follower_with_parameters(3, &[], parameters);
     step(&mut replica, Input::Timer(Timer::Election));
     let pre_vote_grant = |asked| {
         let (term, granted) = (asked, true);
-        let reply = RaftMessage::PreVoteReply {
-            term,
-            asked,
-            granted,
-        };
+        let reply = RaftMessage::PreVoteReply { term, asked, granted };
         received_from(1, reply)
     };
     step(&mut replica, pre_vote_grant(2));
@@ -292,88 +211,37 @@ fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
 fn a_repeated_vote_waits_for_the_disk_as_the_first_does() {
     let mut replica = follower(0, &[]);
     for _ in 0..2 {
-        let out = step(
-            &mut replica,
-            received_from(1, request_vote(1, Position::default())),
-        );
-        let first_persist = out
-            .iter()
-            .position(|effect| matches!(effect, Output::Persist(_)));
-        let first_send = out
-            .iter()
-            .position(|effect| matches!(effect, Output::Send { .. }));
+        let out = step(&mut replica, received_from(1, request_vote(1, Position::default())));
+        let first_persist = out.iter().position(|effect| matches!(effect, Output::Persist(_)));
+        let first_send = out.iter().position(|effect| matches!(effect, Output::Send { .. }));
         assert!(first_persist.is_some() && first_persist < first_send);
     }
     step(&mut replica, Input::Persisted { records: 2 });
-    let out = step(
-        &mut replica,
-        received_from(1, request_vote(1, Position::default())),
-    );
-    assert!(
-        !out.iter()
-            .any(|effect| matches!(effect, Output::Persist(_)))
-    );
+    let out = step(&mut replica, received_from(1, request_vote(1, Position::default())));
+    assert!(!out.iter().any(|effect| matches!(effect, Output::Persist(_))));
 }
 
 #[test]
 fn a_follower_appends_only_after_a_matching_entry() {
-    let conflict = |previous, term, first| Appended::Conflict {
-        previous,
-        term,
-        first,
-    };
+    let conflict = |previous, term, first| Appended::Conflict { previous, term, first };
     let matched = |index| Appended::Matched { index };
     for (row, (terms, message, appended, terms_after)) in (0..).zip([
-        (
-            &[][..],
-            append_entries(4, log_position(0, 0), &[4], 0),
-            matched(1),
-            &[4][..],
-        ),
-        (
-            &[1, 1],
-            append_entries(4, log_position(1, 2), &[4], 0),
-            matched(3),
-            &[1, 1, 4],
-        ),
-        (
-            &[1, 2, 2],
-            append_entries(4, log_position(1, 1), &[4], 0),
-            matched(2),
-            &[1, 4],
-        ),
-        (
-            &[1, 4, 4],
-            append_entries(4, log_position(1, 1), &[4], 0),
-            matched(2),
-            &[1, 4, 4],
-        ),
-        (
-            &[1],
-            append_entries(4, log_position(4, 5), &[4], 0),
-            conflict(5, None, 2),
-            &[1],
-        ),
+        (&[][..], append_entries(4, log_position(0, 0), &[4], 0), matched(1), &[4][..]),
+        (&[1, 1], append_entries(4, log_position(1, 2), &[4], 0), matched(3), &[1, 1, 4]),
+        (&[1, 2, 2], append_entries(4, log_position(1, 1), &[4], 0), matched(2), &[1, 4]),
+        (&[1, 4, 4], append_entries(4, log_position(1, 1), &[4], 0), matched(2), &[1, 4, 4]),
+        (&[1], append_entries(4, log_position(4, 5), &[4], 0), conflict(5, None, 2), &[1]),
         (
             &[1, 2, 2, 2],
             append_entries(4, log_position(4, 4), &[], 0),
             conflict(4, Some(2), 2),
             &[1, 2, 2, 2],
         ),
-        (
-            &[1],
-            append_entries(3, log_position(1, 1), &[3], 0),
-            Appended::Stale,
-            &[1],
-        ),
+        (&[1], append_entries(3, log_position(1, 1), &[3], 0), Appended::Stale, &[1]),
     ]) {
         let mut replica = follower(4, terms);
         let out = step(&mut replica, received_from(1, message));
-        assert_eq!(
-            sent_messages(&out),
-            [append_reply(4, appended)],
-            "row {row}"
-        );
+        assert_eq!(sent_messages(&out), [append_reply(4, appended)], "row {row}");
         assert_eq!(*replica.log(), log_with_terms(terms_after), "row {row}");
     }
 }
@@ -381,19 +249,10 @@ fn a_follower_appends_only_after_a_matching_entry() {
 #[test]
 fn a_follower_commits_only_up_to_its_match_index() {
     let mut replica = follower(2, &[1, 1, 1]);
-    step(
-        &mut replica,
-        received_from(1, append_entries(2, log_position(1, 1), &[], 3)),
-    );
+    step(&mut replica, received_from(1, append_entries(2, log_position(1, 1), &[], 3)));
     assert_eq!(replica.commit_index(), 1);
-    step(
-        &mut replica,
-        received_from(1, append_entries(2, log_position(1, 1), &[2], 1)),
-    );
-    step(
-        &mut replica,
-        received_from(1, append_entries(2, log_position(2, 2), &[], 2)),
-    );
+    step(&mut replica, received_from(1, append_entries(2, log_position(1, 1), &[2], 1)));
+    step(&mut replica, received_from(1, append_entries(2, log_position(2, 2), &[], 2)));
     assert_eq!((replica.commit_index(), replica.last_applied()), (2, 2));
 }
 
@@ -402,15 +261,9 @@ fn a_follower_commits_only_up_to_its_match_index() {
 fn an_entry_of_an_earlier_term_is_not_committed_by_counting_replicas() {
     let mut replica = leader(3, &[1, 2]);
     step(&mut replica, Input::Persisted { records: 1 });
-    step(
-        &mut replica,
-        received_from(1, append_reply(4, Appended::Matched { index: 2 })),
-    );
+    step(&mut replica, received_from(1, append_reply(4, Appended::Matched { index: 2 })));
     assert_eq!(replica.commit_index(), 0);
-    step(
-        &mut replica,
-        received_from(1, append_reply(4, Appended::Matched { index: 3 })),
-    );
+    step(&mut replica, received_from(1, append_reply(4, Appended::Matched { index: 3 })));
     assert_eq!(replica.commit_index(), 3);
 }
 
@@ -429,10 +282,7 @@ fn replies_from_an_earlier_term_are_ignored() {
 #[test]
 fn a_leaders_own_copy_counts_once_it_is_durable() {
     let mut replica = leader(0, &[]);
-    step(
-        &mut replica,
-        received_from(1, append_reply(1, Appended::Matched { index: 1 })),
-    );
+    step(&mut replica, received_from(1, append_reply(1, Appended::Matched { index: 1 })));
     assert_eq!(replica.commit_index(), 0);
     step(&mut replica, Input::Persisted { records: 1 });
     assert_eq!(replica.commit_index(), 1);
@@ -448,11 +298,7 @@ fn a_leaders_own_copy_counts_once_it_is_durable() {
 
 #[test]
 fn a_leader_skips_a_whole_conflicting_term() {
-    let conflict = |term, first| Appended::Conflict {
-        previous: 6,
-        term,
-        first,
-    };
+    let conflict = |term, first| Appended::Conflict { previous: 6, term, first };
     for (appended, previous) in [
         (conflict(None, 4), log_position(4, 3)),
         (conflict(Some(2), 3), log_position(1, 2)),
@@ -471,11 +317,7 @@ fn a_leader_skips_a_whole_conflicting_term() {
 fn a_stale_rejection_causes_no_retransmission() {
     let rejection = |previous, first| {
         let term = None;
-        let conflict = Appended::Conflict {
-            previous,
-            term,
-            first,
-        };
+        let conflict = Appended::Conflict { previous, term, first };
         received_from(1, append_reply(2, conflict))
     };
     let batch_starts = |out: &[TestEffect]| -> Vec<u64> {
@@ -486,10 +328,7 @@ fn a_stale_rejection_causes_no_retransmission() {
         sent_messages(out).iter().map(start).collect()
     };
     let mut probing_leader = leader(1, &[1; 5]);
-    assert_eq!(
-        batch_starts(&step(&mut probing_leader, rejection(5, 3))),
-        [2]
-    );
+    assert_eq!(batch_starts(&step(&mut probing_leader, rejection(5, 3))), [2]);
     let duplicate_resends = batch_starts(&step(&mut probing_leader, rejection(5, 3)));
     assert!(duplicate_resends.is_empty());
     let mut matched_leader = leader(1, &[1; 5]);
@@ -503,22 +342,13 @@ fn a_stale_rejection_causes_no_retransmission() {
 
 #[test]
 fn entries_are_sent_in_consecutive_bounded_batches() {
-    let parameters = Parameters {
-        max_batch: 2,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { max_batch: 2, ..Parameters::default() };
     let mut replica = into_leader(follower_with_parameters(1, &[1; 5], parameters));
-    let conflict = Appended::Conflict {
-        previous: 5,
-        term: None,
-        first: 1,
-    };
+    let conflict = Appended::Conflict { previous: 5, term: None, first: 1 };
     let mut sizes = Vec::new();
     let mut answer = conflict;
-    while let [RaftMessage::AppendEntries(append)] = &sent_messages(&step(
-        &mut replica,
-        received_from(1, append_reply(2, answer)),
-    ))[..]
+    while let [RaftMessage::AppendEntries(append)] =
+        &sent_messages(&step(&mut replica, received_from(1, append_reply(2, answer))))[..]
     {
         sizes.push(append.entries.len());
         let index = append.previous.index + append.entries.len() as u64;
@@ -529,10 +359,7 @@ fn entries_are_sent_in_consecutive_bounded_batches() {
 
 #[test]
 fn entries_are_batched_while_the_pipeline_is_full() {
-    let parameters = Parameters {
-        in_flight: 1,
-        ..Parameters::default()
-    };
+    let parameters = Parameters { in_flight: 1, ..Parameters::default() };
     let mut replica = into_leader(follower_with_parameters(0, &[], parameters));
     let sizes = |out: &[TestEffect]| -> Vec<usize> {
         let size = |message: &RaftMessage<u32, Journal>| match message {
@@ -544,10 +371,7 @@ fn entries_are_batched_while_the_pipeline_is_full() {
     let matched = |index| received_from(1, append_reply(1, Appended::Matched { index }));
     assert!(sizes(&step(&mut replica, matched(1))).is_empty());
     let batches = (2..=5).map(|request| sizes(&step(&mut replica, write_request(request))));
-    assert_eq!(
-        batches.collect::<Vec<_>>(),
-        [vec![1], vec![], vec![], vec![]]
-    );
+    assert_eq!(batches.collect::<Vec<_>>(), [vec![1], vec![], vec![], vec![]]);
     assert_eq!(sizes(&step(&mut replica, matched(2))), [3]);
     // Heartbeats are still sent. The heartbeat to replica 2 carries all entries that it has not acknowledged.
     let heartbeat = step(&mut replica, Input::Timer(Timer::Heartbeat));

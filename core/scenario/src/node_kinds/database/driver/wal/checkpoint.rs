@@ -50,18 +50,14 @@ impl Wal {
             match &*entry.record {
                 Record::Committed(committed) => {
                     state.commit_count += u32::from(!committed.writes.is_empty());
-                    let is_new = self
-                        .value_at(entry.previous, committed.request.key)
-                        .is_none();
+                    let is_new = self.value_at(entry.previous, committed.request.key).is_none();
                     state.key_count += u64::from(is_new && committed.value.is_some());
                     if let Some(branch) = &committed.branch {
                         state.in_doubt.remove(branch);
                     }
                 }
                 Record::Prepared(prepared) => {
-                    state
-                        .in_doubt
-                        .insert(prepared.branch, Rc::clone(&entry.record));
+                    state.in_doubt.insert(prepared.branch, Rc::clone(&entry.record));
                 }
                 Record::RolledBack(branch) => {
                     state.in_doubt.remove(branch);
@@ -81,10 +77,7 @@ impl Wal {
         while self.indexed_count < head.0 {
             let entry = &self.entries[self.indexed_count as usize];
             self.indexed_count += 1;
-            let Record::Committed(CommitRecord {
-                request, branch, ..
-            }) = &*entry.record
-            else {
+            let Record::Committed(CommitRecord { request, branch, .. }) = &*entry.record else {
                 continue;
             };
             let fence = CommitLookupKey::Fence(request.key);
@@ -97,10 +90,7 @@ impl Wal {
                 branch.map(CommitLookupKey::Branch).or_else(key),
             ];
             for subject in subjects.into_iter().flatten() {
-                self.commits_by_key
-                    .entry(subject)
-                    .or_default()
-                    .push((Lsn(self.indexed_count), ()));
+                self.commits_by_key.entry(subject).or_default().push((Lsn(self.indexed_count), ()));
             }
         }
     }

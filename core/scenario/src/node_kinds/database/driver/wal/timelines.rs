@@ -29,20 +29,11 @@ impl Timelines {
                 == jump_node.depth - self.0[jump_node.skip_ancestor].depth;
             (
                 parent,
-                if has_equal_jumps {
-                    jump_node.skip_ancestor
-                } else {
-                    parent
-                },
+                if has_equal_jumps { jump_node.skip_ancestor } else { parent },
                 parent_node.depth + 1,
             )
         });
-        self.0.push(Timeline {
-            fork_lsn: start,
-            parent,
-            skip_ancestor: jump,
-            depth,
-        });
+        self.0.push(Timeline { fork_lsn: start, parent, skip_ancestor: jump, depth });
     }
 
     /// The last record that a timeline inherits from `ancestor`; the empty log if it inherits none.
@@ -55,10 +46,6 @@ impl Timelines {
                 current.parent
             }];
         }
-        if current.parent == ancestor {
-            current.fork_lsn
-        } else {
-            Lsn::default()
-        }
+        if current.parent == ancestor { current.fork_lsn } else { Lsn::default() }
     }
 }

@@ -233,11 +233,7 @@ impl ReferenceBreaker {
             }
             Window::Interval(_) => (usize::MAX, Instant::ZERO),
         };
-        self.window.push_back(FinishedCall {
-            at: now,
-            failed,
-            slow,
-        });
+        self.window.push_back(FinishedCall { at: now, failed, slow });
         self.failed_and_slow_counts.0 += u64::from(failed);
         self.failed_and_slow_counts.1 += u64::from(slow);
         while let Some(oldest_call) = self.window.front().copied()
@@ -259,12 +255,7 @@ impl ReferenceBreaker {
             |count: u64, thousandths: u32| count * 1000 >= u64::from(thousandths) * total;
         match trip {
             Trip::Failures { count, .. } => failed_calls >= u64::from(count),
-            Trip::Rate {
-                failures,
-                slow,
-                minimum_calls,
-                ..
-            } => {
+            Trip::Rate { failures, slow, minimum_calls, .. } => {
                 let is_too_slow = slow.is_some_and(|threshold| reaches_rate(slow_calls, threshold));
                 (is_full || total >= u64::from(minimum_calls))
                     && (reaches_rate(failed_calls, failures) || is_too_slow)
@@ -278,11 +269,7 @@ impl ReferenceBreaker {
         changed: StateChange,
         settings: &BreakerSettings,
     ) -> Result<(), Violation> {
-        let StateChange {
-            to,
-            cause,
-            local_time: local,
-        } = changed;
+        let StateChange { to, cause, local_time: local } = changed;
         let from = self.state;
         let is_justified = match (from, to, cause) {
             (_, BreakerState::Closed, Cause::Crash) => true,

@@ -69,38 +69,21 @@ fn breaker_events(recording: &Recording) -> Vec<SequencedEvent> {
     let mut steps = Vec::with_capacity(recording.guarded.len() * 2);
     for call in &recording.guarded {
         let (process, route) = (call.asked.process, call.asked.route);
-        let step = |turn, at, event| SequencedEvent {
-            sequence_number: turn,
-            at,
-            process,
-            route,
-            event,
-        };
+        let step =
+            |turn, at, event| SequencedEvent { sequence_number: turn, at, process, route, event };
         steps.push(step(call.turn, call.asked.at, BreakerEvent::Asked(*call)));
         steps.extend(
-            call.told
-                .map(|result| step(result.turn, result.at, BreakerEvent::Finished(*call))),
+            call.told.map(|result| step(result.turn, result.at, BreakerEvent::Finished(*call))),
         );
     }
     for observation in &recording.observations {
-        if let Observed::Breaker {
-            route,
-            to,
-            cause,
-            local,
-            turn,
-        } = observation.what
-        {
+        if let Observed::Breaker { route, to, cause, local, turn } = observation.what {
             steps.push(SequencedEvent {
                 sequence_number: turn,
                 at: observation.at,
                 process: observation.process,
                 route,
-                event: BreakerEvent::Changed(StateChange {
-                    to,
-                    cause,
-                    local_time: local,
-                }),
+                event: BreakerEvent::Changed(StateChange { to, cause, local_time: local }),
             });
         }
     }
@@ -124,9 +107,7 @@ fn replay(
         };
         let breaker_id = (step.process, step.route);
         let model = models.entry(breaker_id).or_default();
-        model
-            .apply_event(step, settings)
-            .map_err(|violation| (*step, violation))?;
+        model.apply_event(step, settings).map_err(|violation| (*step, violation))?;
         last_steps.insert(breaker_id, *step);
     }
     // A transition that is due at the end of the run has no later event to reveal that it was missed.
