@@ -2,8 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::driver::replicated_log::ELECTION_TIMEOUT;
 use netsplit_core::experiment::Run;
+use netsplit_core::internal::ELECTION_TIMEOUT;
 use netsplit_core::internal::cause::{Delay, Harm, Mechanism, Vacancy, vacancies};
 use netsplit_core::observer::Facts;
 use netsplit_core::params::counted;
