@@ -42,9 +42,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "any read of a follower counts as fresh",
         file: "machines/src/replication/leader_follower/reads.rs",
-        original: "self
-                .follower_reads
-                .meets_staleness_bound(now, self.settings.bound)",
+        original: "self.follower_reads.meets_staleness_bound(now, self.settings.bound)",
         replacement: "true",
         killed_by: Promises("followers, bounded"),
     },
@@ -118,10 +116,7 @@ pub(super) static MUTANTS: &[Mutant] = &[
     Mutant {
         name: "a serializable snapshot lets a pivot pass",
         file: "machines/src/transactions/database/certifier.rs",
-        original: "(has_incoming_rw
-                || concurrent_writes
-                    .iter()
-                    .any(|write| write.has_rw_dependency))",
+        original: "(has_incoming_rw || concurrent_writes.iter().any(|write| write.has_rw_dependency))",
         replacement: "false",
         killed_by: Claims("serializable-transfer"),
     },
