@@ -116,6 +116,9 @@ const RELEASE_CAB91DC: Commands = &[
     ("report start", RUN_LIMIT_FLAGS),
 ];
 
+/// The commands and flags that this release added.
+const RELEASE_F86A586: Commands = &[("new payments", "--json")];
+
 /// Parses a command line without running it, by appending `--help`. Clap validates the preceding arguments first.
 fn parse_command_line(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
@@ -134,9 +137,15 @@ fn expand_values(flag: &str) -> Vec<String> {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn released_commands_and_flags_are_accepted() {
-    for (command, flags) in
-        [RELEASE_4C37C88, RELEASE_9019ED6, RELEASE_4C48DD4, RELEASE_2787C05, RELEASE_CAB91DC]
-            .concat()
+    for (command, flags) in [
+        RELEASE_4C37C88,
+        RELEASE_9019ED6,
+        RELEASE_4C48DD4,
+        RELEASE_2787C05,
+        RELEASE_CAB91DC,
+        RELEASE_F86A586,
+    ]
+    .concat()
     {
         for flag in flags.split(' ').flat_map(expand_values) {
             assert_eq!(parse_command_line(command, &flag), Ok(()), "netsplit {command} {flag}");

@@ -1,10 +1,11 @@
 // Checks the published TypeScript declarations against every release. `node tests/e2e/types/check.mjs` needs no build.
 
 import assert from "node:assert/strict";
-import { readFileSync, readdirSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { test } from "node:test";
 import { fileURLToPath } from "node:url";
+import { applyPatch, parsePatch } from "diff";
 import ts from "typescript";
 import { breakingChanges } from "./compare.mjs";
 
@@ -16,10 +17,23 @@ const OPTIONS = { strict: true, types: [], target: ts.ScriptTarget.ES2022, modul
 const releases = readdirSync(RELEASED).sort();
 const frozen = (release, name = "netsplit.d.ts") => path.join(RELEASED, release, name);
 const current = (name) => path.join(ROOT, name === "netsplit.d.ts" ? "static" : "bindings/npm", name);
-const declarations = (release) => new Set(["netsplit.d.ts", ...readdirSync(path.join(RELEASED, release)).filter((name) => name.endsWith(".d.ts"))]);
+const declarations = (release) => new Set(["netsplit.d.ts", ...readdirSync(path.join(RELEASED, release)).map((name) => path.basename(name, ".patch")).filter((name) => name.endsWith(".d.ts"))]);
 
 const files = releases.flatMap((release) => [...declarations(release)].flatMap((name) => [frozen(release, name), current(name)]));
-const program = ts.createProgram(files, OPTIONS);
+const program = ts.createProgram(files, OPTIONS, Object.assign(ts.createCompilerHost(OPTIONS), { readFile }));
+
+/**
+ * A release may store a file as a patch, whose header names the release that it applies to.
+ * @param {string} file
+ * @returns {string | undefined}
+ */
+function readFile(file) {
+  if (!existsSync(`${file}.patch`)) return ts.sys.readFile(file);
+  const [patch] = parsePatch(readFileSync(`${file}.patch`, "utf8"));
+  const text = applyPatch(readFile(frozen(patch.oldFileName, path.basename(file))), patch);
+  assert.ok(text, `${file}.patch does not apply to release ${patch.oldFileName}`);
+  return text;
+}
 
 test("every export of every release differs only by the known changes", () => {
   const affected = new Map();

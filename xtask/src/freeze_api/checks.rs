@@ -3,14 +3,15 @@
 use super::api::{Api, ItemId, array_items, identifier, split_variant};
 use super::syntax::{GenericScope, ImplTrait, delimited_list};
 use serde_json::Value;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-/// Generates imports for the types that the checks use unqualified.
-pub(super) fn imports(api: &Api) -> Vec<String> {
+/// Generates imports for the types that checks with these words use unqualified.
+pub(super) fn imports(api: &Api, words: &BTreeSet<String>) -> Vec<String> {
     let mut modules: BTreeMap<_, Vec<_>> = BTreeMap::new();
     for (id, paths) in &api.public_paths {
         if let Some((module, name)) = paths[0].rsplit_once("::")
             && api.generated_name(*id) == Some(name)
+            && words.contains(name)
         {
             modules.entry(module).or_default().push(name);
         }

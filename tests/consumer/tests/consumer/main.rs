@@ -13,6 +13,8 @@ mod api_2787c05;
 mod api_4c48dd4;
 #[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
 mod api_cab91dc;
+#[allow(unused, clippy::all, clippy::pedantic, reason = "generated, and only type-checked")]
+mod api_f86a586;
 #[path = "../../../doc_pages.rs"]
 mod doc_pages;
 mod driver_9019ed6;
