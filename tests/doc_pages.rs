@@ -9,6 +9,9 @@ pub(crate) struct Page {
     pub(crate) path: String,
     /// The fenced blocks in order, each as its language and its text.
     pub(crate) blocks: Vec<(String, String)>,
+    /// The paragraph directly before each block.
+    #[allow(dead_code, reason = "only the tests of the command line read it")]
+    pub(crate) introductions: Vec<String>,
     /// The code spans outside the blocks.
     pub(crate) code_spans: Vec<String>,
 }
@@ -32,14 +35,16 @@ pub(crate) fn is_scenario(language: &str, text: &str) -> bool {
     language == "yaml" && text.starts_with("v: 1\n")
 }
 
+/// The root of the checkout.
+pub(crate) fn root() -> &'static Path {
+    let mut ancestors = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
+    ancestors.find(|folder| folder.join("docs/README.md").exists()).expect("there is a manual")
+}
+
 /// `README.md`, then every page in `docs/`.
 pub(crate) fn pages() -> Vec<Page> {
-    let mut ancestors = Path::new(env!("CARGO_MANIFEST_DIR")).ancestors();
-    let root = ancestors
-        .find(|folder| folder.join("docs/README.md").exists())
-        .expect("the checkout has a manual");
     let mut paths = vec!["README.md".to_owned()];
-    for entry in fs::read_dir(root.join("docs")).expect("the manual is readable") {
+    for entry in fs::read_dir(root().join("docs")).expect("the manual is readable") {
         let file = entry.expect("the manual is readable").path();
         if file.extension().is_some_and(|extension| extension == "md") {
             let name = file.file_name().expect("a file has a name");
@@ -47,16 +52,16 @@ pub(crate) fn pages() -> Vec<Page> {
         }
     }
     paths.sort();
-    let read = |path: String| {
-        let text = fs::read_to_string(root.join(&path)).expect("the page is readable");
-        parse(path, &text)
-    };
     paths.into_iter().map(read).collect()
 }
 
-fn parse(path: String, text: &str) -> Page {
-    let (mut blocks, mut spans) = (Vec::new(), Vec::new());
-    let mut rest = text;
+/// Reads the Markdown file at a path from the root of the checkout.
+pub(crate) fn read(path: String) -> Page {
+    let text = fs::read_to_string(root().join(&path)).expect("the page is readable");
+    let mut blocks = Vec::new();
+    let mut introductions = Vec::new();
+    let mut spans = Vec::new();
+    let mut rest = text.as_str();
     loop {
         let (prose, fenced) = rest.split_at(rest.find("```").unwrap_or(rest.len()));
         spans.extend(prose.split('`').skip(1).step_by(2).map(str::to_owned));
@@ -69,7 +74,9 @@ fn parse(path: String, text: &str) -> Page {
         let (block, after) = after_fence.split_once(fence).expect("a fence is closed");
         let (language, body) = block.split_once('\n').expect("a fence ends its line");
         blocks.push((language.trim().to_owned(), body.to_owned()));
+        let paragraph = prose.trim_end().rsplit("\n\n").next().unwrap_or_default();
+        introductions.push(paragraph.replace('\n', " "));
         rest = after;
     }
-    Page { path, blocks, code_spans: spans }
+    Page { path, blocks, introductions, code_spans: spans }
 }

@@ -1,6 +1,7 @@
 //! `run` and `lint`.
 
 mod json_fields;
+mod pasting;
 mod readme;
 
 use serde_json::{Value, json};

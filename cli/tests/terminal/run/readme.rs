@@ -1,7 +1,7 @@
 //! The scenarios and command lines of the README and the manual run as written.
 //!
 //! Each page's examples run in order, in a separate folder. The page's latest scenario is saved there as `system.yaml`. A command must exit with 0,
-//! unless its line ends in `# exits with N`.
+//! unless it is the last of its block, and the paragraph before the block says "exits with 1".
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -42,10 +42,11 @@ fn create_page_folder(page: &Page) -> PathBuf {
     folder
 }
 
-/// Runs `netsplit` with the arguments in `line`, which may end in `> file` or a comment. Returns the exit code and the output.
+/// Runs `netsplit` with the arguments in `line`, which may end in `> file`. Returns the exit code and the output.
 ///
 /// Panics if standard output is empty, as it is when the input is rejected.
 fn run(folder: &Path, line: &str) -> (i32, String) {
+    assert_eq!(super::pasting::fault(line), None, "{line}");
     let words = shlex::split(line).expect("the quotes match");
     let words: Vec<_> = words.iter().map(String::as_str).collect();
     let (arguments, file) = match words.as_slice() {
@@ -71,18 +72,14 @@ fn run(folder: &Path, line: &str) -> (i32, String) {
 }
 
 /// Runs a line of a shell block, checks its exit code and returns its output.
-fn run_line(folder: &Path, line: &str) -> String {
+fn run_line(folder: &Path, line: &str, expected_code: i32) -> String {
     // Skip `cargo` commands: they build the site, install this binary or run these tests.
     let program = line.split_whitespace().find(|word| !word.contains('='));
-    if matches!(program, None | Some("#" | "cargo")) {
+    if matches!(program, None | Some("cargo")) {
         return String::new();
     }
     let Some(arguments) = line.strip_prefix("netsplit ") else {
         panic!("no test runs `{line}`");
-    };
-    let expected_code: i32 = match line.split_once("# exits with ") {
-        Some((_, code)) => code.trim().parse().expect("the exit code is a number"),
-        None => 0,
     };
     let (code, output) = run(folder, arguments);
     assert_eq!(code, expected_code, "{}: {line}\n{output}", folder.display());
@@ -99,7 +96,7 @@ fn run_page(page: &Page) -> usize {
     let folder = create_page_folder(page);
     let path = page.path.as_str();
     let mut outputs: Vec<String> = Vec::new();
-    for (language, text) in &page.blocks {
+    for ((language, text), introduction) in page.blocks.iter().zip(&page.introductions) {
         match language.as_str() {
             // `warnings.rs` runs the full-size design of this page.
             "yaml" if path == "docs/limits.md" => {}
@@ -110,10 +107,16 @@ fn run_page(page: &Page) -> usize {
                 let (code, output) = run(&folder, "run system.yaml");
                 assert!(code <= max_exit_code, "{path}: {text}\n{output}");
             }
-            "sh" => outputs.extend(text.lines().map(|line| run_line(&folder, line.trim()))),
+            "sh" => {
+                let mut lines = text.trim().lines();
+                let last_line = lines.next_back().expect("a block has a command");
+                let last_code = i32::from(introduction.contains("exits with 1"));
+                outputs.extend(lines.map(|line| run_line(&folder, line.trim(), 0)));
+                outputs.push(run_line(&folder, last_line.trim(), last_code));
+            }
             "yaml" if path == TUTORIAL => {
                 let steps = text.lines().filter_map(|line| line.split_once("- run: "));
-                outputs.extend(steps.map(|(_, step)| run_line(&folder, step)));
+                outputs.extend(steps.map(|(_, step)| run_line(&folder, step, 0)));
             }
             "text" if path == TUTORIAL => {
                 let output =
