@@ -33,8 +33,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: rustup toolchain install $RUST --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
-      - run: rustup default $RUST
+      - run: rustup toolchain install "$RUST" --profile minimal --component clippy,rustfmt --target wasm32-unknown-unknown
+      - run: rustup default "$RUST"
       - uses: actions/cache@v6
         with:
           path: |
@@ -71,8 +71,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: rustup toolchain install $RUST --profile minimal --target wasm32-unknown-unknown
-      - run: rustup default $RUST
+      - run: rustup toolchain install "$RUST" --profile minimal --target wasm32-unknown-unknown
+      - run: rustup default "$RUST"
       - run: cargo xtask test ${{ matrix.stage }}
       # The deployed site is the release build that this job has tested.
       - if: matrix.stage == 'release' && github.ref == 'refs/heads/main'
@@ -97,8 +97,8 @@ jobs:
     timeout-minutes: 30
     steps:
       - uses: actions/checkout@v7
-      - run: rustup toolchain install $RUST --profile minimal
-      - run: rustup default $RUST
+      - run: rustup toolchain install "$RUST" --profile minimal
+      - run: rustup default "$RUST"
       - run: cargo xtask audit
 
   # These jobs follow the newest stable Rust, and do not block deployment.
@@ -123,6 +123,7 @@ jobs:
     if: github.ref == 'refs/heads/main'
     needs: [check, stage]
     runs-on: ubuntu-latest
+    concurrency: pages
     permissions:
       pages: write
       id-token: write

@@ -1,4 +1,4 @@
-# Builds the artifacts of a release. It publishes nothing, so it needs no secrets.
+# Builds the artifacts of a release, and attaches them to a tag's GitHub release. It uses no registry, so it needs no secrets.
 name: release
 
 on:
@@ -105,8 +105,33 @@ jobs:
           name: npm
           path: netsplit-*.tgz
           if-no-files-found: error
+      - run: tar -czf netsplit-site.tar.gz -C dist .
       - uses: actions/upload-artifact@v7
         with:
           name: site
-          path: dist
+          path: netsplit-site.tar.gz
           if-no-files-found: error
+
+  attach:
+    needs: [native, web]
+    # A platform that fails does not hold back the others. A rerun adds its file.
+    if: ${{ !cancelled() && github.ref_type == 'tag' && needs.web.result == 'success' }}
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v8
+        with:
+          pattern: "{site,npm,cli-*}"
+          merge-multiple: true
+          path: assets
+      - name: Attach the site, the npm package and the CLI
+        env:
+          GH_TOKEN: ${{ github.token }}
+          GH_REPO: ${{ github.repository }}
+        run: |
+          if gh release view "$GITHUB_REF_NAME" > /dev/null; then
+            gh release upload "$GITHUB_REF_NAME" assets/* --clobber
+          else
+            gh release create "$GITHUB_REF_NAME" assets/* --verify-tag --notes "See CHANGELOG.md."
+          fi
