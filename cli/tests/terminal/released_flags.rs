@@ -117,7 +117,7 @@ const RELEASE_CAB91DC: Commands = &[
 ];
 
 /// The commands and flags that this release added.
-const RELEASE_F86A586: Commands = &[("new payments", "--json")];
+const RELEASE_F86A586: Commands = &[("new payments", "--json"), ("render start", RUN_LIMIT_FLAGS)];
 
 /// Parses a command line without running it, by appending `--help`. Clap validates the preceding arguments first.
 fn parse_command_line(command: &str, flag: &str) -> Result<(), String> {
