@@ -1,5 +1,6 @@
 //! Tests the `search`, `inevitable` and `why` commands on designs with known answers.
 
+mod chains;
 mod change;
 mod parts;
 mod planted;

@@ -8,5 +8,6 @@ pub use crate::guidance::simulator::run_job_with_caveats;
 pub use crate::guidance::stress::experiments::without_incidents;
 pub use crate::views::why::callouts::measure_causes;
 pub use crate::views::why::change::{
-    Attribution, CausePart, Change, ChangeStudy, DOMINANT_RATIO, Profile, Profiler, Scope,
+    Attribution, CauseChain, CausePart, Change, ChangeStudy, DOMINANT_RATIO, Profile, Profiler,
+    Scope,
 };

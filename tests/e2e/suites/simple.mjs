@@ -31,7 +31,7 @@ export const tests = {
     assert.equal(await page.locator(".c-failed, .is-failing").count(), 0);
     await afterRun(page, () => page.locator("[data-go=do]").press("Enter"));
     assert.match(await number(page, "availability").innerText(), /^100 → 9\d/);
-    assert.match(await explained(page), /refused by App 2/);
+    assert.match(await explained(page), /App 2 is down/);
     for (const step of [1, 2, 3]) {
       await page.keyboard.press("Enter");
       await page.locator(`.step[data-step="${step}"] [data-go=do]`).waitFor();
@@ -106,7 +106,7 @@ export const tests = {
   "the sentence explains the difference, not the largest problem": async (world) => {
     const page = await world.open("?lab=start&t=15s");
     await enter(page, "global.loss", "15%");
-    assert.match(await explained(page), /^The threads of App spend longer waiting for lost packets, so .* in App's queue/);
+    assert.match(await explained(page), /^The threads of App spend longer waiting for lost packets\. .*App's queue/);
   },
 
   "a lab brings its curves, and a change keeps them as ghosts": async (world) => {

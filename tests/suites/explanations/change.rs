@@ -69,8 +69,8 @@ fn duplicates_are_attributed_to_broker_redelivery() {
     assert_each_contains(
         &sentences,
         [
-            "More writes get executed again after they get redelivered to Payment",
-            "Fewer writes get executed again after they get redelivered to Payment",
+            "redelivered to Payment. More writes get applied twice.",
+            "Fewer writes get applied twice. Before, more did because unacknowledged events were redelivered to Payment",
         ],
     );
 }
@@ -185,33 +185,28 @@ fn a_lagging_follower_is_not_reported_as_a_lost_quorum() {
 const MECHANISM_CASES: &[(&str, &str, &str, &str)] = &[
     ("raft-election", "timeout=13ms", "leaderless", "between two heartbeats"),
     ("raft-membership", "transition=joint", "writes_lost", "two disjoint majorities"),
-    ("multi-paxos", "quorums=1 write and 5 elect", "availability", "too few replicas are up"),
+    ("multi-paxos", "quorums=1 write and 5 elect", "availability", "no quorum: too few replicas"),
     ("pacelc", "wait=writers", "stale_reads", "reached only some replicas"),
     ("rate-limiting", "rate=20/s", "availability", "the limit that Limiter enforces"),
-    ("multi-leader", "clock=2s", "writes_lost", "clock skew"),
-    ("shopping-cart", "conflicts=crdt", "items_back", "merge concurrent versions"),
+    ("multi-leader", "clock=2s", "writes_lost", "lock skew at"),
+    ("shopping-cart", "conflicts=crdt", "items_back", "concurrent versions"),
     ("shard-coordinator", "fencing=true", "availability", "stale fencing token"),
     ("shard-coordinator", "shards=81", "lock_wait", "behind other holders"),
-    ("saga-orchestration", "compensations=3", "availability", "attempts to compensate"),
-    ("outbox", "broker=3s", "rows_untold", "without its event when calls get refused by Events"),
+    ("saga-orchestration", "compensations=3", "availability", "give up on a compensation"),
+    ("outbox", "broker=3s", "rows_untold", "commit a row without its event"),
     ("outbox", "way=a row with an outbox", "backlog", "in one burst"),
     ("out-of-order-events", "takes=when it is paid", "phantoms", "out of order"),
     ("event-sourcing", "replay=0.4ms", "availability", "replaying events"),
     ("double-spend", "how=lock and fencing", "aborts", "only some of their transactions"),
-    (
-        "outbox",
-        "way=a row, captured from the log",
-        "duplicates",
-        "sent again when Database restarts",
-    ),
-    ("liveness-cascade", "check=tcp", "availability", "liveness probes"),
+    ("outbox", "way=a row, captured from the log", "duplicates", "its events again"),
+    ("liveness-cascade", "check=tcp", "availability", "iveness probes restart"),
     ("two-phase-commit", "rate=10/s", "availability", "share of requests"),
-    ("saga-choreography", "declined=30%", "phantoms_passing", "rejected by Payment"),
+    ("saga-choreography", "declined=30%", "phantoms_passing", "Payment reject"),
     ("two-phase-commit", "down=4s", "availability of payment", "in-doubt transaction holds"),
     ("retry-rules", "global.latency=51ms", "duplicates", "network uses up"),
     ("cache-stampede", "jitter=56%", "mean", "calls reach Database"),
-    ("retry-jitter", "jitter=additive", "availability", "fail when their attempts"),
-    ("two-is-not-enough", "power=100s", "availability", "a replica of Database"),
+    ("retry-jitter", "jitter=additive", "availability", "shed"),
+    ("two-is-not-enough", "power=100s", "availability", " replica of Database"),
     ("retry-jitter", "jitter=equal", "availability", "itter"),
     ("hedged-requests", "after=6ms", "p90", "hedge budget"),
     ("cpu-throttling", "pods=11", "p99", "throttled by the CPU limit"),
@@ -306,7 +301,7 @@ fn the_cause_of_means_is_pooled_over_their_seeds() {
     assert_means_say(
         4,
         &[
-            ("out-of-order-events", "refused=46%", "out of order, among other causes"),
+            ("out-of-order-events", "refused=46%", "There are other causes too."),
             ("paxos", "backoff=470ms", "in backoff after a proposer"),
             ("two-phase-commit", "protocol=saga", "over several hops"),
         ],
@@ -318,9 +313,9 @@ fn the_cause_of_means_is_pooled_over_their_seeds() {
 fn a_part_that_cannot_account_for_a_change_is_not_blamed() {
     for (lab, setting, phrase) in [
         ("two-is-not-enough", "power=33s", "succeed on another replica"),
-        ("circuit-breaker", "slow=40", "being processed"),
+        ("circuit-breaker", "slow=40", "too slow"),
         ("out-of-order-events", "refused=18%", "twice"),
-        ("out-of-order-events", "refused=18%", "executed again"),
+        ("out-of-order-events", "refused=18%", "applied again"),
     ] {
         let sentence = explain_means(lab, setting, 4);
         assert!(!sentence.contains(phrase), "{lab}: {sentence}");

@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::planted::planted_weaknesses;
 use super::{design, document, service};
 
-fn profile(run: &Run) -> Profile {
+pub(super) fn profile(run: &Run) -> Profile {
     Profiler::new(&run.plan, &run.recording, run.summary.clone(), 1).finish()
 }
 
@@ -216,6 +216,7 @@ fn a_lock_holder_in_doubt_does_not_wait_for_its_own_lock() {
         "faults": [{ "fault": "pause", "target": "b", "at": "5s", "duration": "5s" }],
         "workload": { "users": { "loop": "open", "to": "db", "rate": "40/s", "mix": { "reads": "0%" } } }
     });
-    let cause = profile(&labs::run(&document(&scenario), 1)).main_cause("in_doubt");
+    let cause =
+        profile(&labs::run(&document(&scenario), 1)).explain("in_doubt").map(|chain| chain.text);
     assert!(cause.as_ref().is_some_and(|text| text.contains("b while it is paused")), "{cause:?}");
 }

@@ -72,9 +72,14 @@ fn consensus_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
             degraded,
             "nodes.weak.replication.replicas",
             "3",
-            "too few replicas are up",
+            "no quorum: too few replicas",
         ),
-        planted_weakness(short_election_timeout, "global.latency", "55ms", "votes take longer"),
+        planted_weakness(
+            short_election_timeout,
+            "global.latency",
+            "55ms",
+            "longer than the election timeout",
+        ),
         planted_weakness(
             store_design(&slow_election, "0%", rng),
             "nodes.weak.replication.election_spread",
@@ -103,12 +108,12 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
     let slow_fault = json!({ "fault": "slow", "at": "0s", "factor": rng.between(30, 60) });
     let async_replication = json!({ "mode": "leader-follower", "acknowledge": "async", "reads": "leader", "lag": "300ms" });
     vec![
-        planted_weakness(large_read_quorum, "nodes.weak.replication.read", "1", "does not overlap"),
+        planted_weakness(large_read_quorum, "nodes.weak.replication.read", "1", "not overlap"),
         planted_weakness(
             with_fault(store_design(&quorum, "60%", rng), clock_fault, 2),
             "faults.0.offset",
             "900ms",
-            "clock skew",
+            "lock skew",
         ),
         planted_weakness(
             with_fault(store_design(&quorum, "100%", rng), slow_fault, 3),
@@ -120,13 +125,13 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
             with_fault(store_design(&quorum, "0%", rng), crash_fault(), 1),
             "nodes.weak.replication.write",
             "3",
-            "reach a quorum",
+            "no quorum",
         ),
         planted_weakness(
             store_design(&async_replication, "60%", rng),
             "nodes.weak.replication.reads",
             "any",
-            "has not applied",
+            "not applied",
         ),
         planted_weakness(
             store_design(&async_replication, "0%", rng),
@@ -169,12 +174,17 @@ fn workflow_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
             design(&call_saga, &service, "0%", rng),
             "calls.front->weak.timeout",
             "20ms",
-            "rolled back after steps time out",
+            "time out and roll back",
         ),
-        planted_weakness(saga, "nodes.weak.refuse", "50%", "rejected by"),
-        planted_weakness(two_phase_commit, "nodes.weak.refuse", "50%", "rejected by"),
+        planted_weakness(saga, "nodes.weak.refuse", "50%", "its step"),
+        planted_weakness(two_phase_commit, "nodes.weak.refuse", "50%", "its step"),
         planted_weakness(events, "nodes.weak.handlers.any.0.work", "90ms", "back up"),
-        planted_weakness(with_bulkhead, "calls.front->weak.bulkhead.permits", "1", "full bulkhead"),
+        planted_weakness(
+            with_bulkhead,
+            "calls.front->weak.bulkhead.permits",
+            "1",
+            "bulkhead for weak",
+        ),
     ]
 }
 
@@ -221,7 +231,7 @@ fn change_is_attributed_to_the_planted_cause_not_a_harmless_setting() {
             let main_effect = change.says.split(". But").next().unwrap();
             assert!(
                 main_effect.contains(plant.expected_phrase)
-                    && main_effect.contains(" weak")
+                    && main_effect.contains("weak")
                     && !main_effect.contains("sound"),
                 "{}: {change:?}",
                 plant.expected_phrase

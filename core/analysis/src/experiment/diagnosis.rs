@@ -36,7 +36,8 @@ impl Diagnosis {
         if ids.is_empty() {
             return Self::default();
         }
-        let Some(profile) = Profile::of_results(run, seed, &ids, MAX_EVENTS_TO_TRACE) else {
+        let Some(profile) = Profile::of_results(run, seed, &ids, MAX_EVENTS_TO_TRACE, &|| false)
+        else {
             return Self {
                 measured: None,
                 caveats: default_notices(
@@ -58,7 +59,7 @@ impl Diagnosis {
     /// Explains one metric of a complete, unsampled run, even if its value is good. The result has no caveats.
     pub fn of_metric(run: &Run, seed: u32, id: &str) -> Self {
         let ids = vec![id.to_owned()];
-        let profile = Profile::of_results(run, seed, &ids, MAX_EVENTS_TO_TRACE);
+        let profile = Profile::of_results(run, seed, &ids, MAX_EVENTS_TO_TRACE, &|| false);
         Self {
             is_too_large: profile.is_none(),
             measured: profile.map(|profile| (ids, profile)),

@@ -21,6 +21,8 @@ pub enum Annotation {
     Deduplicated(TaskId),
     /// CPU throttling of the process with this index started (true) or ended (false).
     Throttled(u32, bool),
+    /// A retry budget, or another limit on retries, stopped a call of this client request on this route.
+    RetryDenied(u32, u16),
 }
 
 impl Recorder {

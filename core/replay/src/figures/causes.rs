@@ -11,7 +11,7 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{HealthChange, Observed};
-use netsplit_scenario::internal::cause::words::{Extent, callouts, locate, locate_extent};
+use netsplit_scenario::internal::cause::words::{self, Extent, callouts, locate, locate_extent};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
 
 use super::cursor::{Cursor, playback_second};
@@ -85,15 +85,19 @@ impl CauseIndex {
 /// An effect, followed by its cause if that is known: `Aborted: Shard 1 is down`.
 pub(super) fn effect_with_cause(plan: &Plan, effect: &str, cause: Option<Cause>) -> String {
     let suffix = cause.and_then(|cause| {
-        Some(locate(&callouts::suffix(cause.mechanism)?, cause.place, true, &plan.shape))
+        let phrase = format!(": {}", callouts::condition(cause.mechanism)?);
+        Some(locate(&phrase, cause.place, true, &plan.shape))
     });
     format!("{effect}{}", suffix.unwrap_or_default())
 }
 
-/// A full sentence for the cause of a harm; empty if the mechanism is unknown.
+/// The sentences for the cause of a harm; empty if the mechanism is unknown.
 pub(super) fn cause_sentence(plan: &Plan, harm: Harm, cause: Cause) -> String {
-    callouts::sentence(harm, cause.mechanism)
-        .map_or_else(String::new, |phrase| locate(&phrase, cause.place, true, &plan.shape) + ".")
+    let (victims, fate) = words::effect(harm, cause.mechanism);
+    words::state(cause.mechanism).map_or_else(String::new, |state| {
+        let phrase = format!("{state}. {} {fate}", capital(victims));
+        words::sentence(&phrase, cause.place, true, &plan.shape)
+    })
 }
 
 /// True if a liveness probe began the latest of a process's outages.
@@ -187,9 +191,7 @@ impl Cursor<'_> {
             (false, true) => Extent::Process,
             (false, false) => Extent::SomeReplicas,
         };
-        let text = locate_extent(&phrase, cause.place, extent, shape);
-        // A label keeps its case.
-        Some((cause, if is_whole_node || is_exact { text } else { capital(&text) }))
+        Some((cause, locate_extent(&phrase, cause.place, extent, shape)))
     }
 
     /// True if two causes differ at most in the replica.

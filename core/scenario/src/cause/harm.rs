@@ -1,5 +1,10 @@
 //! The harms, such as lost writes or failed requests, that can be attributed to measured causes.
 
+/// True if a metric, without its request type, is a latency of client requests.
+pub fn is_latency(metric: &str) -> bool {
+    ["mean", "p50", "p90", "p95", "p99", "p999"].contains(&metric.trim_end_matches("_success"))
+}
+
 /// An undesirable outcome whose metric can be broken down by cause. Data integrity harms are listed before [`Self::Failures`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Harm {
@@ -9,6 +14,8 @@ pub enum Harm {
     StaleHolders,
     /// Lost acknowledged writes.
     LostWrites,
+    /// Finished sagas with a step that is neither applied once nor undone.
+    TornSagas,
     /// Stale reads of stores.
     StaleReads,
     /// Stale responses to clients.
@@ -79,10 +86,11 @@ pub enum Harm {
 
 impl Harm {
     /// Every harm, with the id of its metric.
-    pub const ALL: [(Self, Option<&'static str>); 36] = [
+    pub const ALL: [(Self, Option<&'static str>); 37] = [
         (Self::SplitMajorities, Some("two_majorities")),
         (Self::StaleHolders, None),
         (Self::LostWrites, Some("writes_lost")),
+        (Self::TornSagas, None),
         (Self::StaleReads, Some("stale_reads")),
         (Self::StaleResponses, Some("stale_answers")),
         (Self::Duplicates, Some("duplicates")),
@@ -124,6 +132,18 @@ impl Harm {
         entry.map(|(harm, _)| *harm)
     }
 
+    /// The harms that explain a metric without parts of its own, the most direct first.
+    pub fn behind(metric: &str) -> &'static [Self] {
+        match metric {
+            "event_p99" | "event_mean" | "drained" | "partition_lag" | "chain_p99"
+            | "chain_mean" => &[Self::Backlog],
+            "goodput" => &[Self::Failures, Self::Fallbacks],
+            "worst_second" | "error_budget" | "burn_rate" | "recovery" => &[Self::Failures],
+            "outdated" => &[Self::StaleResponses, Self::StaleReads],
+            _ => &[],
+        }
+    }
+
     /// The id of the metric that measures this harm.
     pub fn metric(self) -> Option<&'static str> {
         Self::ALL.iter().find(|(harm, _)| *harm == self)?.1
@@ -141,7 +161,7 @@ impl Harm {
             "nothing-lost" => &[Self::LostWrites],
             "serializable" => &[Self::Anomalies],
             "adds-up" => &[Self::PartialRequests],
-            "all-or-compensated" => &[Self::AbandonedSagas],
+            "all-or-compensated" => &[Self::AbandonedSagas, Self::TornSagas],
             "orders-whole" => &[Self::InconsistentOrders],
             "rows-and-events" => &[Self::UnpublishedRows, Self::PhantomEvents],
             "no-event-lost" => &[Self::LostEvents],

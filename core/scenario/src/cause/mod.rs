@@ -7,7 +7,7 @@ mod name;
 mod settings;
 pub mod words;
 
-pub use harm::Harm;
+pub use harm::{Harm, is_latency};
 
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::settings_at;
@@ -125,6 +125,10 @@ pub struct Part {
 pub enum Vacancy {
     /// Too few replicas are running.
     NoMajority,
+    /// Enough replicas are running to elect a leader, but too few to commit.
+    NoCommitQuorum,
+    /// The leader has stepped down, because the failover monitor has not renewed its lease.
+    SelfFenced,
     /// Enough replicas are running, but none reaches a quorum.
     Partitioned,
     /// No replica that reaches a quorum has started an election.
@@ -277,6 +281,8 @@ pub enum Mechanism {
     SloppyQuorum,
     /// A later write has a lower timestamp.
     OlderTimestamp,
+    /// An attempt of an earlier write arrives after a later write, and gets the higher timestamp.
+    DelayedWrite,
     /// A replica has not applied a write yet.
     LaggingReplica,
     /// A partition separates a replica from its peers.
@@ -343,6 +349,30 @@ pub enum Mechanism {
     FaultyHandler,
     /// A running lock holder outlasts its lease.
     SlowHolder,
+    /// A retry applies a saga step again.
+    RepeatedStep,
+    /// A saga step commits and is then rejected, so it gets no compensation.
+    RejectedStep,
+    /// Nothing undoes a step of a saga that has rolled back.
+    UncompensatedStep,
+    /// A saga step takes effect after its compensation.
+    LateStep,
+    /// A compensation undoes more than its step has done.
+    ExtraCompensation,
+    /// A node uses all its cores. Like the next six mechanisms, it is only a link in a chain of causes.
+    CpuSaturated,
+    /// A node's threads are occupied by the node itself.
+    BusyThreads,
+    /// Calls on a route occupy the threads of their caller.
+    HeldThreads,
+    /// Retries on a route occupy the threads of their callee.
+    RetryLoad,
+    /// The timeout of a route expires.
+    CallTimeout,
+    /// A retry budget or another limit on retries stops a failed call.
+    RetryDenied,
+    /// Retries return to an instance that is down, although an untried instance is up.
+    RevisitedHost,
     /// The recording does not show the mechanism.
     Unknown,
 }
@@ -356,6 +386,34 @@ impl Mechanism {
     /// True for a wait that lasts as long as a fault.
     pub fn is_stall(self) -> bool {
         matches!(self.delay(), Some(Delay::Partition | Delay::Pause | Delay::Downtime))
+    }
+
+    /// The reason why a store has no working leader, if that is the mechanism.
+    pub fn vacancy(self) -> Option<Vacancy> {
+        match self.delay()? {
+            Delay::Leaderless(reason) => Some(reason),
+            _ => None,
+        }
+    }
+
+    /// True if too few replicas of a store are up.
+    pub fn lacks_replicas(self) -> bool {
+        self == Self::ReplicaDown
+            || self.delay() == Some(Delay::NoQuorum)
+            || matches!(self.vacancy(), Some(Vacancy::NoMajority | Vacancy::NoCommitQuorum))
+    }
+
+    /// True if the mechanism results from a failed attempt of the same request, at the same node.
+    pub fn follows_failed_attempt(self) -> bool {
+        matches!(
+            self,
+            Self::Spent(Delay::FailedAttempt | Delay::Backoff)
+                | Self::RepeatedStep
+                | Self::LateStep
+                | Self::AtMostOnce
+                | Self::DeadLetter
+                | Self::Redelivered
+        )
     }
 
     /// Attributes this mechanism to a process.

@@ -1,11 +1,14 @@
 //! The phrases that describe causes to users.
 //!
-//! In a phrase, `@` is the node or callee, `#` is the process if only one is involved, and `^` is the two ends of a route.
+//! In a phrase, `@` is the node or callee, `<` is the caller, `#` is the process if only one is involved, and `^` is the two ends of a route.
 //! `*` is like `#`, but stands for a whole replicated node only if every replica is involved.
 //! `~` says whether a node or a call policy enforces a limit.
+//!
+//! An explanation states each [`state`], root first, and then the [`effect`] on its victims.
 
 pub mod callouts;
 
+use netsplit_base::params::capital;
 use netsplit_engine::plan::Shape;
 use netsplit_engine::vocabulary::Outcome;
 
@@ -26,6 +29,11 @@ pub enum Extent {
 pub fn locate(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> String {
     let extent = if is_exact { Extent::Process } else { Extent::SomeReplicas };
     locate_extent(phrase, place, extent, shape)
+}
+
+/// Like [`locate`], but gives a whole sentence. A label keeps its case.
+pub fn sentence(phrase: &str, place: Place, is_exact: bool, shape: &Shape) -> String {
+    locate(&capital(phrase), place, is_exact, shape) + "."
 }
 
 /// Like [`locate`], for a cause that may involve every replica of its node.
@@ -50,8 +58,10 @@ pub fn locate_extent(phrase: &str, place: Place, extent: Extent, shape: &Shape) 
                 if !matches!(extent, Extent::WholeNode)
                     && shape.topology.nodes[usize::from(node)].replicas > 1 =>
             {
-                text.extend(["a replica of ", label(node)]);
+                let article = if text.is_empty() { "A" } else { "a" };
+                text.extend([article, " replica of ", label(node)]);
             }
+            ('<', ..) => text += label(caller.unwrap_or(node)),
             ('@' | '#' | '*', ..) => text += label(node),
             ('^', _, Some(caller)) => text.extend([label(caller), " and ", label(node)]),
             ('^', _, None) => text.extend(["the replicas of ", label(node)]),
@@ -84,9 +94,8 @@ pub fn activity(delay: Delay) -> String {
         Delay::Replication => "waiting for round trips between the replicas of @",
         Delay::Replica => "waiting for the slowest replica that @ needs",
         Delay::NoQuorum => "waiting for a quorum of @ while a replica is down or paused",
-        Delay::Leaderless(reason) => {
-            return format!("waiting for a leader of @ {}", vacancy(reason));
-        }
+        Delay::Leaderless(Vacancy::NoCommitQuorum) => "waiting for the commit quorum of @",
+        Delay::Leaderless(_) => "waiting for a leader of @",
         Delay::Preempted => "on ballots that rival proposers of @ preempt",
         Delay::BallotBackoff => "in backoff after a proposer of @ loses a ballot",
         Delay::Lock => "waiting for a lock at @",
@@ -103,114 +112,51 @@ pub fn activity(delay: Delay) -> String {
     phrase.to_owned()
 }
 
-/// The phrase for a reason, which follows "the store has no leader".
-pub fn vacancy(reason: Vacancy) -> &'static str {
-    match reason {
-        Vacancy::NoMajority => "while too few replicas are up for a quorum",
-        Vacancy::Partitioned => "while a partition leaves no side with a quorum",
-        Vacancy::Unnoticed => "until an election timeout expires",
-        Vacancy::Failover => "while failover has not yet promoted a follower",
-        Vacancy::SplitVote => "after split votes",
-        Vacancy::SlowVotes => "while votes take longer than the election timeout",
-        Vacancy::LostElection => "after a candidate gets too few votes",
-        Vacancy::Voting => "while a candidate collects votes",
-        Vacancy::Deposed => "after a follower stands for election against a working leader",
-        Vacancy::RareHeartbeats => "because election timeouts expire between two heartbeats",
+/// The plural noun for the victims of a harm, and what happens to them.
+#[rustfmt::skip]
+pub fn effect(harm: Harm, mechanism: Mechanism) -> (&'static str, &'static str) {
+    let is_timeout = matches!(mechanism, Mechanism::TimedOut(_));
+    match (harm, mechanism) {
+        (Harm::Failures, _) if is_timeout => ("requests", "time out"),
+        (Harm::Failures, Mechanism::Unfinished(_)) => ("requests", "get stuck"),
+        (Harm::Failures, Mechanism::Compensating(_)) => ("requests", "get stuck in their saga's compensation"),
+        (Harm::Failures, _) => ("requests", "fail"),
+        (Harm::Fallbacks, _) => ("requests", "get a fallback"),
+        (Harm::StaleHolders, _) => ("requests", "act after losing their lock"),
+        (Harm::LostWrites, _) => ("acknowledged writes", "get lost"),
+        (Harm::StaleReads | Harm::StaleResponses | Harm::StaleCost, _) => ("reads", "return stale data"),
+        (Harm::ReadInversions, _) => ("reads", "return an older value than an earlier read"),
+        (Harm::WrongReads, _) => ("reads", "return a wrong balance"),
+        (Harm::WrongStates, _) => ("entities", "keep a wrong balance"),
+        (Harm::Duplicates, _) if is_timeout => ("writes", "time out and get applied again by a retry"),
+        (Harm::Duplicates, _) => ("writes", "get applied twice"),
+        (Harm::Anomalies, _) => ("transactions", "break serializability"),
+        (Harm::MixedOutcomes, _) => ("transactions", "commit only in part"),
+        (Harm::CommitAborts, _) if is_timeout => ("transactions", "time out and abort"),
+        (Harm::Aborts | Harm::CommitAborts, _) => ("transactions", "abort"),
+        (Harm::Compensations, _) if is_timeout => ("sagas", "time out and roll back"),
+        (Harm::Compensations, _) => ("sagas", "roll back"),
+        (Harm::AbandonedSagas, _) => ("sagas", "give up on a compensation"),
+        (Harm::TornSagas, _) => ("sagas", "leave inconsistent data"),
+        (Harm::LostEvents, _) => ("events", "get lost"),
+        (Harm::RepeatedEvents, _) => ("events", "get processed twice"),
+        (Harm::Backlog, _) => ("events", "back up"),
+        (Harm::Elections, _) => ("elections", "start"),
+        (Harm::PartialRequests, _) => ("requests", "commit only some of their transactions"),
+        (Harm::UnpublishedRows, _) => ("requests", "commit a row without its event"),
+        (Harm::PhantomEvents, _) => ("requests", "publish an event without its row"),
+        (Harm::InconsistentOrders, _) => ("orders", "end up inconsistent"),
+        (Harm::LeakedReservations, _) => ("rejected orders", "keep a reservation"),
+        (Harm::ReleasedReservations, _) => ("orders", "need to release a reservation"),
+        (Harm::LostUpdates, _) => ("updates", "get lost"),
+        (Harm::ResurrectedItems, _) => ("deleted items", "reappear"),
+        (Harm::Conflicts, _) => ("writes", "conflict"),
+        (Harm::ExpiredLeases, _) => ("leases", "expire"),
+        (Harm::Leaderless | Harm::SplitMajorities, _) => ("replicas", "lack a single leader"),
+        (Harm::LockWait, _) => ("requests for a lock", "wait"),
+        (Harm::InDoubt, _) => ("the longest in-doubt transactions", "wait"),
+        (Harm::SagaDuration, _) => ("the slowest sagas", "wait"),
     }
-}
-
-/// The plural noun for the victims of a harm, and the consequence that leads up to the predicate.
-pub fn victims(harm: Harm) -> (&'static str, &'static str) {
-    match harm {
-        Harm::Failures | Harm::StaleHolders => ("requests", ""),
-        Harm::Fallbacks => ("requests", "get a fallback after calls "),
-        Harm::LostWrites => ("acknowledged writes", ""),
-        Harm::StaleReads
-        | Harm::StaleResponses
-        | Harm::StaleCost
-        | Harm::ReadInversions
-        | Harm::WrongReads => ("reads", ""),
-        Harm::Duplicates => ("writes", "get executed again after they "),
-        Harm::Anomalies | Harm::Aborts | Harm::MixedOutcomes => ("transactions", ""),
-        Harm::CommitAborts => ("transactions", "abort after they "),
-        Harm::Compensations => ("sagas", "get rolled back after steps "),
-        Harm::LostEvents | Harm::Backlog => ("events", ""),
-        Harm::Leaderless | Harm::SplitMajorities => ("replicas", ""),
-        Harm::Elections => ("elections", ""),
-        Harm::PartialRequests => ("requests", "commit only some of their transactions when calls "),
-        Harm::AbandonedSagas => ("sagas", "give up after their attempts to compensate "),
-        Harm::UnpublishedRows => ("requests", "commit a row without its event when calls "),
-        Harm::PhantomEvents => ("requests", "publish an event without its row when calls "),
-        Harm::InconsistentOrders => ("orders", "end up inconsistent when their events "),
-        Harm::LeakedReservations => ("rejected orders", "keep a reservation when their events "),
-        Harm::RepeatedEvents => ("events", "get processed twice after they "),
-        Harm::LostUpdates => ("additions", ""),
-        Harm::ResurrectedItems => ("deletions", ""),
-        Harm::ReleasedReservations => {
-            ("orders", "need a compensation to release another ledger's reservation after they ")
-        }
-        Harm::WrongStates => ("entities", ""),
-        Harm::Conflicts => ("writes", ""),
-        Harm::LockWait => ("the longest lock waiters", ""),
-        Harm::ExpiredLeases => ("leases", ""),
-        Harm::InDoubt => ("the longest in-doubt transactions", ""),
-        Harm::SagaDuration => ("the slowest sagas", ""),
-    }
-}
-
-/// What happens to the victims of a harm; `None` if the mechanism is unknown.
-pub fn predicate(harm: Harm, mechanism: Mechanism) -> Option<String> {
-    let is_read = matches!(harm, Harm::StaleReads | Harm::StaleResponses | Harm::StaleCost);
-    let phrase = match (harm, mechanism) {
-        (_, Mechanism::Unknown | Mechanism::Spent(Delay::Unknown)) => return None,
-        (Harm::Failures, Mechanism::TimedOut(Delay::Timer)) => {
-            "time out waiting for a retry timer or timeout of @"
-        }
-        (Harm::Aborts, Mechanism::Failed(Outcome::Conflict)) => "abort in a conflict at @",
-        (Harm::WrongReads, _) => "return a balance that a faulty event handler of @ has corrupted",
-        (Harm::Backlog, Mechanism::Spent(Delay::Downtime)) => "back up while * is down",
-        (Harm::Backlog, Mechanism::Spent(delay)) => {
-            return Some(format!(
-                "back up behind deliveries that spend most time {}",
-                activity(delay)
-            ));
-        }
-        (Harm::ExpiredLeases, Mechanism::Spent(Delay::Pause)) => {
-            "expire while their holder, *, is paused"
-        }
-        (Harm::ExpiredLeases, Mechanism::Spent(Delay::Downtime)) => {
-            "expire after their holder, *, crashes"
-        }
-        (
-            Harm::Duplicates,
-            Mechanism::TimedOut(_)
-            | Mechanism::Failed(_)
-            | Mechanism::Crashed
-            | Mechanism::NoLeader(_),
-        ) => return Some(format!("{} and are retried", general_predicate(mechanism))),
-        (
-            Harm::Elections,
-            Mechanism::NoLeader(Vacancy::Unnoticed | Vacancy::Failover | Vacancy::Voting),
-        ) => "start while @ has no working leader",
-        (Harm::Elections, Mechanism::NoLeader(Vacancy::Deposed)) => {
-            "start at a follower of @ that has not heard from a working leader"
-        }
-        (Harm::Elections, Mechanism::NoLeader(reason)) => {
-            return Some(format!("start at @ {}", vacancy(reason)));
-        }
-        (_, Mechanism::OlderTimestamp) if is_read => {
-            "miss a later write to @ whose timestamp is older because of clock skew"
-        }
-        (_, Mechanism::UnreplicatedTail) if is_read => {
-            "miss a write that @ lost in a change of leader"
-        }
-        (_, Mechanism::Overwritten) if is_read => {
-            "miss a write that last-write-wins at @ discarded"
-        }
-        (_, Mechanism::Unflushed) if is_read => "miss a write that @ lost before it was durable",
-        _ => return Some(general_predicate(mechanism)),
-    };
-    Some(phrase.to_owned())
 }
 
 /// The clause for a harm that is a duration. `longer` compares it with another run; `now` is given if one of the runs lacks it.
@@ -221,17 +167,12 @@ pub fn duration(
     now: Option<&str>,
 ) -> Option<String> {
     Some(match (harm, mechanism, now) {
-        (Harm::Leaderless, Mechanism::Spent(Delay::Leaderless(reason)), _) => {
-            format!("the replicas of @ spend {longer} without a leader {}", vacancy(reason))
-        }
-        (Harm::InDoubt | Harm::SagaDuration, Mechanism::Spent(delay), _) => {
-            format!("{} spend {longer} {}", victims(harm).0, activity(delay))
-        }
+        (Harm::Leaderless, ..) => format!("@ spends {longer} without a working leader"),
         (Harm::LockWait, Mechanism::Spent(Delay::Lock), _) => {
             format!("requests spend {longer} queued behind other holders of the same lock at @")
         }
-        (Harm::LockWait, Mechanism::Spent(delay), _) => {
-            format!("requests for a lock spend {longer} {}", activity(delay))
+        (Harm::InDoubt | Harm::SagaDuration | Harm::LockWait, Mechanism::Spent(delay), _) => {
+            format!("{} spend {longer} {}", effect(harm, mechanism).0, activity(delay))
         }
         (Harm::SplitMajorities, _, Some(now)) => {
             format!("a membership change {now} lets @ form two disjoint majorities")
@@ -243,68 +184,177 @@ pub fn duration(
     })
 }
 
-/// The phrase for a mechanism that has no wording specific to the harm.
+/// The clause for the state behind a mechanism; `None` if the mechanism is unknown. A colon introduces a detail that may be left out.
+pub fn state(mechanism: Mechanism) -> Option<String> {
+    state_in_tense(mechanism, false)
+}
+
+/// Like [`state`], in the past tense if `is_past`.
+pub fn state_in_tense(mechanism: Mechanism, is_past: bool) -> Option<String> {
+    let phrase = match (mechanism, mechanism.delay()) {
+        (Mechanism::Unknown | Mechanism::Spent(Delay::Unknown), _) => return None,
+        (Mechanism::Failed(outcome), _) => failure_state(outcome),
+        (_, Some(delay)) => delay_state(delay).to_owned(),
+        _ => mechanism_state(mechanism)?.to_owned(),
+    };
+    let conjugate = |word| match str::split_once(word, '|') {
+        Some((_, past)) if is_past => past,
+        Some((present, _)) => present,
+        None => word,
+    };
+    Some(phrase.split(' ').map(conjugate).collect::<Vec<_>>().join(" "))
+}
+
+/// The state of a store that [lacks replicas](Mechanism::lacks_replicas), with the number that are down. On a ring, each key has its own quorum.
+pub fn lost_quorum(
+    mechanism: Mechanism,
+    [down, total]: [usize; 2],
+    is_paused: bool,
+    is_ring: bool,
+) -> String {
+    let (quorum, members) = match mechanism.vacancy() {
+        _ if is_ring => ("quorum for some keys", "nodes"),
+        Some(Vacancy::NoMajority) if 2 * down >= total => ("majority", "replicas"),
+        Some(Vacancy::NoCommitQuorum) => ("commit quorum", "replicas"),
+        _ => ("quorum", "replicas"),
+    };
+    let verb = if down == 1 { "is" } else { "are" };
+    let status = if is_paused { "paused or down" } else { "down" };
+    format!("@ has no {quorum}: {down} of its {total} {members} {verb} {status}")
+}
+
+// In these tables, a verb is written as `present|past`.
+
 #[rustfmt::skip]
-fn general_predicate(mechanism: Mechanism) -> String {
-    let phrase = match mechanism {
-        Mechanism::Unknown => "fail at @",
-        Mechanism::Spent(delay) => return format!("spend time {}", activity(delay)),
-        Mechanism::TimedOut(Delay::FailedAttempt) => "time out without a successful response from #",
-        Mechanism::TimedOut(Delay::Network) => "time out from the network latency on the path to @",
-        Mechanism::TimedOut(Delay::Timer) => "time out at @",
-        Mechanism::TimedOut(delay) => return format!("time out {}", activity(delay)),
-        Mechanism::Unfinished(delay) => return format!("get stuck {}", activity(delay)),
-        Mechanism::Compensating(delay) => return format!("get stuck in their saga's compensation, {}", activity(delay)),
-        Mechanism::NoLeader(reason) => return format!("fail for lack of a leader at @ {}", vacancy(reason)),
-        Mechanism::Failed(outcome) => return failure_phrase(outcome),
-        Mechanism::Minority => "fail at a replica of @ that a partition cuts off from any majority",
-        Mechanism::NoInstance => "fail to find an available instance of @",
-        Mechanism::Shed => "get shed after waiting in @'s queue",
-        Mechanism::Down => "get refused by * while it is down",
-        Mechanism::Crashed => "lose their connection when * goes down",
-        Mechanism::Killed => "get refused while failed liveness probes restart *",
-        Mechanism::ReplicaDown => "fail to reach a quorum of @ while some of its replicas are down",
-        Mechanism::Replaying => "get turned away while @ rebuilds its state by replaying events",
-        Mechanism::Hedged => "outlast the hedge delay of calls to @",
-        Mechanism::Vetoed => "get rejected by @",
-        Mechanism::UnilateralDecision => "commit only in part when @ decides without the coordinator",
-        Mechanism::PresumedAbort => "lose their coordinator @ before its decision",
-        Mechanism::DisjointQuorums => "return stale data from a read quorum of @ that does not overlap the write quorum",
-        Mechanism::DisjointMajorities => "form two disjoint majorities of @ during a membership change",
-        Mechanism::PartialWrite => "return an older value than an earlier read while a write has reached only some replicas of @",
-        Mechanism::SloppyQuorum => "miss a write that a sloppy quorum of @ stored as a hint",
-        Mechanism::OlderTimestamp => "lose to an earlier write to @ whose timestamp is newer because of clock skew",
-        Mechanism::LaggingReplica => "return stale data from a replica of @ that has not applied an acknowledged write",
-        Mechanism::IsolatedReplica => "return stale data from a replica of @ that a partition cuts off",
-        Mechanism::DeposedLeader => "return stale data from a deposed leader of @",
-        Mechanism::CachedCopy => "return an outdated entry from @",
-        Mechanism::LaggingProjection => "reach @ before it has applied the latest event",
-        Mechanism::UnreplicatedTail => "get lost when a replica of @ that lacks them becomes leader",
-        Mechanism::Overwritten => "get discarded by last-write-wins conflict resolution at @",
-        Mechanism::ConcurrentWrite => "conflict at @ with a write to the same key that is still replicating",
-        Mechanism::PartitionedWrite => "conflict while a partition keeps the replicas of @ from seeing each other's writes",
-        Mechanism::Merged => "get undone when the replicas of @ merge concurrent versions of a value",
-        Mechanism::Unflushed => "get lost at @ before they are durable",
-        Mechanism::StaleHolder => "act at @ without fencing after losing their lock",
-        Mechanism::SlowHolder => "expire at @ while their holder is still running",
-        Mechanism::Fenced => "get rejected by @ for a stale fencing token",
-        Mechanism::Deadlock => "abort in a deadlock at @",
-        Mechanism::LostUpdate => "overwrite a concurrent update at @ without having read it",
-        Mechanism::WriteSkew => "commit a write skew at @",
-        Mechanism::Discarded => "get dropped by the broker before @ has processed them",
-        Mechanism::AtMostOnce => "get lost in a failed delivery to @ that the broker does not repeat",
-        Mechanism::DeadLetter => "go to the dead-letter queue after failed deliveries to @",
-        Mechanism::Expired => "outlive their retention period before @ has processed them",
-        Mechanism::Redelivered => "get redelivered to @ for lack of an acknowledgement",
-        Mechanism::DuplicatedMessage => "get duplicated by the network between ^",
-        Mechanism::Resent => "get sent again when * restarts",
-        Mechanism::AppliedTwice => "get delivered twice and applied twice by @",
-        Mechanism::Reordered => "reach @ out of order",
-        Mechanism::Rebalancing => "wait in unassigned partitions until every consumer of @ has rejoined",
-        Mechanism::PollInterval => "wait for the next poll of @",
-        Mechanism::FailingEvent => "wait behind a failing event, as behind a poison message, until it is acknowledged or dead-lettered",
-        Mechanism::Burst => "back up when they are published late and in one burst",
-        Mechanism::FaultyHandler => "keep a wrong balance from a faulty event handler of @ that no replay corrects",
+fn delay_state(delay: Delay) -> &'static str {
+    match delay {
+        Delay::Queue => "@'s queue is|was too long",
+        Delay::Work => "# is|was too slow",
+        Delay::Throttled => "the CPU limit throttles|throttled @",
+        Delay::HedgeDelay => "the hedge of a slow call to @ comes|came late",
+        Delay::LeaseExpiry => "another holder's lease at @ has|had yet to expire",
+        Delay::Network => "the network between ^ is|was too slow",
+        Delay::Retransmission => "the network loses|lost packets: messages between ^ arrive|arrived late",
+        Delay::Partition => "the network is|was partitioned: no message passes|passed between ^",
+        Delay::Admission => "a call policy holds|held back calls to @",
+        Delay::Connection => "calls wait|waited for a connection to @",
+        Delay::Backoff => "retries of calls to @ wait|waited in backoff",
+        Delay::FailedAttempt => "# gives|gave no successful response",
+        Delay::Downtime => "* is|was down",
+        Delay::Pause => "* is|was paused",
+        Delay::Disk => "@'s disk (fsync) is|was too slow",
+        Delay::Replication => "round trips between the replicas of @ take|took too long",
+        Delay::Replica => "@ waits|waited for the slowest replica that it needs|needed",
+        Delay::NoQuorum | Delay::Leaderless(Vacancy::NoMajority) => "@ has|had no quorum: too few replicas are|were up",
+        Delay::Leaderless(Vacancy::NoCommitQuorum) => "@ has|had no commit quorum: too few replicas are|were up",
+        Delay::Leaderless(Vacancy::Partitioned) => "@ has|had no quorum: a partition separates|separated its replicas",
+        Delay::Leaderless(Vacancy::Unnoticed) => "@ has|had no working leader: no election timeout has|had expired yet",
+        Delay::Leaderless(Vacancy::Failover) => "@ has|had no working leader: failover has|had not yet promoted a follower",
+        Delay::Leaderless(Vacancy::SelfFenced) => "@'s leader fences|fenced itself: it has|had lost contact with the failover monitor",
+        Delay::Leaderless(Vacancy::SplitVote) => "@ has|had no working leader: elections end|ended in split votes",
+        Delay::Leaderless(Vacancy::SlowVotes) => "@ has|had no working leader: votes take|took longer than the election timeout",
+        Delay::Leaderless(Vacancy::LostElection) => "@ has|had no working leader: a candidate gets|got too few votes",
+        Delay::Leaderless(Vacancy::Voting) => "@ has|had no working leader: a candidate is|was still collecting votes",
+        Delay::Leaderless(Vacancy::Deposed) => "@ loses|lost its leader: a follower starts|started a needless election",
+        Delay::Leaderless(Vacancy::RareHeartbeats) => "@ loses|lost its leader: election timeouts expire|expired between two heartbeats",
+        Delay::Preempted => "rival proposers of @ preempt|preempted each other's ballots",
+        Delay::BallotBackoff => "proposers of @ back|backed off after a lost ballot",
+        Delay::Lock => "requests wait|waited for the same lock at @",
+        Delay::InDoubtLock => "an in-doubt transaction holds|held a lock at @",
+        Delay::FollowerLag => "a lagging follower of @ has|had to catch up",
+        Delay::ProjectionLag => "@ has|had not applied the latest event",
+        Delay::CompensationRetry => "@ waits|waited to retry a failed compensation",
+        Delay::StepRetry => "@ waits|waited to retry a saga step",
+        Delay::Heartbeat => "@ waits|waited for its leader's next heartbeat",
+        Delay::Permit => "@ holds|held back its permits",
+        Delay::Timer => "@ waits|waited for one of its timers",
+        Delay::Unknown => "@ does|did not respond in time",
+    }
+}
+
+#[rustfmt::skip]
+fn mechanism_state(mechanism: Mechanism) -> Option<&'static str> {
+    use Mechanism as M;
+    Some(match mechanism {
+        M::Down | M::Crashed => delay_state(Delay::Downtime),
+        M::ReplicaDown => delay_state(Delay::NoQuorum),
+        M::LaggingProjection => delay_state(Delay::ProjectionLag),
+        M::Minority | M::IsolatedReplica => "a partition cuts|cut off *",
+        M::NoInstance => "no instance of @ is|was available",
+        M::Shed => "@'s queue sheds|shed load",
+        M::Killed => "liveness probes restart|restarted *",
+        M::Replaying => "@ is|was replaying events",
+        M::Hedged => "calls to @ outlast|outlasted the hedge delay",
+        M::Vetoed => "@ rejects|rejected its step",
+        M::UnilateralDecision => "@ decides|decided without the coordinator",
+        M::PresumedAbort => "the coordinator @ restarts|restarted before its decision",
+        M::DisjointQuorums => "the read quorum of @ does|did not overlap the write quorum",
+        M::DisjointMajorities => "a membership change leaves|left @ with two disjoint majorities",
+        M::PartialWrite => "a write has|had reached only some replicas of @",
+        M::SloppyQuorum => "a sloppy quorum of @ stores|stored a write as a hint",
+        M::OlderTimestamp => "clock skew at @ gives|gave a later write an older timestamp",
+        M::DelayedWrite => "a delayed write overwrites|overwrote a newer value at @",
+        M::LaggingReplica => "* is|was lagging: it has|had not applied an acknowledged write",
+        M::DeposedLeader => "a deposed leader of @ still serves|served requests",
+        M::CachedCopy => "@ holds|held an outdated entry",
+        M::UnreplicatedTail => "the new leader of @ lacks|lacked the latest writes",
+        M::Overwritten => "last-write-wins at @ keeps|kept only one of two concurrent writes",
+        M::ConcurrentWrite => "@ accepts|accepted a write while another to that key is|was still replicating",
+        M::PartitionedWrite => "a partition keeps|kept the replicas of @ from seeing each other's writes",
+        M::Merged => "the replicas of @ merge|merged concurrent versions of a value",
+        M::Unflushed => "@ acknowledges|acknowledged writes before they are|were durable",
+        M::StaleHolder => "@ does|did no fencing",
+        M::SlowHolder => "the holder of a lock at @ outlasts|outlasted its lease",
+        M::Fenced => "@ rejects|rejected a stale fencing token",
+        M::Deadlock => "transactions deadlock|deadlocked at @",
+        M::LostUpdate => "@ allows|allowed lost updates: a transaction overwrites|overwrote a value that it has|had not read",
+        M::WriteSkew => "@ allows|allowed write skew: two transactions each change|changed what the other has|had read",
+        M::Discarded => "the broker drops|dropped events before @ has|had processed them",
+        M::AtMostOnce => "a failed delivery to @ is|was not repeated",
+        M::DeadLetter => "failed deliveries to @ end|ended in the dead-letter queue",
+        M::Expired => "the retention period ends|ended before @ catches|caught up",
+        M::Redelivered => "unacknowledged events are|were redelivered to @",
+        M::DuplicatedMessage => "the network duplicates|duplicated messages between ^",
+        M::Resent => "* restarts|restarted and sends|sent its events again",
+        M::AppliedTwice => "@ applies|applied a redelivered event twice",
+        M::Reordered => "events reach|reached @ out of order",
+        M::Rebalancing => "@ is|was rebalancing",
+        M::PollInterval => "@ waits|waited for its next poll",
+        M::FailingEvent => "one event keeps|kept failing at @: like a poison message, it blocks|blocked its partition",
+        M::Burst => "events are|were published late and in one burst",
+        M::FaultyHandler => "an event handler of @ is|was faulty",
+        M::RepeatedStep => "@ is|was not idempotent: a retry applies|applied its saga step twice",
+        M::RejectedStep => "@ commits|committed a saga step and then rejects|rejected it: a rejected step is|was not compensated",
+        M::UncompensatedStep => "the saga step at @ is|was never undone",
+        M::LateStep => "the saga step at @ takes|took effect after its compensation",
+        M::ExtraCompensation => "the compensation at @ undoes|undid more than its step has|had done",
+        M::CpuSaturated => "@ runs|ran out of CPU",
+        M::BusyThreads => "all threads of @ are|were busy",
+        M::HeldThreads => "calls to @ hold|held the threads of <",
+        M::RetryLoad => "retries make|made up most of the load on @",
+        M::CallTimeout => "calls from < time|timed out",
+        M::RetryDenied => "the retry limit on calls to @ denies|denied the retry",
+        M::RevisitedHost => "retries return|returned to a failed replica of @ although another is|was up",
+        _ => return None,
+    })
+}
+
+fn failure_state(outcome: Outcome) -> String {
+    let phrase = match outcome {
+        Outcome::Rejected => "@'s queue sheds|shed load",
+        Outcome::Refused => "# refuses|refused connections",
+        Outcome::BreakerOpen => "calls to @ stop|stopped at the breaker: the circuit is|was open",
+        Outcome::BulkheadFull => "the bulkhead for @ is|was full",
+        Outcome::NoConnection => "no connection to @ is|was free",
+        Outcome::TooManyRequests => "the load exceeds|exceeded the limit ~",
+        Outcome::NotLeader => "calls reach|reached a replica of @ that is|was not the leader",
+        Outcome::Deposed => "the leader of @ is|was deposed",
+        Outcome::Unavailable => "@ does|did not reach a quorum",
+        Outcome::Conflict => "transactions conflict|conflicted at @",
+        Outcome::Compensated | Outcome::Aborted => "@ rolls|rolled back",
+        Outcome::Timeout => "no time is|was left for a call to @",
+        Outcome::Error => "# returns|returned errors",
+        other => return format!("# responds|responded with \u{201c}{}\u{201d}", other.word()),
     };
     phrase.to_owned()
 }
@@ -325,24 +375,4 @@ pub fn tag(mechanism: Mechanism) -> &'static str {
         Mechanism::Spent(Delay::Retransmission) => "packet lost",
         _ => "failed",
     }
-}
-
-fn failure_phrase(outcome: Outcome) -> String {
-    let phrase = match outcome {
-        Outcome::Rejected => "get turned away from @'s queue",
-        Outcome::Refused => "get refused by #",
-        Outcome::BreakerOpen => "fail at the open circuit breaker in front of @",
-        Outcome::BulkheadFull => "fail at the full bulkhead in front of @",
-        Outcome::NoConnection => "fail to get a connection to @",
-        Outcome::TooManyRequests => "exceed the limit ~",
-        Outcome::NotLeader => "reach a replica of @ that is not the leader",
-        Outcome::Deposed => "fail when the leader of @ is deposed",
-        Outcome::Unavailable => "fail to reach a quorum of @",
-        Outcome::Conflict => "get a conflict error from @",
-        Outcome::Compensated | Outcome::Aborted => "get rolled back by @",
-        Outcome::Timeout => "run out of time for a call to @",
-        Outcome::Error => "fail with an error from #",
-        other => return format!("fail with \u{201c}{}\u{201d} at #", other.word()),
-    };
-    phrase.to_owned()
 }

@@ -41,6 +41,7 @@ impl Harm {
             Self::PartialRequests => parts::partial_requests(facts),
             Self::MixedOutcomes => parts::mixed_outcomes(facts),
             Self::AbandonedSagas => parts::abandoned_sagas(facts),
+            Self::TornSagas => parts::torn_sagas(facts),
             Self::UnpublishedRows => parts::unpublished_rows(facts),
             Self::PhantomEvents => parts::phantom_events(facts),
             Self::InconsistentOrders => parts::inconsistent_orders(facts),

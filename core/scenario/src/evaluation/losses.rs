@@ -3,6 +3,7 @@
 use netsplit_base::internal::SortedSet;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Evidence};
+use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::ordinal_of;
 use netsplit_engine::kernel::Effect;
@@ -13,6 +14,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed, Outcome};
 use netsplit_machines::replication::quorum::QuorumSettings;
 
+use super::stores::stale_causes::QuorumVersions;
 use crate::cause::{Mechanism, Part};
 use crate::censoring::is_worst_case;
 use crate::node_kinds::{self, unconfirmed_flushes};
@@ -135,13 +137,15 @@ pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
         let node = usize::from(shape.processes[loss.process as usize].node);
         let first_process = shape.topology.nodes[node].first;
         let mechanism = if plan.settings[0].nodes[node].machine_as::<QuorumSettings>().is_some() {
-            timestamp_inversion_cause(facts, node)
+            facts.get::<QuorumVersions>().inversion_cause(node, loss.value)
         } else if shape.traits[node].is_cache || shape.topology.nodes[node].members() == 1 {
             Mechanism::Unflushed
         } else if plan.led_stores().any(|(store, _)| store.first == first_process) {
             Mechanism::UnreplicatedTail
-        } else if facts.get::<OutrankedWrites>().0.contains(&loss.value) {
-            timestamp_inversion_cause(facts, node)
+        } else if facts.get::<OutrankedWrites>().0.contains(&loss.value)
+            && has_clock_fault(plan, node, loss.at)
+        {
+            Mechanism::OlderTimestamp
         } else if facts.get::<DiscardedValues>().0.contains(&loss.value) {
             Mechanism::Overwritten
         } else {
@@ -157,19 +161,15 @@ pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
     parts
 }
 
-/// The mechanism by which a later write to a store gets the older timestamp. Without clock skew, a delayed retry can do that too.
-pub(super) fn timestamp_inversion_cause(facts: &Facts<'_>, store: usize) -> Mechanism {
-    let processes = facts.plan.shape.topology.nodes[store].processes();
-    let mut clock_faults = facts.plan.faults.iter().filter(|fault| {
+/// True if a clock of a store has been wrong by `at`. Without that, only a delayed retry makes an earlier write win.
+fn has_clock_fault(plan: &Plan, store: usize, at: Instant) -> bool {
+    let processes = plan.shape.topology.nodes[store].processes();
+    plan.faults.iter().any(|fault| {
         matches!(fault.effect, Some(Effect::Clock { .. }))
             && fault.does_something()
-            && fault.from < facts.recording.end
-    });
-    if clock_faults.any(|fault| fault.processes.iter().any(|process| processes.contains(process))) {
-        Mechanism::OlderTimestamp
-    } else {
-        Mechanism::Overwritten
-    }
+            && fault.from < at
+            && fault.processes.iter().any(|process| processes.contains(process))
+    })
 }
 
 /// The values that conflict resolution has discarded at any replica.

@@ -135,7 +135,7 @@ pub(crate) mod parts {
         inconsistent_orders, leaked_reservations, released_reservations,
     };
     pub(crate) use super::locks::causes::{expired_leases, p99_lock_wait};
-    pub(crate) use super::saga::observer::{abandoned_sagas, compensations, p99_saga};
+    pub(crate) use super::saga::observer::{abandoned_sagas, compensations, p99_saga, torn_sagas};
     pub(crate) use super::table::observer::{phantom_events, unpublished_rows};
     pub(crate) use super::two_phase::observer::{
         aborted_transactions, longest_in_doubt, mixed_outcomes,

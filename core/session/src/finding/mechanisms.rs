@@ -124,7 +124,7 @@ pub(super) fn figure_for_subject(
     location: Option<&CauseLocation<'_>>,
 ) -> Option<String> {
     let families = Harm::of(subject)
-        .or_else(|| Harm::of(super::subjects::underlying_metrics(subject).first()?))
+        .or_else(|| Harm::behind(subject).first().copied())
         .and_then(families_of_harm)
         .or_else(|| families_of_mechanism(location?.mechanism))
         .or(is_verdict.then_some(PROTOCOL_FIGURES))?;

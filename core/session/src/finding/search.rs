@@ -1,7 +1,6 @@
 //! Selects the cause that a screen shows, among the causes of the change and of the screen's metrics.
 
 use netsplit_analysis::internal::{Attribution, Change, Profile, unset_defaults};
-use netsplit_base::params::capital;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Summary};
 use netsplit_base::time::Instant;
@@ -94,10 +93,10 @@ impl<'a> FindingSearch<'a> {
         let explained_cause = selected.or(candidates.first().filter(|_| timing.start.is_none()));
         let explanation = match explained_cause.and_then(|(_, reason)| reason.as_ref()) {
             Some(reason) if self.inputs.is_comparison && selected.is_some() => {
-                change.followed_by(&format!("In this run, {reason}."))
+                change.followed_by(&format!("In this run: {reason}"))
             }
             _ if self.inputs.is_comparison => change.says,
-            Some(reason) => format!("{}.", capital(reason)),
+            Some(reason) => reason.clone(),
             None => self.slo_result_text().unwrap_or_default(),
         };
         let clip = self
@@ -149,10 +148,9 @@ impl<'a> FindingSearch<'a> {
 
     /// The main cause of a subject. In a custom design, a subject without a cause takes that of an underlying metric.
     fn attribution(&self, profile: &Profile, id: &str) -> Option<(Attribution, String)> {
-        let underlying = subjects::underlying_metrics(id).iter().filter(|_| self.is_unscripted());
+        let is_direct = Harm::behind(id).is_empty();
         let (mut cause, reason) =
-            [&id].into_iter().chain(underlying).find_map(|id| profile.attribution(id))?;
-        id.clone_into(&mut cause.subject);
+            profile.attribution(id).filter(|_| is_direct || self.is_unscripted())?;
         // Not every occurrence of a verdict's cause violates it: a rejected order stays consistent if its event is lost.
         let mut violators = Vec::new();
         for harm in Harm::violating(id) {

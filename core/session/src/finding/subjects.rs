@@ -18,16 +18,6 @@ pub(super) fn highlighted_ids(outline: &Outline, step: Option<u32>) -> Vec<Strin
     ids.collect()
 }
 
-/// The metrics whose causes explain a metric that has none of its own, the most direct first.
-pub(super) fn underlying_metrics(id: &str) -> &'static [&'static str] {
-    match id {
-        "event_p99" | "event_mean" | "drained" => &["backlog"],
-        "goodput" => &["availability", "fallbacks"],
-        "worst_second" | "error_budget" | "burn_rate" => &["availability"],
-        _ => &[],
-    }
-}
-
 /// The SLOs, the failing ones first.
 pub(super) fn slos_failing_first(summary: &Summary) -> Vec<Check<'_>> {
     let mut slos = checks(summary, &[]);

@@ -1,8 +1,8 @@
 //! The rows of a latency breakdown.
 
 use netsplit_engine::plan::Shape;
-use netsplit_model::internal::cause::Delay;
-use netsplit_model::internal::cause::words::{activity, locate};
+use netsplit_model::internal::cause::words::{activity, locate, state};
+use netsplit_model::internal::cause::{Delay, Mechanism};
 
 use super::{Place, Spent};
 
@@ -40,6 +40,11 @@ pub(super) fn category(delay: Delay) -> Spent {
 /// The label of a row in a latency breakdown.
 pub(super) fn label(delay: Delay, place: Place, shape: &Shape) -> String {
     match (delay, category(delay)) {
+        (Delay::Leaderless(_), _) => {
+            let state = state(Mechanism::Spent(delay)).unwrap_or_default();
+            let (_, reason) = state.split_once(':').unwrap_or_default();
+            locate(&format!("{}:{reason}", activity(delay)), place, false, shape)
+        }
         (
             Delay::Retransmission
             | Delay::Partition

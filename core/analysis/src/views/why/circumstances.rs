@@ -14,6 +14,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{DecreeChange, Observed, Status};
 use netsplit_machines::consensus::paxos;
+use netsplit_machines::replication::quorum::Regions;
 use netsplit_model::internal::CoordinatorSettings;
 use netsplit_model::internal::cause::{Delay, vacancies};
 
@@ -170,6 +171,23 @@ impl<'a> RunConditions<'a> {
             .map(move |period| (period.0.max(from), period.1.min(to), period.2))
     }
 
+    /// The reason why the replicated store of a process makes no progress at an instant.
+    pub(super) fn stall_at(&self, process: u32, at: Instant) -> Option<Delay> {
+        let (.., stall) = self.stalls_between(process, at, at + Span(1)).next()?;
+        (node_of(self.plan, process).members() > 1).then_some(stall)
+    }
+
+    /// True if a process of a quorum store reaches enough replicas for both reads and writes, and asks them all.
+    pub(super) fn has_spare_replicas(&self, process: u32, key: Option<u32>, at: Instant) -> bool {
+        let node = usize::from(self.plan.shape.processes[process as usize].node);
+        let (cut, down) = self.unreachable_peer_counts(process, key, at);
+        QuorumStore::of(self.plan, node).is_some_and(|QuorumStore { settings, variants }| {
+            variants.read_routing.is_none()
+                && settings.regions == Regions::default()
+                && cut + down + settings.read.max(settings.write) <= settings.replicas
+        })
+    }
+
     /// The reason why a process does not run at an instant.
     pub(super) fn outage_at(&self, process: u32, at: Instant) -> Option<Delay> {
         let mut outages = self.outages[process as usize].iter();
@@ -254,6 +272,7 @@ impl<'a> RunConditions<'a> {
             machine.and_then(|machine| machine.leadership()) == Some(Leadership::ByMajority);
         participant.or_else(|| match self.unreachable_peer_counts(process, key, at) {
             (0, 0) => None,
+            _ if self.has_spare_replicas(process, key, at) => None,
             // A majority is up, so the replica that is down does not explain the wait.
             (0, down) if needs_majority && 2 * down < shape.topology.nodes[node].members() => None,
             (0, _) => Some((Delay::NoQuorum, Place::Process(process))),
@@ -261,7 +280,7 @@ impl<'a> RunConditions<'a> {
         })
     }
 
-    /// The first callee of a route that is down or partitioned from a caller.
+    /// The reason why the callee of a route cannot respond to a caller. The loss of some replicas of a store is none, while the others serve.
     pub(super) fn unreachable_callee(
         &self,
         route: u16,
@@ -269,14 +288,30 @@ impl<'a> RunConditions<'a> {
         at: Instant,
     ) -> Option<(Delay, Place)> {
         let shape = &self.plan.shape;
-        let mut callees = shape.topology.nodes[usize::from(shape.routes[usize::from(route)].to)]
-            .member_processes();
-        callees.find_map(|callee| {
+        let index = usize::from(shape.routes[usize::from(route)].to);
+        let node = &shape.topology.nodes[index];
+        let obstacle = |callee| {
             let link = self.request_link(route, caller, callee);
             let is_cut = self.is_partitioned(link, at, at) || self.is_partitioned(link ^ 1, at, at);
             let outage = self.outage_at(callee, at).map(|delay| (delay, Place::Process(callee)));
             outage.or(is_cut.then_some((Delay::Partition, Place::Call(route))))
-        })
+        };
+        let reachable = node.member_processes().find(|callee| obstacle(*callee).is_none());
+        if let Some(replica) = reachable.filter(|_| shape.peer_routes[index].is_some()) {
+            let stall = self.stall_at(replica, at).map(|stall| (stall, Place::Process(replica)));
+            return stall.or_else(|| {
+                QuorumStore::of(self.plan, index).filter(|store| !store.ring().is_sharded())?;
+                self.unreachable_dependency(replica, None, at)
+            });
+        }
+        // A participant responds only after it has written to the store that keeps its log.
+        let mut logs = shape.routes_of[index].iter().filter(|route| {
+            node.kind == "participant"
+                && shape.traits[usize::from(shape.routes[usize::from(**route)].to)].is_store
+                && !shape.is_between_peers(**route)
+        });
+        let own = node.member_processes().find_map(obstacle);
+        own.or_else(|| logs.find_map(|route| self.unreachable_callee(*route, node.first, at)))
     }
 }
 

@@ -10,13 +10,13 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::time::{Instant, Span};
 use netsplit_engine::internal::Lineage;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Annotation, Recording, Step};
 use netsplit_engine::vocabulary::{Outcome, Status};
-use netsplit_model::internal::cause::Delay;
+use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
 
 use super::circumstances::RunConditions;
 use super::index::ObservationIndex;
@@ -43,6 +43,8 @@ pub(super) struct TracedRun<'a> {
     pub(super) log_growth: LogGrowth,
     /// By process: its periods of CPU throttling.
     throttled_periods: Vec<Vec<(Instant, Instant)>>,
+    /// The request and route of each retry that a limit has denied.
+    pub(super) denied_retries: SortedSet<(u32, u16)>,
 }
 
 impl<'a> TracedRun<'a> {
@@ -57,6 +59,7 @@ impl<'a> TracedRun<'a> {
             lineage: Lineage::default(),
             log_growth: LogGrowth::of(plan, recording),
             throttled_periods: vec![Vec::new(); plan.shape.processes.len()],
+            denied_retries: SortedSet::new(),
         }
     }
 
@@ -73,6 +76,8 @@ impl<'a> TracedRun<'a> {
                     *end = at.min(*end);
                 }
                 periods.extend(is_throttled.then_some((at, Instant::NEVER)));
+            } else if let Annotation::RetryDenied(request, route) = annotation {
+                self.denied_retries.insert((request, route));
             }
         }
         Self { lineage, ..self }
@@ -96,6 +101,20 @@ impl<'a> TracedRun<'a> {
             .filter(|segment| key(segment) == largest)
             .max_by_key(|segment| segment.duration)?;
         Some((longest.delay, longest.place))
+    }
+
+    /// The activity that takes most of the time of a call until `end`.
+    pub(super) fn wait_cause(
+        &self,
+        journey: &Journey,
+        call: &Call,
+        caller: u32,
+        end: Instant,
+    ) -> Option<Cause> {
+        let mut path = self.path_builder(journey);
+        path.add_call(call, caller, call.from, end);
+        let (delay, place) = self.dominant_delay(&path.segments)?;
+        Some(Cause { mechanism: Mechanism::Spent(delay), place })
     }
 
     /// The trace of a request, if it was traced.
@@ -158,6 +177,15 @@ impl<'a> TracedRun<'a> {
     pub(super) fn downtime(&self, process: u32, from: Instant, to: Instant) -> Span {
         let outages = self.conditions.outages[process as usize].iter();
         Span(outages.map(|outage| (outage.to.min(to) - outage.from.max(from)).0).sum())
+    }
+
+    /// When the process of a task crashed, if it did before the task was done.
+    pub(super) fn crash_time(&self, task: &Task, before: Instant) -> Option<Instant> {
+        let mut outages = self.conditions.outages[task.process as usize].iter();
+        let crash = outages.find(|outage| {
+            outage.status != Status::Paused && outage.from >= task.entered && outage.from < before
+        });
+        crash.map(|outage| outage.from)
     }
 
     pub(super) fn path_builder<'b>(&'b self, journey: &'b Journey) -> CriticalPathBuilder<'b> {
@@ -244,7 +272,12 @@ impl CriticalPathBuilder<'_> {
             .outage_at(callee, attempt.sent)
             .or_else(|| circumstances.outage_at(callee, to))
         {
-            Some(outage) => (outage, Place::Process(callee)),
+            // Without a quorum, a running replica would not respond either.
+            Some(outage) => {
+                let stall = circumstances.stall_at(callee, attempt.sent);
+                let stall = stall.filter(|stall| Mechanism::Spent(*stall).lacks_replicas());
+                (stall.unwrap_or(outage), Place::Process(callee))
+            }
             None if transit == Delay::Network && attempt.task.is_none() => {
                 (Delay::FailedAttempt, Place::Process(callee))
             }
@@ -322,7 +355,7 @@ impl CriticalPathBuilder<'_> {
             Some(task) => {
                 let task_end = task.left.min(to);
                 self.add_transit(link, from, task.entered);
-                if let Some(crash) = self.crash_time(task, task_end) {
+                if let Some(crash) = self.run.crash_time(task, task_end) {
                     self.add_task(task, crash);
                     self.add_segment(Delay::Downtime, Place::Process(callee), crash, to);
                 } else {
@@ -342,15 +375,6 @@ impl CriticalPathBuilder<'_> {
                 self.add_segment(delay, place, from, to);
             }
         }
-    }
-
-    /// When the process of a task crashed, if it did before the task was done.
-    fn crash_time(&self, task: &Task, before: Instant) -> Option<Instant> {
-        let mut outages = self.run.conditions.outages[task.process as usize].iter();
-        let crash = outages.find(|outage| {
-            outage.status != Status::Paused && outage.from >= task.entered && outage.from < before
-        });
-        crash.map(|outage| outage.from)
     }
 
     /// Adds a task by walking back from its response, always through the work or call that ended last.

@@ -13,7 +13,7 @@ use netsplit_engine::plan::Shape;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::Phase;
-use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
+use netsplit_model::internal::cause::{Cause, Delay, Mechanism};
 use netsplit_model::internal::was_killed;
 use serde::{Deserialize, Serialize};
 
@@ -183,7 +183,7 @@ impl RootCause {
             Some(Place::Call(_)) => format!("{outcome} on the call from {name}"),
         };
         let Cause { mechanism, place } = self.cause;
-        match (mechanism, words::predicate(Harm::Failures, mechanism)) {
+        match (mechanism, words::state(mechanism)) {
             (
                 Mechanism::TimedOut(Delay::FailedAttempt)
                 | Mechanism::Unfinished(Delay::FailedAttempt),
@@ -196,10 +196,9 @@ impl RootCause {
             }
             (Mechanism::Failed(_), _) if place == self.place => description,
             (_, None) => description,
-            (_, Some(predicate)) => format!(
-                "{description}: requests {}",
-                words::locate(&predicate, place, false, shape)
-            ),
+            (_, Some(state)) => {
+                format!("{description}, because {}", words::locate(&state, place, false, shape))
+            }
         }
     }
 }
@@ -312,7 +311,8 @@ impl TracedRun<'_> {
             Outcome::Refused if is_down && attempt.task.is_some() => Mechanism::Crashed,
             Outcome::Refused if is_down => Mechanism::Down,
             Outcome::Unavailable
-                if circumstances.unreachable_peer_counts(process, key, attempt.sent).1 > 0 =>
+                if circumstances.unreachable_peer_counts(process, key, attempt.sent).1 > 0
+                    && !circumstances.has_spare_replicas(process, key, attempt.sent) =>
             {
                 Mechanism::ReplicaDown
             }

@@ -17,6 +17,7 @@ mod failures;
 mod groups;
 mod index;
 mod lag;
+mod links;
 #[cfg(test)]
 mod tests;
 mod waits;

@@ -9,6 +9,12 @@ use super::Place;
 use super::circumstances::{node_of, outage_delay, paxos_parameters};
 use super::critical::CriticalPathBuilder;
 
+/// The most activities between two log records of one transaction. The chain of a client's arrivals, for one, is endless.
+const MAX_HOPS: usize = 24;
+
+/// The number of other transactions' fsyncs after which a chain has clearly left the request that waits.
+const MAX_FOREIGN_SYNCS: u32 = 8;
+
 impl<'a> CriticalPathBuilder<'a> {
     /// Adds the part from `from` to `to` of a wait that ends at `end`.
     pub(super) fn add_internal_wait(
@@ -65,11 +71,16 @@ impl<'a> CriticalPathBuilder<'a> {
         let (mut next_delay, mut vote) = (Delay::Unknown, None);
         let locks = &run.observation_index.locks;
         let mut chain = run.lineage.chain(process, end);
+        let mut foreign_syncs = 0;
         while let Some(mut activity) = chain.next() {
-            if next_delay == Delay::Disk
-                && let Some(rejoined) = self.rejoin_transaction(process, from, &activity)
-            {
-                (activity.from, chain) = rejoined;
+            if next_delay == Delay::Disk && self.is_group_commit(process, &activity) {
+                match self.rejoin_transaction(process, from, &activity) {
+                    Some(rejoined) => (activity.from, chain) = rejoined,
+                    None if foreign_syncs < MAX_FOREIGN_SYNCS => foreign_syncs += 1,
+                    None => {
+                        return self.add_remaining_wait(process, (from, to), Instant::NEVER, lag);
+                    }
+                }
             }
             let mut cause = self.classify_activity(process, &activity, activity.from.max(from));
             let handler = activity.process.unwrap_or(process);
@@ -117,6 +128,12 @@ impl<'a> CriticalPathBuilder<'a> {
         self.add_remaining_wait(process, (from, to), end, lag);
     }
 
+    /// True if an activity before an fsync is the previous fsync of a log that commits in groups.
+    fn is_group_commit(&self, waiter: u32, activity: &Activity) -> bool {
+        activity.trigger == Trigger::Sync
+            && matches!(&*node_of(self.run.plan, waiter).kind, "orchestrator" | "participant")
+    }
+
     /// Finds the event that queued this transaction's log record while `earlier_sync` was running, and returns its time and lineage.
     ///
     /// With group commit, an fsync starts when the previous fsync ends, so its lineage leads into another transaction. The queuing event
@@ -128,11 +145,6 @@ impl<'a> CriticalPathBuilder<'a> {
         earlier_sync: &Activity,
     ) -> Option<(Instant, ActivityChain<'a>)> {
         let run = self.run;
-        if earlier_sync.trigger != Trigger::Sync
-            || !matches!(&*node_of(run.plan, waiter).kind, "orchestrator" | "participant")
-        {
-            return None;
-        }
         let progress = run.observation_index.progress.get(&self.trace.request)?;
         let is_of_transaction = |activity: Activity| {
             let event = (activity.process, activity.to);
@@ -143,6 +155,7 @@ impl<'a> CriticalPathBuilder<'a> {
             run.lineage.chains_during(earlier_sync.process?, earlier_sync).find(|chain| {
                 chain
                     .clone()
+                    .take(MAX_HOPS)
                     .find(|activity| activity.trigger == Trigger::Sync || activity.to <= start)
                     .is_some_and(is_of_transaction)
             })?;

@@ -4,6 +4,7 @@ use netsplit_base::time::Span;
 
 use crate::packet::CallId;
 use crate::plan::options::PlanOptions;
+use crate::recording::Annotation;
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
 use crate::vocabulary::Outcome;
@@ -47,6 +48,10 @@ impl Simulation {
         let now = self.local_now(call.process);
         let limits = self.policies.retry_limits(&self.settings, call.process, call.route);
         if limits.is_some_and(|limits| !limits.try_retry(now)) {
+            let request = call.context.request;
+            if self.recorder.traces_in_detail(request) {
+                self.recorder.annotate(self.now, Annotation::RetryDenied(request, call.route));
+            }
             return false;
         }
         if let Some(call) = self.calls.get_mut(id) {

@@ -86,7 +86,7 @@ impl LagStatus {
             && let Some(cause) = self.cause
             && let Some(phrase) = words::callouts::condition(cause.mechanism)
         {
-            return words::locate(phrase, cause.place, true, &plan.shape);
+            return words::locate(&phrase, cause.place, true, &plan.shape);
         }
         effect_with_cause(plan, &self.state, self.cause)
     }

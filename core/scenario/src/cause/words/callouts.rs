@@ -3,12 +3,14 @@
 use netsplit_base::params::capital;
 use netsplit_engine::vocabulary::Outcome;
 
-use super::{Delay, Harm, Mechanism, Vacancy, activity, predicate, victims};
+use super::{Delay, Harm, Mechanism, Vacancy, effect, state};
 
 /// The headline for a store without a working leader. `election` names the latest election, such as `term 5`.
 pub fn leaderless(reason: Vacancy, election: &str) -> String {
     let headline = match reason {
         Vacancy::NoMajority => "Too few replicas are up for a quorum",
+        Vacancy::NoCommitQuorum => "Too few replicas are up for a commit quorum",
+        Vacancy::SelfFenced => "The leader has fenced itself",
         Vacancy::Partitioned => "No side of the partition has a quorum",
         Vacancy::Unnoticed => "No working leader until an election timer expires",
         Vacancy::Failover => "No leader until failover promotes a follower",
@@ -22,74 +24,24 @@ pub fn leaderless(reason: Vacancy, election: &str) -> String {
     headline.to_owned()
 }
 
-/// A short sentence for the cause of failures, fallbacks or stale reads; `None` if the mechanism is unknown.
+/// A short sentence for the cause of a harm; `None` if the mechanism is unknown.
 pub fn callout(harm: Harm, mechanism: Mechanism) -> Option<String> {
-    let effect = match (harm, mechanism) {
-        (_, Mechanism::Compensating(_)) => "sagas are stuck in compensation",
-        (Harm::Fallbacks, _) => "requests get a fallback",
-        (Harm::Failures, Mechanism::TimedOut(_)) => "requests time out",
-        (Harm::Failures, _) => "requests fail",
-        _ => "reads are stale",
+    let (victims, fate) = effect(harm, mechanism);
+    Some(format!("{}, so {victims} {fate}", capital(&condition(mechanism)?)))
+}
+
+/// The state behind a mechanism, without its detail. For a wait, a figure gives the waiting process as the place.
+pub fn condition(mechanism: Mechanism) -> Option<String> {
+    let phrase = match mechanism {
+        Mechanism::Spent(Delay::Partition) => "# is cut off",
+        Mechanism::Spent(Delay::Lock) => "# waits for a lock",
+        Mechanism::Spent(Delay::FollowerLag) => "# must catch up first",
+        Mechanism::Spent(Delay::Preempted) => "a higher ballot preempts it",
+        Mechanism::LaggingReplica | Mechanism::LaggingProjection => "* lags",
+        Mechanism::DisjointQuorums => "the read set misses the write set",
+        _ => &state(mechanism)?,
     };
-    match condition(mechanism) {
-        Some(condition) => Some(format!("{}, so {effect}", capital(condition))),
-        None => sentence(harm, mechanism),
-    }
-}
-
-/// A cause in the words of the change sentence; `None` if the mechanism is unknown.
-pub fn sentence(harm: Harm, mechanism: Mechanism) -> Option<String> {
-    let (victims, consequence) = victims(harm);
-    Some(format!("{} {consequence}{}", capital(victims), predicate(harm, mechanism)?))
-}
-
-/// The words that follow an effect, such as `Aborted`, to give its cause.
-pub fn suffix(mechanism: Mechanism) -> Option<String> {
-    Some(match condition(mechanism) {
-        Some(condition) => format!(": {condition}"),
-        None => format!(", mostly {}", activity(mechanism.delay()?)),
-    })
-}
-
-/// The state behind a mechanism, where that is shorter or plainer than its predicate.
-#[rustfmt::skip]
-pub fn condition(mechanism: Mechanism) -> Option<&'static str> {
-    use Mechanism as M;
-    Some(match (mechanism, mechanism.delay()) {
-        (M::Spent(Delay::Partition), _) => "# is cut off",
-        (M::Spent(Delay::Lock), _) => "# waits for a lock",
-        (M::Spent(Delay::FollowerLag), _) => "# must catch up first",
-        (M::Spent(Delay::Preempted), _) => "a higher ballot preempts it",
-        (M::Down | M::Crashed, _) | (_, Some(Delay::Downtime)) => "* is down",
-        (M::ReplicaDown, _) | (_, Some(Delay::NoQuorum)) => "@ lacks a quorum",
-        (_, Some(Delay::Pause)) => "* is paused",
-        (_, Some(Delay::Work)) => "# is too slow",
-        (_, Some(Delay::Partition)) => "the network is partitioned",
-        (_, Some(Delay::Retransmission)) => "the network loses packets",
-        (_, Some(Delay::Leaderless(_))) => "@ has no working leader",
-        (M::NoInstance, _) => "no instance of @ is available",
-        (M::Killed, _) => "liveness probes restart *",
-        (M::Minority | M::IsolatedReplica, _) => "a partition cuts off *",
-        (M::Replaying, _) => "@ is replaying events",
-        (M::Failed(Outcome::Rejected), _) => "@'s queue sheds load",
-        (M::Failed(Outcome::BreakerOpen), _) => "calls to @ stop at the breaker",
-        (M::Failed(Outcome::BulkheadFull), _) => "the bulkhead for @ is full",
-        (M::Failed(Outcome::Error), _) => "# returns errors",
-        (M::DisjointQuorums, _) => "the read set misses the write set",
-        (M::SloppyQuorum, _) => "the write was stored as a hint",
-        (M::LaggingReplica | M::LaggingProjection, _) => "* lags",
-        (M::CachedCopy, _) => "@ holds an outdated entry",
-        (M::Unflushed, _) => "@ had not made the write durable",
-        (M::OlderTimestamp, _) => "clock skew favours an earlier write",
-        (M::Overwritten, _) => "last-write-wins keeps another write",
-        (M::UnreplicatedTail, _) => "the new leader's log is incomplete",
-        (M::Vetoed, _) => "# rejects its step",
-        (M::AtMostOnce, _) => "its failed delivery to @ is not repeated",
-        (M::Rebalancing, _) => "@ is rebalancing",
-        (M::PollInterval, _) => "@ waits for its next poll",
-        (M::FailingEvent, _) => "one event keeps failing at @",
-        _ => return None,
-    })
+    phrase.split(':').next().map(str::to_owned)
 }
 
 /// The standard term with which a headline about a mechanism begins.

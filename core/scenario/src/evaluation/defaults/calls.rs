@@ -1,6 +1,5 @@
 //! Defaults of call policies that contribute to a main cause.
 
-use netsplit_base::params::capital;
 use netsplit_base::time::Span;
 
 use super::symptom::{MetricFamily, Symptom};
@@ -49,7 +48,7 @@ pub(super) fn default_behind_factor(
             if symptom.is_violation
                 && (matches!(
                     cause.mechanism,
-                    Mechanism::Overwritten | Mechanism::OlderTimestamp
+                    Mechanism::Overwritten | Mechanism::OlderTimestamp | Mechanism::DelayedWrite
                 ) || cause.mechanism.delay().is_some()) =>
         {
             let route = routes_to(node).find(|route| calls[*route].retry.attempts > 1)?;
@@ -57,7 +56,7 @@ pub(super) fn default_behind_factor(
         }
         _ => return None,
     };
-    Some(Finding { evidence: capital(clause), path, suggested_value: Some(value) })
+    Some(Finding { evidence: clause.to_owned(), path, suggested_value: Some(value) })
 }
 
 /// The default budget of a hedged call, if requests fail or are slow because of a wait. A call to the node of the cause takes precedence.
@@ -78,8 +77,7 @@ pub(super) fn hedge_budget(
         .max_by_key(|(_, route)| route.to == u32::from(cause.place.node(&plan.shape)))?;
     Some(Finding {
         evidence: format!(
-            "{}; the hedge budget covers only {} % of the last 10 s of calls, beyond which a slow call gets no hedge",
-            capital(clause),
+            "{clause}. The hedge budget covers only {} % of the last 10 s of calls, beyond which a slow call gets no hedge",
             hedge.budget / 10
         ),
         path: context.path_if_unset(format!("calls.{}.hedge.budget", route.name))?,
@@ -101,7 +99,7 @@ pub(super) fn slow_failure_detection(
             .written_value(&format!("{replication}.read_all_replicas"))
             .filter(|value| value.as_bool() == Some(false))?;
         (
-            "a read contacts only as many replicas as its quorum needs",
+            "A read contacts only as many replicas as its quorum needs",
             replication + ".speculate_after",
             "10ms",
         )
@@ -110,12 +108,12 @@ pub(super) fn slow_failure_detection(
         let check = routes
             .map(|route| format!("calls.{}.health_check", route.name))
             .find(|path| context.written_value(path).is_some())?;
-        ("a health check removes a replica only after `fall` failed probes", check + ".fall", "1")
+        ("A health check removes a replica only after `fall` failed probes", check + ".fall", "1")
     } else {
         return None;
     };
     Some(Finding {
-        evidence: format!("{}; {detail}", capital(clause)),
+        evidence: format!("{clause}. {detail}"),
         path: context.path_if_unset(path)?,
         suggested_value: Some(value.to_owned()),
     })

@@ -1,6 +1,6 @@
 //! Defaults that place nodes, and set the distances between them.
 
-use netsplit_base::params::{capital, listed, shorten};
+use netsplit_base::params::{listed, shorten};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Distance, PlannedFault, RoutePlan};
 
@@ -107,7 +107,7 @@ fn zone_latency_finding(
     context.path_if_unset("network".to_owned())?;
     context.path_if_unset("global.latency".to_owned())?;
     (symptom.is_violation && has_one_zone && plan.faults.is_empty()).then(|| Finding {
-        evidence: capital(clause),
+        evidence: clause.to_owned(),
         path: "network.latency".to_owned(),
         suggested_value: None,
     })

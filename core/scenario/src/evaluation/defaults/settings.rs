@@ -1,7 +1,5 @@
 //! The settings that each mechanism rests on, at the place of its cause.
 
-use netsplit_base::params::capital;
-
 use super::symptom::{MetricFamily, Symptom};
 use super::{Context, Finding, capacity};
 use crate::cause::{Cause, Delay, Place};
@@ -42,7 +40,7 @@ pub(super) fn of_cause(
         .into_iter()
         .find(|path| context.effective_value(path).is_some_and(|value| !value.is_null()))?;
     Some(Finding {
-        evidence: capital(clause),
+        evidence: clause.to_owned(),
         // A key of an omitted object cannot be added alone.
         path: context.path_if_unset(path.rsplit_once('.')?.0.to_owned()).unwrap_or(path),
         suggested_value: None,

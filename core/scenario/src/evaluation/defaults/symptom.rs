@@ -8,6 +8,7 @@ use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
 use crate::assumptions::document_of;
+use crate::cause::{Harm, is_latency};
 
 /// A family of metrics.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -22,10 +23,14 @@ pub(super) enum MetricFamily {
 
 impl MetricFamily {
     fn of(id: &str) -> Self {
-        let base = id.split(' ').next();
-        let entry =
-            FAMILIES.iter().find(|(_, ids, _)| ids.split(' ').any(|known| Some(known) == base));
-        entry.map_or(Self::Other, |(family, ..)| *family)
+        let base = id.split(' ').next().unwrap_or(id);
+        match Harm::of(base).as_ref().or(Harm::behind(base).first()) {
+            Some(Harm::Failures) => Self::Failures,
+            Some(Harm::Leaderless) => Self::Leaderless,
+            Some(Harm::Backlog) => Self::Backlog,
+            _ if is_latency(base) => Self::Latency,
+            _ => Self::Other,
+        }
     }
 
     /// The metric whose measured parts explain the metric `id` of this family.
@@ -38,13 +43,12 @@ impl MetricFamily {
     }
 }
 
-/// Each family with its metrics, and the range of the first metric that needs no explanation without an SLO.
-#[rustfmt::skip]
-const FAMILIES: [(MetricFamily, &str, (f64, f64)); 4] = [
-    (MetricFamily::Failures, "availability goodput worst_second error_budget burn_rate recovery", (0.98, 1.0)),
-    (MetricFamily::Latency, "p99 p50 p90 p95 p999 mean p50_success p99_success mean_success", (0.0, 0.05)),
-    (MetricFamily::Leaderless, "leaderless", (0.0, 1.0)),
-    (MetricFamily::Backlog, "event_p99 event_mean backlog drained partition_lag chain_p99 chain_mean", (0.0, 2.0)),
+/// The main metric of each family, and its range that needs no explanation without an SLO.
+const MAIN_METRICS: [(&str, (f64, f64)); 4] = [
+    ("availability", (0.98, 1.0)),
+    ("p99", (0.0, 0.05)),
+    ("leaderless", (0.0, 1.0)),
+    ("event_p99", (0.0, 2.0)),
 ];
 
 /// The minimum fraction of a latency that a delay must account for to explain it.
@@ -63,7 +67,7 @@ pub(super) struct Symptom<'a> {
 }
 
 impl<'a> Symptom<'a> {
-    /// The symptoms of a run. A lab has none, nor has a run that lacks some of its requests.
+    /// The symptoms of a run, the worst first. A lab has none, nor has a run that lacks some of its requests.
     pub(super) fn all(facts: &Facts<'a>, summary: &Summary) -> Vec<Self> {
         let (mut symptoms, mut covered): (Vec<Self>, _) = (Vec::new(), Vec::new());
         if document_of(facts.plan).is_none()
@@ -86,16 +90,16 @@ impl<'a> Symptom<'a> {
             }
             covered.extend((result.holds != Holds::Undecided).then_some(family));
         }
-        for (family, ids, (min, max)) in FAMILIES {
-            let id = ids.split(' ').next().unwrap_or(ids);
+        for verdict in summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No) {
+            add(MetricFamily::Other, &verdict.id, false);
+        }
+        for (id, (min, max)) in MAIN_METRICS {
+            let family = MetricFamily::of(id);
             if !covered.contains(&family)
                 && value(id).is_some_and(|value| !(min..=max).contains(&value))
             {
                 add(family, family.explaining_metric(id), false);
             }
-        }
-        for verdict in summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No) {
-            add(MetricFamily::Other, &verdict.id, false);
         }
         symptoms
     }

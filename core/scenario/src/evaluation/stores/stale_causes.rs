@@ -3,15 +3,17 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
-use netsplit_engine::observer::Facts;
+use netsplit_engine::internal::{QuorumStore, settings_at};
+use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::recording::StoreCall;
-use netsplit_engine::vocabulary::{Observed, Outcome};
-use netsplit_machines::replication::quorum::QuorumSettings;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_machines::replication::quorum::{QuorumSettings, Regions};
 
 use super::history;
 use super::staleness::{has_registers, is_successful_read, reads};
 use crate::cause::{Mechanism, Part, divide_by_total};
 use crate::evaluation::losses;
+use crate::stores::is_acknowledged_write;
 
 pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Part> {
     let ((from, to), mut parts, mut total) = (facts.window(), Vec::new(), 0);
@@ -20,14 +22,18 @@ pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Par
         losses.iter().map(|loss| ((loss.cause.place, loss.witness.request), loss)).collect();
     for store in (0..facts.plan.shape.traits.len()).filter(|store| has_registers(facts, *store)) {
         let calls = history::store_operations(facts, store);
-        let writes = StoreWrites::of(facts, store, &calls);
+        let writes = StoreWrites::of(&calls);
         let first_process = facts.plan.shape.topology.nodes[store].first;
         let measured_reads =
             calls.iter().filter(|call| is_successful_read(call)).zip(reads(&calls));
         for (call, read) in measured_reads.filter(|(call, _)| (from..to).contains(&call.invoked)) {
             total += 1;
             if let Some(missed) = writes.latest_before(call).filter(|_| read.is_stale()) {
-                let cause = writes.miss_reason(call, missed).at(first_process);
+                let quorums = settings_at(facts.plan, missed.invoked).nodes[store].machine_as();
+                let mechanism = quorums.map_or(Mechanism::Unknown, |quorums| {
+                    facts.get::<QuorumVersions>().miss_reason(*quorums, call, missed)
+                });
+                let cause = mechanism.at(first_process);
                 let loss = lost.get(&(cause.place, Some(missed.request)));
                 let loss = loss.filter(|loss| loss.witness.at <= call.completed);
                 parts.push(loss.map_or(cause, |loss| loss.cause).hits(call.request, call.invoked));
@@ -79,65 +85,104 @@ pub(in crate::evaluation) fn read_inversions(facts: &Facts<'_>) -> Vec<Part> {
     parts
 }
 
-/// The writes to one store.
-struct StoreWrites<'a> {
-    /// The acknowledged writes, sorted by key and start time.
-    acknowledged: Vec<&'a StoreCall>,
-    /// The highest timestamp of each stored value.
-    timestamps: SortedMap<u32, u64>,
-    hinted_values: SortedSet<u32>,
-    has_quorums: bool,
-    inversion_cause: Mechanism,
+/// The versions that the quorum stores have stored.
+#[derive(Default)]
+pub(in crate::evaluation) struct QuorumVersions {
+    /// By store and value: the time and timestamp of each copy. A write that is sent again gets a new timestamp.
+    copies: SortedMap<(usize, u32), Vec<(Instant, u64)>>,
+    /// By store and value: the writes whose timestamp is below one that was stored before they began. Only clock skew does that.
+    backdated: SortedSet<(usize, u32)>,
+    hinted: SortedSet<(usize, u32)>,
 }
 
-impl<'a> StoreWrites<'a> {
-    fn of(facts: &Facts<'_>, store: usize, calls: &'a [StoreCall]) -> Self {
-        let is_acknowledged =
-            |call: &&StoreCall| call.kind.mutates() && call.outcome == Some(Outcome::Success);
-        let mut acknowledged: Vec<_> = calls.iter().filter(is_acknowledged).collect();
-        sort::by_key(&mut acknowledged, |call| (call.key, call.invoked));
-        let quorums = facts.plan.settings[0].nodes[store].machine_as::<QuorumSettings>();
-        let is_sloppy = quorums.is_some_and(|settings| settings.spares > 0);
-        let (mut timestamps, mut hinted) = (SortedMap::new(), SortedSet::new());
-        for observation in facts.observations_of(&facts.plan.shape.topology.nodes[store]) {
-            if let Observed::Stored { value, timestamp, .. }
-            | Observed::Hinted { value, timestamp, .. } = observation.what
-            {
-                let highest = timestamps.entry(value).or_insert(timestamp);
+impl Derived for QuorumVersions {
+    fn of(facts: &Facts<'_>) -> Self {
+        let mut versions = Self::default();
+        for (node, _) in QuorumStore::all(facts.plan) {
+            let store = usize::from(facts.plan.shape.processes[node.first as usize].node);
+            let writes = facts.calls_of(store).into_iter().filter(|call| call.kind.mutates());
+            let mut writes = writes.peekable();
+            let mut highest_by_key = SortedMap::<u32, u64>::new();
+            let mut highest_before_write = SortedMap::new();
+            for observation in facts.observations_of(node) {
+                let (Observed::Stored { key, value, timestamp, .. }
+                | Observed::Hinted { key, value, timestamp, .. }) = observation.what
+                else {
+                    continue;
+                };
+                while let Some(write) = writes.next_if(|write| write.invoked <= observation.at) {
+                    let highest = highest_by_key.get(&write.key).copied();
+                    highest_before_write.entry(write.value).or_insert(highest);
+                }
+                let highest = highest_by_key.entry(key).or_default();
                 *highest = timestamp.max(*highest);
-            }
-            if is_sloppy && let Observed::Hinted { value, .. } = observation.what {
-                hinted.insert(value);
+                if highest_before_write.get(&value) > Some(&Some(timestamp)) {
+                    versions.backdated.insert((store, value));
+                }
+                if matches!(observation.what, Observed::Hinted { .. }) {
+                    versions.hinted.insert((store, value));
+                }
+                versions
+                    .copies
+                    .entry((store, value))
+                    .or_default()
+                    .push((observation.at, timestamp));
             }
         }
-        Self {
-            acknowledged,
-            timestamps,
-            hinted_values: hinted,
-            has_quorums: quorums.is_some(),
-            inversion_cause: losses::timestamp_inversion_cause(facts, store),
+        versions
+    }
+}
+
+impl QuorumVersions {
+    /// The reason why a write has a lower timestamp than a write that was acknowledged before it.
+    pub(in crate::evaluation) fn inversion_cause(&self, store: usize, value: u32) -> Mechanism {
+        if self.backdated.contains(&(store, value)) {
+            Mechanism::OlderTimestamp
+        } else {
+            Mechanism::DelayedWrite
         }
+    }
+
+    /// The reason why `read` missed a write. A quorum read returns the highest version among the replicas that it reaches.
+    fn miss_reason(
+        &self,
+        quorums: QuorumSettings,
+        read: &StoreCall,
+        missed: &StoreCall,
+    ) -> Mechanism {
+        let store = usize::from(read.store);
+        let timestamps = |call: &StoreCall| {
+            let copies = self.copies.get(&(store, call.value)).into_iter().flatten();
+            copies.filter(|(at, _)| *at <= read.completed).map(|(_, timestamp)| *timestamp)
+        };
+        let is_overlapping = quorums.read + quorums.write > quorums.replicas
+            && quorums.regions == Regions::default();
+        if timestamps(missed).min().is_some_and(|newer| timestamps(read).max() >= Some(newer)) {
+            self.inversion_cause(store, missed.value)
+        } else if quorums.spares > 0 && self.hinted.contains(&(store, missed.value)) {
+            Mechanism::SloppyQuorum
+        } else if is_overlapping {
+            Mechanism::Unknown
+        } else {
+            Mechanism::DisjointQuorums
+        }
+    }
+}
+
+/// The acknowledged writes to one store, sorted by key and start time.
+struct StoreWrites<'a>(Vec<&'a StoreCall>);
+
+impl<'a> StoreWrites<'a> {
+    fn of(calls: &'a [StoreCall]) -> Self {
+        let mut writes: Vec<_> = calls.iter().filter(|call| is_acknowledged_write(call)).collect();
+        sort::by_key(&mut writes, |call| (call.key, call.invoked));
+        Self(writes)
     }
 
     /// Of the writes that were acknowledged before a read began, the last to begin.
     fn latest_before(&self, read: &StoreCall) -> Option<&'a StoreCall> {
-        let end = self
-            .acknowledged
-            .partition_point(|write| (write.key, write.invoked) < (read.key, read.invoked));
-        self.acknowledged[..end].iter().copied().rfind(|write| write.completed < read.invoked)
-    }
-
-    /// The reason why `read` missed a write. A quorum read returns the highest version among the replicas that it reaches.
-    fn miss_reason(&self, read: &StoreCall, missed: &StoreCall) -> Mechanism {
-        let [returned, newer] = [read, missed].map(|call| self.timestamps.get(&call.value));
-        if !self.has_quorums {
-            Mechanism::Unknown
-        } else if newer <= returned {
-            self.inversion_cause
-        } else if self.hinted_values.contains(&missed.value) {
-            Mechanism::SloppyQuorum
-        } else {
-            Mechanism::DisjointQuorums
-        }
+        let end =
+            self.0.partition_point(|write| (write.key, write.invoked) < (read.key, read.invoked));
+        self.0[..end].iter().copied().rfind(|write| write.completed < read.invoked)
     }
 }

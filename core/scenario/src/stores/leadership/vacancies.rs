@@ -1,6 +1,6 @@
 //! Splits the time without a leader by its reason.
 
-use netsplit_base::internal::{SortedMap, SortedSet};
+use netsplit_base::internal::SortedMap;
 use netsplit_base::luck::Sampler;
 use netsplit_base::time::Instant;
 use netsplit_base::topology::NodeShape;
@@ -31,14 +31,13 @@ pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
         let mut trigger = None;
         visit_leaderless_periods(facts, group, leadership, &mut |group_state, from, to| {
             if periods.last().is_none_or(|last| last.to < from) {
-                trigger = elections
-                    .step_down_times
-                    .contains(&from)
-                    .then(|| disruption_reason(facts, group, from));
+                trigger = elections.step_downs.get(&from).copied();
             }
             // If a working leader was deposed, the period is attributed to the cause of that, unless the new election cannot be won.
             let reason = match elections.leaderless_reason(group_state) {
+                Vacancy::Failover if trigger == Some(Vacancy::SelfFenced) => Vacancy::SelfFenced,
                 reason @ (Vacancy::NoMajority
+                | Vacancy::NoCommitQuorum
                 | Vacancy::Partitioned
                 | Vacancy::SlowVotes
                 | Vacancy::Failover) => reason,
@@ -135,17 +134,22 @@ struct Election {
 /// The elections of a store.
 struct Elections {
     by_term: SortedMap<u32, Election>,
-    /// The times at which a leader stepped down for a higher term.
-    step_down_times: SortedSet<Instant>,
+    /// The reason for each time at which a running leader stepped down.
+    step_downs: SortedMap<Instant, Vacancy>,
     /// The election quorum size in Multi-Paxos, where it can differ from the commit quorum. It is 0 for other modes.
     quorum: usize,
 }
 
 impl Elections {
     fn of(facts: &Facts<'_>, group: &NodeShape) -> Self {
+        let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
+        let settings = &facts.plan.settings[0].nodes[node];
+        let is_appointed = settings.machine.as_ref().and_then(|machine| machine.leadership())
+            == Some(Leadership::Appointed);
         let mut by_term = SortedMap::<u32, Election>::new();
         let mut candidacies = vec![None; group.replicas as usize];
-        let (mut leader_terms, mut depositions) = (vec![None; candidacies.len()], SortedSet::new());
+        let mut leader_terms = vec![None; candidacies.len()];
+        let mut step_downs = SortedMap::new();
         for observation in facts.observations_of(group) {
             let Observed::Became { role, term } = observation.what else {
                 continue;
@@ -163,7 +167,9 @@ impl Elections {
                 (role == ReplicaRole::Leader).then_some(term),
             );
             if previous_leader_term.is_some_and(|old_term| old_term < term) {
-                depositions.insert(observation.at);
+                step_downs.insert(observation.at, disruption_reason(facts, group, observation.at));
+            } else if previous_leader_term.is_some() && is_appointed {
+                step_downs.insert(observation.at, Vacancy::SelfFenced);
             }
             let election = by_term
                 .entry(term)
@@ -174,12 +180,10 @@ impl Elections {
                 candidacies[replica as usize] = Some((term, observation.at));
             }
         }
-        let node = usize::from(facts.plan.shape.processes[group.first as usize].node);
-        let paxos_parameters =
-            facts.plan.settings[0].nodes[node].machine_as::<multi_paxos::Parameters>();
+        let paxos_parameters = settings.machine_as::<multi_paxos::Parameters>();
         Self {
             by_term,
-            step_down_times: depositions,
+            step_downs,
             quorum: paxos_parameters.map_or(0, |parameters| parameters.election_quorum as usize),
         }
     }
@@ -190,10 +194,12 @@ impl Elections {
             || replicas.clone().filter(|replica| group_state.is_running(*replica));
         if group_state.leadership == Leadership::Appointed {
             return Vacancy::Failover;
-        } else if running_replicas().count() < self.quorum
-            || !running_replicas().any(|replica| group_state.is_quorum(replica, running_replicas()))
-        {
+        } else if running_replicas().count() < self.quorum {
             return Vacancy::NoMajority;
+        } else if !running_replicas()
+            .any(|replica| group_state.is_quorum(replica, running_replicas()))
+        {
+            return if self.quorum > 0 { Vacancy::NoCommitQuorum } else { Vacancy::NoMajority };
         }
         let eligible_replicas =
             running_replicas().filter(|replica| group_state.reaches_quorum(*replica));

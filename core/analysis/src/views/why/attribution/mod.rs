@@ -8,7 +8,7 @@ use netsplit_engine::internal::Trigger;
 use netsplit_engine::recording::Observation;
 use netsplit_engine::vocabulary::{CommitmentChange, Observed, Outcome, SagaChange};
 use netsplit_machines::transactions::saga::{Effect, Phase};
-use netsplit_machines::transactions::two_phase::Decision;
+use netsplit_machines::transactions::two_phase::{Decision, Turn};
 use netsplit_model::internal::CoordinatorSettings;
 use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part};
 
@@ -243,7 +243,6 @@ impl TracedRun<'_> {
         coordinator: u32,
     ) -> Option<Cause> {
         let (plan, progress) = (self.plan, self.observation_index.progress.get(&request)?);
-        let node = plan.shape.processes[coordinator as usize].node;
         let mut awaited = None;
         for event in progress {
             match event.what {
@@ -261,15 +260,7 @@ impl TracedRun<'_> {
                     change: CommitmentChange::Decided(Decision::Aborted),
                     ..
                 } => {
-                    let steps = journey.background().filter(|call| {
-                        plan.shape.routes[usize::from(call.route)].from == node
-                            && call.from < event.at
-                    });
-                    let failed =
-                        steps.filter(|call| call.has_failed() && call.to <= event.at).last();
-                    let cause =
-                        failed.map(|call| self.call_root_cause(request, journey, call).cause);
-                    return cause.or_else(|| {
+                    return self.failed_step_cause(journey, coordinator, event.at).or_else(|| {
                         let awaited = awaited
                             .map(|route| vec![route])
                             .or_else(|| self.missing_votes(progress, event));
@@ -280,6 +271,23 @@ impl TracedRun<'_> {
             }
         }
         None
+    }
+
+    /// The cause of the last call of a coordinator that had failed by `at`, or else of the call that its saga was still waiting for.
+    fn failed_step_cause(&self, journey: &Journey, coordinator: u32, at: Instant) -> Option<Cause> {
+        let shape = &self.plan.shape;
+        let node = shape.processes[coordinator as usize].node;
+        let steps = || {
+            let calls = journey.background();
+            calls
+                .filter(|call| shape.routes[usize::from(call.route)].from == node && call.from < at)
+        };
+        if let Some(call) = steps().filter(|call| call.has_failed() && call.to <= at).last() {
+            return Some(self.call_root_cause(journey.request, journey, call).cause);
+        }
+        self.plan.orchestrator(coordinator)?;
+        let wait = self.wait_cause(journey, steps().find(|call| call.to > at)?, coordinator, at)?;
+        Some(Cause { mechanism: Mechanism::TimedOut(wait.mechanism.delay()?), ..wait })
     }
 
     /// The routes to the participants that had not voted when their coordinator decided.
@@ -353,13 +361,27 @@ impl TracedRun<'_> {
         let shape = &self.plan.shape;
         for activity in self.lineage.chain(decided.process, decided.at) {
             match activity.trigger {
-                Trigger::Message(link) => {
-                    let link = &shape.topology.links[link as usize];
-                    if !shape.is_between_peers(link.route as u16) {
-                        return Some(Mechanism::Vetoed.at(link.from));
-                    }
+                Trigger::Message(link)
+                    if shape.is_between_peers(shape.topology.links[link as usize].route as u16) => {
                 }
-                Trigger::Timer => {
+                // A saga records its rejections. With group commit, the message may also be another transaction's.
+                Trigger::Message(link) if self.plan.orchestrator(decided.process).is_none() => {
+                    let sender = shape.topology.links[link as usize].from;
+                    let progress = self.observation_index.progress.get(&request)?.iter();
+                    let has_prepared =
+                        progress.take_while(|seen| seen.at < decided.at).any(|seen| {
+                            seen.process == sender
+                                && matches!(
+                                    seen.what,
+                                    Observed::Commitment {
+                                        change: CommitmentChange::Part { turn: Turn::Prepared, .. },
+                                        ..
+                                    }
+                                )
+                        });
+                    return (!has_prepared).then(|| Mechanism::Vetoed.at(sender));
+                }
+                Trigger::Message(_) | Trigger::Timer => {
                     let (delay, place) = self.no_response_cause(
                         request,
                         decided.process,

@@ -5,7 +5,7 @@ use netsplit_model::internal::cause::Harm;
 use super::evidence::{Effect, Subject, split_metric_id};
 use super::latency::{self, LatencyBand};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
-use super::{Clause, MAX_TRACED_SEEDS, RunPair, harms};
+use super::{CauseTotals, Clause, MAX_TRACED_SEEDS, RunPair, harms};
 
 /// States an effect without a cause.
 pub(super) fn describe_effect(effect: &Effect<'_>) -> String {
@@ -52,21 +52,24 @@ pub(super) fn representative_runs<'a>(
 /// The clause for a verdict, from the harm that violates it.
 fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
     let (harm, statement) =
-        (*pair.bad.harm_by_verdict.get(effect.subject.id())?, describe_effect(effect));
+        (*pair.bad.harm_by_verdict.get(effect.subject.id())?, describe_effect(effect) + ".");
     if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
         && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
     {
         return Some(if pair.is_brief {
             clause
         } else {
-            clause.rephrase(|text| format!("{text}, and {statement}"))
+            Clause { text: format!("{} {statement}", clause.text), ..clause }
         });
     }
     // The harm is about as large in both runs, and violates the verdict in only one.
-    let connective = pair.pick_by_direction(", because of", ": it is no longer violated by");
-    let main_cause = harms::main_cause_clause(pair.bad, harm, None, "that ")
+    let totals = pair.bad.totals_by_cause(harm, None);
+    let main = harms::main_growth(&CauseTotals::default(), &totals)
         .filter(|_| harm != Harm::PartialRequests)?;
-    Some(main_cause.rephrase(|text| format!("{statement}{connective} {text}")))
+    Some(Clause {
+        text: harms::with_cause(pair, &main, &statement, "it failed because ")?,
+        cause: Some((main.cause, pair.bad.witnesses(harm, None, main.cause))),
+    })
 }
 
 /// The clause that names the measured cause of an effect, if it has one.
@@ -111,11 +114,11 @@ pub(super) fn quoted_values(study: &ChangeStudy, effect: &Effect<'_>) -> String 
     let (base, kind) = split_metric_id(&metric.id);
     let [before, after] = effect.displayed_means.map(|value| metric.unit.print(value));
     let name = LatencyBand::of(base, kind).map_or(&*metric.name, |band| match band.statistic {
-        "mean" => "mean response time",
+        "mean" => "Mean response time",
         percentile => percentile,
     });
     let is_shown_by_type =
         kind.is_none() && study.focus.iter().any(|shown| split_metric_id(shown).0 == base);
     let scope = if is_shown_by_type { " of all requests" } else { "" };
-    format!(" ({name}{scope}: {before} \u{2192} {after})")
+    format!(" \u{201c}{name}\u{201d}{scope} goes from {before} to {after}.")
 }

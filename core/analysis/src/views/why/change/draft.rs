@@ -1,6 +1,4 @@
-//! Joins statements into one or two sentences, and drops lesser clauses until they fit.
-
-use netsplit_base::params::capital;
+//! Joins statements, and drops lesser sentences until they fit.
 
 use super::clauses::{cause_clause, describe_effect, quoted_values};
 use super::evidence::Effect;
@@ -30,7 +28,6 @@ enum Detail {
 #[derive(Clone, Copy)]
 pub(super) enum Connective {
     None,
-    And,
     Also,
     But,
 }
@@ -83,7 +80,7 @@ impl<'a> Statement<'a> {
         let (effect, displayed) = (self.effect, study.displayed_seed_count);
         let mut words = match (self.detail, &self.clauses) {
             (Detail::Omitted, _) => return String::new(),
-            (Detail::Values, _) | (_, None) => describe_effect(effect),
+            (Detail::Values, _) | (_, None) => describe_effect(effect) + ".",
             (Detail::Reason, Some((clause, _))) if effect.subject.is_verdict() => {
                 clause.text.clone()
             }
@@ -97,18 +94,23 @@ impl<'a> Statement<'a> {
         // The table of the displayed seeds does not mark this row.
         if displayed > 1 && !effect.subject.is_verdict() && !effect.is_significant_over(displayed) {
             words += if effect.samples.len() > displayed {
-                ", as further seeds confirm"
+                " Further seeds confirm this."
             } else {
-                ", by an uncertain amount"
+                " The amount is uncertain."
             };
         }
         let connective = match self.connective {
-            Connective::None => "",
-            Connective::And => ", and ",
-            Connective::Also => ". Also, ",
-            Connective::But => ". But ",
+            Connective::None => return words + &self.suffix,
+            Connective::Also => "Also,",
+            Connective::But => "But",
         };
-        format!("{connective}{words}{}", self.suffix)
+        // A label keeps its case, and so does the name of a metric, which is quoted.
+        if strip_label(&words, &study.labels()).is_none()
+            && let Some(initial) = words.get_mut(..1)
+        {
+            initial.make_ascii_lowercase();
+        }
+        format!("{connective} {words}{}", self.suffix)
     }
 }
 
@@ -189,29 +191,25 @@ impl Draft<'_> {
     }
 
     fn text(&self) -> String {
-        let mut text = String::new();
-        for statement in &self.statements {
-            text += &statement.text(self.study);
-        }
-        text.push('.');
-        if let Some(sentence) = &self.by_chance {
-            text.extend([" ", sentence]);
-        }
-        capital(&text)
+        let statements = self.statements.iter().map(|statement| statement.text(self.study));
+        let texts = statements.chain(self.by_chance.clone()).filter(|text| !text.is_empty());
+        texts.collect::<Vec<_>>().join(" ")
     }
+}
+
+/// The rest of a text that starts with a label.
+fn strip_label<'a>(text: &'a str, labels: &[&str]) -> Option<&'a str> {
+    let rests = labels.iter().filter_map(|label| text.strip_prefix(label));
+    rests
+        .filter(|rest| rest.len() < text.len() && !rest.starts_with(char::is_alphanumeric))
+        .min_by_key(|rest| rest.len())
 }
 
 /// The number of characters of a text, if each label had [`LABEL_LENGTH`].
 fn nominal_length(mut text: &str, labels: &[&str]) -> usize {
     let (mut length, mut is_word_start) = (0, true);
     while let Some(letter) = text.chars().next() {
-        let after_label = labels
-            .iter()
-            .filter_map(|label| text.strip_prefix(label))
-            .filter(|rest| {
-                is_word_start && rest.len() < text.len() && !rest.starts_with(char::is_alphanumeric)
-            })
-            .min_by_key(|rest| rest.len());
+        let after_label = strip_label(text, labels).filter(|_| is_word_start);
         length += after_label.map_or(1, |_| LABEL_LENGTH);
         text = after_label.unwrap_or(&text[letter.len_utf8()..]);
         is_word_start = letter == ' ';

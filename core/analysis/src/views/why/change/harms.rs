@@ -1,8 +1,9 @@
 //! Explains the change of a harm by the part that has grown or shrunk most.
 
+use netsplit_base::params::capital;
 use netsplit_base::unit::Unit;
 use netsplit_engine::vocabulary::Outcome;
-use netsplit_model::internal::cause::{Delay, Harm, Mechanism};
+use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism};
 
 use super::super::words;
 use super::profile::Profile;
@@ -48,7 +49,7 @@ pub(super) fn main_growth(low: &CauseTotals, high: &CauseTotals) -> Option<Cause
         .then_some(growth)
 }
 
-/// The words that follow a cause which accounts for `amount` of the growth of a total.
+/// The sentence that follows a cause which accounts for `amount` of the growth of a total.
 pub(super) fn qualifier(
     pair: RunPair<'_>,
     amount: f64,
@@ -56,7 +57,7 @@ pub(super) fn qualifier(
     high: &CauseTotals,
 ) -> &'static str {
     if amount < DOMINANT_RATIO * (high.total() - low.total()) {
-        pair.pick_by_direction(", among other causes", ", among other gains")
+        pair.pick_by_direction(" There are other causes too.", " There are other gains too.")
     } else {
         ""
     }
@@ -91,99 +92,123 @@ pub(super) fn change_clause(
     if is_unstable(pair, (harm, kind), &growth, [&low, &high]) {
         return None;
     }
-    let mut text = describe(pair, (harm, kind), &growth, may_vanish)?;
+    let is_absolute = may_vanish && low.total() == 0.0 && is_fully_traced(pair.good, harm, kind);
+    let mut text = describe(pair, (harm, kind), &growth, is_absolute)?;
     if harm.metric().is_some() {
         text += qualifier(pair, growth.amount(), &low, &high);
     }
     if (harm, kind) == (Harm::Failures, None) && super::mix::explains_extra_failures(pair) {
         text = format!(
-            "the request types that fail most make up a {} share of requests, so {text}",
+            "The request types that fail most make up a {} share of requests. {text}",
             pair.pick_by_direction("larger", "smaller")
         );
     } else if scales_with_load(pair, harm) {
-        text += ", roughly in proportion to the request rate";
+        text += " The count is roughly in proportion to the request rate.";
     }
     Some(Clause { text, cause: Some((growth.cause, pair.bad.witnesses(harm, kind, growth.cause))) })
 }
 
-/// The main cause of a harm in one run. `link` joins its victims to their fate, as "that " does in "reads that return stale data".
-pub(super) fn main_cause_clause(
-    run: &Profile,
-    harm: Harm,
-    kind: Option<&str>,
+/// Puts a cause before its effect. A cause that has receded follows it instead, in the past tense and after `link`.
+pub(super) fn with_cause(
+    pair: RunPair<'_>,
+    growth: &CauseGrowth,
+    effect: &str,
     link: &str,
-) -> Option<Clause> {
-    let main = run
-        .totals_by_cause(harm, kind)
-        .largest_growth_since(&CauseTotals::default())?
-        .with_retries(&run.retries, &run.plan.shape);
-    let ((victims, consequence), predicate) =
-        (words::victims(harm), words::predicate(harm, main.cause.mechanism)?);
-    Some(Clause {
-        text: main
-            .fill_in_place(&format!("{victims} {link}{consequence}{predicate}"), &run.plan.shape),
-        cause: Some((main.cause, run.witnesses(harm, kind, main.cause))),
-    })
+) -> Option<String> {
+    let state = words::state_in_tense(growth.cause.mechanism, !pair.is_worse)?;
+    let sentence = |phrase: &str| growth.sentence(phrase, &pair.bad.plan.shape);
+    Some(pair.pick_by_direction(
+        format!("{} {effect}", sentence(&state)),
+        format!("{effect} {}", sentence(&format!("before, {link}{state}"))),
+    ))
 }
 
+/// The sentences for a time that has changed. A missing leader is explained as well.
+pub(super) fn describe_time(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str) -> String {
+    let effect = growth.sentence(phrase, &pair.bad.plan.shape);
+    let vacancy = growth.cause.mechanism.vacancy();
+    with_reason(
+        pair,
+        growth,
+        vacancy.and_then(|_| with_cause(pair, growth, &effect, "")).unwrap_or(effect),
+    )
+}
+
+/// The victims of a harm, with their request type or their subscriber.
+pub(super) fn victims_phrase(
+    run: &Profile,
+    (harm, kind): (Harm, Option<&str>),
+    cause: Cause,
+) -> String {
+    let (victims, _) = words::effect(harm, cause.mechanism);
+    let backlog = run.harms.get(&harm).filter(|_| harm == Harm::Backlog);
+    match (backlog.and_then(|parts| parts.iter().find(|(part, _)| part.cause == cause)), kind) {
+        (Some((_, route)), _) => words::locate("events for @", *route, false, &run.plan.shape),
+        (None, Some(kind)) => format!("\u{201c}{kind}\u{201d} {victims}"),
+        (None, None) => victims.to_owned(),
+    }
+}
+
+/// `is_absolute` is true if the good run lacks the harm.
 fn describe(
     pair: RunPair<'_>,
     (harm, kind): (Harm, Option<&str>),
     growth: &CauseGrowth,
-    may_vanish: bool,
+    is_absolute: bool,
 ) -> Option<String> {
-    let ((victims, consequence), shape) = (words::victims(harm), &pair.bad.plan.shape);
-    let is_absolute = may_vanish && is_absent(pair.good, (harm, kind), growth);
-    let (now, more) =
-        (pair.pick_by_direction("now", "no longer"), pair.pick_by_direction("more", "fewer"));
-    let duration_phrase = words::duration(
-        harm,
-        growth.cause.mechanism,
-        pair.pick_by_direction("longer", "less time"),
-        is_absolute.then_some(now),
-    );
-    let phrase = match (harm, growth.cause.mechanism) {
-        _ if duration_phrase.is_some() => duration_phrase?,
-        (Harm::Backlog, mechanism) => {
-            let (_, route) =
-                pair.bad.harms.get(&harm)?.iter().find(|(part, _)| part.cause == growth.cause)?;
-            let subscriber = words::locate("@", *route, false, shape);
-            let predicate = growth.fill_in_place(&words::predicate(harm, mechanism)?, shape);
-            return Some(format!("{more} events for {subscriber} {predicate}"));
+    let mechanism = growth.cause.mechanism;
+    let now = is_absolute.then_some(pair.pick_by_direction("now", "no longer"));
+    let longer = pair.pick_by_direction("longer", "less time");
+    if let Some(phrase) = words::duration(harm, mechanism, longer, now) {
+        return Some(describe_time(pair, growth, &phrase));
+    }
+    let victims = victims_phrase(pair.bad, (harm, kind), growth.cause);
+    let (_, fate) = words::effect(harm, mechanism);
+    let remedy = recovery_phrase(pair, growth).filter(|_| harm == Harm::Failures);
+    let (effect, link) = match (remedy, now) {
+        (Some(remedy), _) => (
+            format!("{} {victims} {remedy}.", pair.pick_by_direction("fewer", "more")),
+            "they failed because ",
+        ),
+        // A fault may well remain when its harm is gone, so "Before, db was down" would mislead.
+        (None, Some(now)) if !is_protocol_flaw(mechanism) => {
+            (format!("{victims} {now} {fate}."), "they did because ")
         }
-        (_, mechanism) => {
-            let predicate = words::predicate(harm, mechanism)?;
-            let victims =
-                kind.map_or(victims.to_owned(), |kind| format!("\u{201c}{kind}\u{201d} {victims}"));
-            if let Some(remedy) = recovery_phrase(pair, growth).filter(|_| harm == Harm::Failures) {
-                let phrase = format!(
-                    "{more} {victims} {remedy} after attempts {predicate}",
-                    more = pair.pick_by_direction("fewer", "more")
-                );
-                return Some(growth.fill_in_place(&phrase, shape));
-            } else if is_absolute
-                && harm == Harm::Failures
-                && pair.good.retries.iter().any(|retry| retry.cause == growth.cause)
-            {
-                format!("{victims} {now} fail when their attempts {predicate}")
-            } else if is_absolute {
-                format!("{victims} {now} {consequence}{predicate}")
-            } else {
-                format!("{more} {victims} {consequence}{predicate}")
-            }
-        }
+        (None, Some(now)) => (format!("{victims} {now} {fate}."), ""),
+        (None, None) => (
+            format!("{} {victims} {fate}.", pair.pick_by_direction("more", "fewer")),
+            "more did because ",
+        ),
     };
-    Some(with_reason(pair, growth, &phrase))
+    Some(with_reason(pair, growth, with_cause(pair, growth, &capital(&effect), link)?))
 }
 
-/// True if a run has no occurrence of a cause. A sample of its harm cannot show that, but its totals may.
-fn is_absent(run: &Profile, (harm, kind): (Harm, Option<&str>), growth: &CauseGrowth) -> bool {
-    let is_never_seen = matches!(growth.cause.mechanism, Mechanism::Failed(outcome) if failed_attempts(run, &growth.place_name, outcome) == 0);
+/// True for a mechanism that does not exist without its harm.
+fn is_protocol_flaw(mechanism: Mechanism) -> bool {
+    use Mechanism as M;
+    matches!(
+        mechanism,
+        M::DisjointQuorums
+            | M::OlderTimestamp
+            | M::DelayedWrite
+            | M::DeposedLeader
+            | M::UnreplicatedTail
+            | M::Overwritten
+            | M::LostUpdate
+            | M::WriteSkew
+            | M::StaleHolder
+            | M::RepeatedStep
+            | M::AppliedTwice
+            | M::Deadlock
+    )
+}
+
+/// True if the parts of a harm cannot miss its victims of one request type, as a sample can.
+fn is_fully_traced(run: &Profile, harm: Harm, kind: Option<&str>) -> bool {
     let is_spared = |kind| {
         harm == Harm::Failures && run.metric_value(&format!("availability of {kind}")) == Some(1.0)
     };
-    growth.low_amount == 0.0
-        && (!run.sampled_harms.contains(&harm) || is_never_seen || kind.is_some_and(is_spared))
+    !run.sampled_harms.contains(&harm) || kind.is_some_and(is_spared)
 }
 
 /// The attempts with this outcome on a route, or on all routes to a node.
@@ -197,14 +222,11 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
     let [low, high] =
         pair.pooled(&|run| CauseTotals::from_parts(run.retries.iter(), &run.plan.shape));
     let growth = main_growth(&low, &high)?;
-    let predicate = words::predicate(Harm::Failures, growth.cause.mechanism)?;
-    let phrase = format!(
-        "{} attempts are repeated after they {predicate}",
-        pair.pick_by_direction("more", "fewer")
-    );
+    let effect =
+        pair.pick_by_direction("More attempts get repeated.", "Fewer attempts get repeated.");
     let retries = pair.bad.retries.iter().filter(|part| part.cause == growth.cause);
     Some(Clause {
-        text: growth.fill_in_place(&phrase, &pair.bad.plan.shape)
+        text: with_cause(pair, &growth, effect, "more did because ")?
             + qualifier(pair, growth.amount(), &low, &high),
         cause: Some((growth.cause, retries.map(|part| part.witness).collect())),
     })

@@ -1,12 +1,12 @@
 //! Explains a change of latency by the component that has grown or shrunk most.
 
+use netsplit_base::params::capital;
 use netsplit_base::sort;
-use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Witness};
+use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Witness, is_latency};
 
 use super::super::words;
-use super::harms::{main_growth, qualifier};
+use super::harms::{describe_time, main_growth, qualifier};
 use super::profile::{Profile, Trace};
-use super::saturation::with_reason;
 use super::tally::{CauseGrowth, CauseTotals};
 use super::{Clause, RunPair};
 
@@ -36,12 +36,11 @@ impl<'a> LatencyBand<'a> {
     pub(super) fn of(id: &'a str, kind: Option<&'a str>) -> Option<Self> {
         let statistic = id.trim_end_matches("_success");
         let only_successes = statistic != id;
-        let is_latency = ["mean", "p50", "p90", "p95", "p99", "p999"].contains(&statistic);
-        is_latency.then_some(Self { statistic, only_successes, request_type: kind })
+        is_latency(id).then_some(Self { statistic, only_successes, request_type: kind })
     }
 
     /// The noun phrase for the requests in this band.
-    fn requests_phrase(self, runs: &[&Profile]) -> String {
+    pub(super) fn requests_phrase(self, runs: &[&Profile]) -> String {
         let rank = match self.statistic {
             "mean" => "",
             "p50" => "typical ",
@@ -109,7 +108,7 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     if band.request_type.is_none()
         && let Some(text) = super::mix::mix_shift_clause(pair, band)
     {
-        return Some(Clause { text, cause: None });
+        return Some(Clause { text: capital(&text) + ".", cause: None });
     }
     let (good, bad) = (pair.good, pair.bad);
     let (fast, slow) = (
@@ -159,12 +158,12 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     let phrase = format!(
         "{}{} spend {} {}",
         traffic_prefix.unwrap_or_default(),
-        band.requests_phrase(&[good, bad]),
+        capital(&band.requests_phrase(&[good, bad])),
         pair.pick_by_direction("longer", "less time"),
         spread_activity.unwrap_or(&activity)
     );
     Some(Clause {
-        text: with_reason(pair, &growth, &phrase) + qualifier(pair, explained, &low, &high),
+        text: describe_time(pair, &growth, &phrase) + qualifier(pair, explained, &low, &high),
         cause: Some((growth.cause, witnesses(&slow, growth.cause))),
     })
 }
@@ -174,12 +173,12 @@ fn activity_phrase(pair: RunPair<'_>, delay: Delay, [good_calls, bad_calls]: [f6
     let activity = words::activity(delay);
     match delay {
         Delay::Network if bad_calls > good_calls.max(1.0) => format!(
-            "{activity}, as the calls per request go from {} to {}",
+            "{activity}. The calls per request go from {} to {}",
             pair.pick_by_direction(good_calls, bad_calls),
             pair.pick_by_direction(bad_calls, good_calls)
         ),
         Delay::Network if bad_calls > 1.0 && bad_calls == good_calls => {
-            format!("{activity}, which each crosses in {bad_calls} calls")
+            format!("{activity}. Each crosses it in {bad_calls} calls")
         }
         _ => activity,
     }
@@ -209,9 +208,9 @@ fn traffic_phrase(pair: RunPair<'_>) -> String {
     let misses = |run: &Profile| 1.0 - run.metric_value("hit_ratio").unwrap_or(f64::NAN);
     let more = pair.pick_by_direction("more", "fewer");
     if misses(pair.bad) > misses(pair.good) * MIN_FACTOR {
-        format!("{more} reads miss the cache and {more} calls reach @, so ")
+        format!("{more} reads miss the cache, so {more} calls reach @. ")
     } else {
-        format!("{more} calls reach @, so ")
+        format!("{more} calls reach @. ")
     }
 }
 
@@ -244,22 +243,7 @@ pub(super) fn slow_network_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Op
         && factor(Delay::Network) > MIN_TRANSIT_FACTOR
         && factor(Delay::Work) < MIN_FACTOR;
     applies.then(|| {
-        format!("the network uses up {} of the timeout", pair.pick_by_direction("more", "less"))
-    })
-}
-
-/// The largest component of the latency metric `id` in one run.
-pub(super) fn main_component(run: &Profile, band: LatencyBand<'_>, id: &str) -> Option<Clause> {
-    let traces = band.representative_traces(run, run.metric_value(id)?);
-    let main = main_growth(&CauseTotals::default(), &mean_time_by_cause(run, &traces))?;
-    let phrase = format!(
-        "{} {}",
-        band.requests_phrase(&[run]),
-        words::predicate(Harm::Failures, main.cause.mechanism)?
-    );
-    Some(Clause {
-        text: main.fill_in_place(&phrase, &run.plan.shape),
-        cause: Some((main.cause, witnesses(&traces, main.cause))),
+        format!("The network uses up {} of the timeout.", pair.pick_by_direction("more", "less"))
     })
 }
 

@@ -160,7 +160,7 @@ pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Opti
         return Some(
             pair.pick_by_direction(
                 "the successes now include slow requests that used to fail",
-                "slow requests now fail, so the remaining successes only look faster",
+                "slow requests now fail. The remaining successes only look faster",
             )
             .to_owned(),
         );

@@ -1,4 +1,4 @@
-//! Explains in one or two sentences why two designs differ.
+//! Explains in a few short sentences why two designs differ.
 //!
 //! | module | job |
 //! |---|---|
@@ -8,13 +8,14 @@
 //! | `profile`, `tally` | reduce a run to the measured parts of its harms and latencies |
 //! | `harms`, `latency`, `saturation` | find the part that differs most, so a problem of both runs is left out |
 //! | `policies` | finds the call or queue policy whose effect on that part is measured |
+//! | `chain` | explains one result of a single run |
 //! | `clauses` | words one effect, with or without its cause |
 //! | `sentence`, `draft` | select the effects, and join as many of their clauses as fit |
 
+mod chain;
 mod clauses;
 mod draft;
 mod evidence;
-mod factors;
 mod harms;
 mod latency;
 mod mix;
@@ -30,6 +31,7 @@ mod tally;
 use netsplit_model::internal::cause::{Cause, Witness};
 use serde::{Deserialize, Serialize};
 
+pub use chain::CauseChain;
 pub use harms::DOMINANT_RATIO;
 pub use parts::CausePart;
 pub use profile::{Profile, Profiler};
@@ -39,7 +41,7 @@ use tally::CauseTotals;
 /// The explanation of a change.
 #[derive(Clone, PartialEq, Eq, Debug, Default, Serialize, Deserialize)]
 pub struct Change {
-    /// One or two sentences.
+    /// A few short sentences.
     pub says: String,
     /// Whether the largest effect is an improvement; `None` if no effect is confirmed, or neither direction is better.
     pub is_better: Option<bool>,
@@ -67,16 +69,10 @@ pub struct Attribution {
     pub is_before: bool,
 }
 
-/// The words for a cause in the worse of two runs.
+/// The sentences for a cause in the worse of two runs.
 struct Clause {
     text: String,
     cause: Option<(Cause, Vec<Witness>)>,
-}
-
-impl Clause {
-    fn rephrase(self, phrase: impl FnOnce(String) -> String) -> Self {
-        Self { text: phrase(self.text), ..self }
-    }
 }
 
 impl Change {

@@ -45,9 +45,7 @@ impl Profile {
             totals.remove(&next);
             let (cause, amount) = (next.cause, next.high_amount);
             let (phrase, witnesses): (_, Vec<Witness>) = match harm {
-                Some(harm) => {
-                    (words::predicate(harm, cause.mechanism), self.witnesses(harm, kind, cause))
-                }
+                Some(harm) => (words::state(cause.mechanism), self.witnesses(harm, kind, cause)),
                 None => (
                     cause.mechanism.delay().map(words::activity),
                     latency::witnesses(&traces, cause),

@@ -30,7 +30,7 @@ pub(super) fn policy_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<S
             }
             _ => None,
         };
-        Some(words::locate(phrase?, Place::Call(route as u16), false, shape))
+        Some(words::sentence(phrase?, Place::Call(route as u16), false, shape))
     };
     let found = pair.bad.routes_to(&growth.place_name).into_iter().find_map(on_route);
     found.or_else(|| queue_order_reason(pair, growth)).filter(|_| pair.is_single)
@@ -92,5 +92,5 @@ fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String>
         growth.cause.mechanism,
         Mechanism::Spent(Delay::Queue) | Mechanism::TimedOut(Delay::Queue)
     );
-    (is_queueing && good != bad).then(|| growth.fill_in_place(phrase, &pair.bad.plan.shape))
+    (is_queueing && good != bad).then(|| growth.sentence(phrase, &pair.bad.plan.shape))
 }

@@ -11,7 +11,7 @@ use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::Lineage;
 use netsplit_engine::observer::{Facts, share};
-use netsplit_engine::plan::Plan;
+use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Recording, RouteSeries};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
@@ -20,10 +20,10 @@ use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part, Witne
 use super::super::attribution::awaited_calls;
 use super::super::critical::{Segment, TracedRun};
 use super::super::groups::stratified_sample;
+use super::super::journey::Outage;
 use super::super::{Place, words};
-use super::Attribution;
+use super::chain::Links;
 use super::evidence::split_metric_id;
-use super::latency::{self, LatencyBand};
 use super::mix::MeasuredRequest;
 use super::tally::CauseTotals;
 use crate::experiment::traced_rerun;
@@ -33,6 +33,9 @@ const SAMPLE_SIZES: [usize; 3] = [300, 80, 40];
 
 /// The maximum number of traced witnesses of one harm.
 const MAX_WITNESSES: usize = 400;
+
+/// The maximum number of traced witnesses of a harm whose mechanism is known, but results from a failed attempt.
+const MAX_SEQUELS: usize = 40;
 
 /// A traced request.
 #[derive(Debug)]
@@ -71,14 +74,12 @@ pub struct Profile {
     pub(super) thread_times_by_type: Vec<Vec<CauseTotals>>,
     /// For each node: that time over all tasks, in nanoseconds.
     pub(super) holding_times: Vec<f64>,
-    /// The arrival time of the first request that timed out, or else of the slowest request.
-    pub(super) stall_start: Option<Instant>,
-    /// For each node: the time for which that request holds a thread.
-    pub(super) stalled_thread_times: Vec<CauseTotals>,
+    /// By process: its outages.
+    pub(super) outages: Vec<Vec<Outage>>,
+    /// By id of a metric or verdict: the causes around its main cause.
+    pub(super) links: SortedMap<String, Links>,
     /// Every duplicate write.
     pub(super) duplicate_writes: Vec<Part>,
-    /// Each traced failure whose retries returned to a replica that was down, with the route.
-    pub(super) same_host_retries: Vec<(u32, u16)>,
     /// For each route: the attempts per second that were sent, and the first attempts among them.
     pub(super) attempt_rates: Vec<(f64, f64)>,
     /// For each route: the most attempts that were sent in one time bin, per second.
@@ -99,6 +100,8 @@ pub struct Profiler {
     latencies: Vec<MeasuredRequest>,
     /// Each harm with all its parts, and with the sample to trace.
     harms: Vec<(Harm, Vec<Part>, Vec<Part>)>,
+    /// The ids of the metrics and verdicts whose causes are followed to their roots.
+    subjects: Vec<String>,
     simulation: Simulation,
     lineage: Lineage,
 }
@@ -135,6 +138,10 @@ impl Profiler {
             followed.extend(untraced_witnesses(&known));
             harms.push((harm, parts, known));
         }
+        let goals = plan.goals.iter().map(|(_, Goal::Metric { id, .. } | Goal::Verdict(id))| &**id);
+        let verdicts = summary.verdicts.iter().map(|verdict| &*verdict.id);
+        let metrics = harms.iter().filter_map(|(harm, ..)| harm.metric()).chain(["p50", "p99"]);
+        let subjects = goals.chain(verdicts).chain(metrics).map(str::to_owned).collect();
         let latency = |id: &u32| {
             let request = &operations[*id as usize];
             MeasuredRequest {
@@ -152,6 +159,7 @@ impl Profiler {
             recording: Arc::clone(recording),
             summary,
             sampled_requests: samples,
+            subjects,
             harms,
         }
     }
@@ -176,18 +184,19 @@ impl Profiler {
                     .any(|period| period.lasts_until(self.recording.end))
                     .then(|| (verdict.id.clone(), *harm));
             }
-            let mut of_data = self.harms.iter().filter(|(harm, ..)| *harm < Harm::Failures);
+            let violating = Harm::violating(&verdict.id);
+            let mut of_data = self.harms.iter().filter(|(harm, ..)| {
+                *harm < Harm::Failures && (*harm != Harm::TornSagas || violating.contains(harm))
+            });
             let mut suffered = of_data.clone().filter(|(_, parts, _)| parts.iter().any(is_named));
             // The counterexample may suffer a far rarer harm by coincidence, which cannot explain the other violations.
             let max_count = suffered.clone().map(|(_, parts, _)| parts.len()).max();
-            let has_known_harms = !Harm::violating(&verdict.id).is_empty();
+            let has_known_harms = !violating.is_empty();
             let named = suffered.find(|(harm, parts, _)| {
                 has_known_harms && *harm != Harm::Duplicates || Some(parts.len() * 10) >= max_count
             });
             let (harm, ..) = named.or_else(|| {
-                of_data.find(|(harm, parts, _)| {
-                    !parts.is_empty() && Harm::violating(&verdict.id).contains(harm)
-                })
+                of_data.find(|(harm, parts, _)| !parts.is_empty() && violating.contains(harm))
             })?;
             Some((verdict.id.clone(), *harm))
         });
@@ -213,19 +222,11 @@ impl Profiler {
             .chain(slowest.iter().flatten().map(|id| (id, false)));
         let sampled_harms =
             self.harms.iter().filter(|(_, parts, sample)| sample.len() < parts.len());
-        let stalled = stalled_request(recording);
-        let of_harm = |wanted| self.harms.iter().find(|(harm, ..)| *harm == wanted);
-        let failures = of_harm(Harm::Failures).map_or(&[][..], |(.., sample)| sample);
-        let same_host_retries = failures.iter().filter_map(|part| {
-            let request = part.witness.request?;
-            Some((request, traced_run.same_host_retry_route(request)?))
-        });
-        Profile {
-            stall_start: stalled.map(|id| recording.operations[id as usize].arrived),
-            stalled_thread_times: traced_run.thread_times(stalled.as_slice(), recording.end),
-            duplicate_writes: of_harm(Harm::Duplicates)
-                .map_or_else(Vec::new, |(_, parts, _)| parts.clone()),
-            same_host_retries: same_host_retries.collect(),
+        let duplicates = self.harms.iter().find(|(harm, ..)| *harm == Harm::Duplicates);
+        let mut profile = Profile {
+            outages: traced_run.conditions.outages.clone(),
+            links: SortedMap::new(),
+            duplicate_writes: duplicates.map_or_else(Vec::new, |(_, parts, _)| parts.clone()),
             traces: traced_requests
                 .map(|(id, is_uniform)| traced_run.trace(*id, is_uniform))
                 .collect(),
@@ -238,7 +239,7 @@ impl Profiler {
             harm_by_verdict: violations,
             latencies: self.latencies,
             retries: traced_run.amplification_parts(uniform, &summary),
-            thread_times: traced_run.thread_times(uniform, Instant::NEVER),
+            thread_times: traced_run.thread_times(uniform),
             thread_times_by_type: traced_run.thread_times_by_type(uniform),
             holding_times: holding_times(recording),
             attempt_rates: attempt_rates.collect(),
@@ -252,7 +253,13 @@ impl Profiler {
             request_kinds: recording.kinds.clone(),
             plan: Arc::clone(plan),
             summary,
+        };
+        for id in self.subjects {
+            if let Some(links) = profile.find_links(&traced_run, &id) {
+                profile.links.insert(id, links);
+            }
         }
+        profile
     }
 }
 
@@ -266,10 +273,14 @@ fn sample_parts(parts: &[Part], max: usize) -> Vec<Part> {
     known
 }
 
-/// The requests whose traces must show the mechanisms of these parts.
+/// The requests whose traces must show the mechanisms of these parts, or the failures behind them.
 fn untraced_witnesses(parts: &[Part]) -> Vec<u32> {
-    let unknown = parts.iter().filter(|part| part.cause.mechanism == Mechanism::Unknown);
-    unknown.filter_map(|part| part.witness.request).collect()
+    let requests = |is_wanted: fn(Mechanism) -> bool| -> Vec<u32> {
+        let wanted = parts.iter().filter(|part| is_wanted(part.cause.mechanism));
+        wanted.filter_map(|part| part.witness.request).collect()
+    };
+    let sequels = stratified_sample(&requests(Mechanism::follows_failed_attempt), MAX_SEQUELS);
+    [requests(|mechanism| mechanism == Mechanism::Unknown), sequels].concat()
 }
 
 /// The mean number of threads of each node, over a measurement window of `seconds`.
@@ -342,19 +353,18 @@ impl TracedRun<'_> {
         parts.iter().map(|part| part.weighing(amount)).collect()
     }
 
-    /// An unfinished task counts until `end`, or not at all if that is [`Instant::NEVER`].
-    fn thread_times(&self, requests: &[u32], end: Instant) -> Vec<CauseTotals> {
+    fn thread_times(&self, requests: &[u32]) -> Vec<CauseTotals> {
         let shape = &self.plan.shape;
         let mut nodes = vec![(Vec::new(), 0); shape.topology.nodes.len()];
         for journey in requests.iter().filter_map(|request| self.request_trace(*request)) {
             for task in journey
                 .tasks
                 .iter()
-                .filter(|task| (task.begun..Instant::NEVER).contains(&task.left.min(end)))
+                .filter(|task| (task.begun..Instant::NEVER).contains(&task.left))
             {
                 let (segments, count) =
                     &mut nodes[usize::from(shape.processes[task.process as usize].node)];
-                segments.extend(self.thread_segments(journey, task, end));
+                segments.extend(self.thread_segments(journey, task, task.left));
                 *count += 1;
             }
         }
@@ -373,7 +383,7 @@ impl TracedRun<'_> {
                     .get(*id as usize)
                     .is_some_and(|kind| usize::from(kind.0) == number)
             });
-            self.thread_times(&requests, Instant::NEVER)
+            self.thread_times(&requests)
         };
         (1..=self.plan.request_types.len()).map(of_type).collect()
     }
@@ -407,32 +417,23 @@ impl Profile {
         self.harms.get(&harm).into_iter().flatten().map(|(part, _)| part)
     }
 
-    /// The harm that a metric measures, or that violates a verdict.
+    /// The harm that a metric measures or results from, or that violates a verdict.
     pub(super) fn harm_of(&self, id: &str) -> Option<Harm> {
-        Harm::of(split_metric_id(id).0).or_else(|| self.harm_by_verdict.get(id).copied())
-    }
-
-    /// The main cause of a metric's harm or of a verdict's violation, and the clause that states it.
-    pub fn attribution(&self, id: &str) -> Option<(Attribution, String)> {
-        let (base, kind) = split_metric_id(id);
-        let clause = match LatencyBand::of(base, kind) {
-            Some(band) => latency::main_component(self, band, id)?,
-            None => super::harms::main_cause_clause(self, self.harm_of(id)?, kind, "")?,
+        let (base, _) = split_metric_id(id);
+        let total = |harm: &Harm| self.totals_by_cause(*harm, None).total();
+        let behind = || {
+            Harm::behind(base)
+                .iter()
+                .copied()
+                .rev()
+                .max_by(|left, right| total(left).total_cmp(&total(right)))
         };
-        let (cause, witnesses) = clause.cause?;
-        Some((
-            Attribution { subject: id.to_owned(), cause, witnesses, is_before: false },
-            clause.text,
-        ))
+        Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied()).or_else(behind)
     }
 
-    /// The main cause of a harm other than latency, with the time of its first witness.
+    /// The main cause of a harm other than latency.
     pub fn main_cause(&self, id: &str) -> Option<String> {
-        let (attribution, clause) = self
-            .attribution(id)
-            .filter(|_| LatencyBand::of(split_metric_id(id).0, None).is_none())?;
-        let at = Unit::Seconds.print(attribution.witnesses.first()?.at.as_secs());
-        Some(format!("{clause}, for example at {at}"))
+        self.harm_of(id).and_then(|_| Some(self.explain(id)?.text))
     }
 
     /// The largest part of the mean latency besides queueing, and its description.

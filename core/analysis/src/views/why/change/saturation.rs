@@ -19,10 +19,12 @@ const MIN_BURST_FACTOR: f64 = 1.5;
 /// If the peak attempt rate exceeds the mean by this factor, the mean says nothing about a queue.
 const SPIKE_FACTOR: f64 = 10.0;
 
-/// Completes a clause about a cause. If that is a queue, the factor of its utilisation that has changed most comes first.
-pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str) -> String {
+/// Steady random arrivals do not exceed their mean by this many standard deviations.
+const SPIKE_DEVIATIONS: f64 = 6.0;
+
+/// Puts the reason behind a cause before its sentences. For a queue, that is the factor of its utilisation that has changed most.
+pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, clause: String) -> String {
     let is_queue = growth.cause.mechanism.is_queueing();
-    let clause = growth.fill_in_place(phrase, &pair.bad.plan.shape);
     if pair.is_brief {
         return clause;
     }
@@ -35,7 +37,7 @@ pub(super) fn with_reason(pair: RunPair<'_>, growth: &CauseGrowth, phrase: &str)
         .or_else(|| partition_reason(pair, growth))
         .or_else(|| super::latency::slow_network_reason(pair, growth))
     {
-        Some(reason) => format!("{reason}, so {clause}"),
+        Some(reason) => format!("{reason} {clause}"),
         None => clause,
     }
 }
@@ -56,8 +58,7 @@ fn queue_limit_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> 
         && rejects == (bad < good)
         && shorter_queue_run.routes_to(&queue.place_name).iter().any(has_rejections);
     let size = if pair.pick_by_direction(bad < good, good < bad) { "fewer" } else { "more" };
-    applies
-        .then(|| queue.fill_in_place(&format!("@ can queue {size} requests"), &pair.bad.plan.shape))
+    applies.then(|| queue.sentence(&format!("@ can queue {size} requests"), &pair.bad.plan.shape))
 }
 
 fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
@@ -94,11 +95,16 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
     let largest = causes.max_by(|left, right| factors[*left].total_cmp(&factors[*right]));
     // Contention lengthens each request when there are too few replicas, so their number comes first.
     let is_capacity = pair.is_single && largest == Some(0) && factors[2] > MIN_FACTORS[2];
+    // Without many retries, a peak far beyond the noise of steady arrivals is a spike too.
+    let noise = (all_high / bad.plan.bin.as_secs()).sqrt();
+    let is_spike = peak(bad) > SPIKE_FACTOR * all_high
+        || peak(bad) > all_high + SPIKE_DEVIATIONS * noise
+            && all_high < MIN_BURST_FACTOR * first_high;
     let bursts =
         format!("attempts reach @ in {} bursts", pair.pick_by_direction("larger", "smaller"));
     let phrase = match if is_capacity { Some(2) } else { largest } {
         Some(0) => return thread_holder_clause(pair, queue, &long.largest_growth_since(short)?),
-        Some(1) if peak(bad) > SPIKE_FACTOR * all_high && peak(bad) > peak(good) => bursts,
+        Some(1) if is_spike && peak(bad) > peak(good) => bursts,
         Some(1) => {
             let (rate, _) = Unit::PerSecond.parts(pair.pick_by_direction(first_high, first_low));
             format!(
@@ -114,7 +120,7 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
         None if peak(bad) > peak(good) * MIN_BURST_FACTOR => bursts,
         None => return None,
     };
-    Some(queue.fill_in_place(&phrase, shape))
+    Some(queue.sentence(&phrase, shape))
 }
 
 /// The clause for the activity that holds a node's threads for longer.
@@ -131,7 +137,7 @@ fn thread_holder_clause(
                 let now = pair.pick_by_direction("now", "no longer");
                 let threads = queue.fill_in_place("the threads of @", shape);
                 return Some(format!(
-                    "slow \u{201c}{name}\u{201d} requests {now} occupy {threads}"
+                    "Slow \u{201c}{name}\u{201d} requests {now} occupy {threads}."
                 ));
             }
             "on the average request".to_owned()
@@ -142,8 +148,8 @@ fn thread_holder_clause(
         _ => return None,
     };
     Some(format!(
-        "{} spend {longer} {}",
-        queue.fill_in_place("the threads of @", shape),
+        "{} spend {longer} {}.",
+        queue.fill_in_place("The threads of @", shape),
         holder.fill_in_place(&activity, shape)
     ))
 }
@@ -178,8 +184,8 @@ fn partition_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String> {
         && stalled(pair.bad) > stalled(pair.good);
     applies.then(|| {
         format!(
-            "{} transactions stall on a network partition",
-            pair.pick_by_direction("more", "fewer")
+            "{} transactions stall on a network partition.",
+            pair.pick_by_direction("More", "Fewer")
         )
     })
 }

@@ -1,6 +1,6 @@
 //! Selects the effects to report.
 
-use netsplit_model::internal::cause::Harm;
+use netsplit_model::internal::cause::{Harm, is_latency};
 
 use super::clauses::{cause_clause, describe_effect, representative_runs};
 use super::draft::{Connective, Draft, Statement};
@@ -80,9 +80,9 @@ fn describe(
     let is_steady =
         !effects.iter().any(|effect| matches!(effect.subject.id(), "availability" | "p50"));
     if let Some(effect) = companion(study, &confirmed, is_explained)? {
-        statements.push(Statement::new(study, effect, Connective::And)?);
+        statements.push(Statement::new(study, effect, Connective::None)?);
     } else if !is_explained && is_steady && lead.subject.is_minor() && !lead.is_seen {
-        statements[0].suffix += ", while availability and median latency barely change";
+        statements[0].suffix += " Availability and median latency barely change.";
     }
     let trade_off = confirmed.iter().find(|effect| is_trade_off(lead, effect, &confirmed));
     let by_chance = by_chance
@@ -153,7 +153,7 @@ fn is_same_symptom(lead: &Effect<'_>, effect: &Effect<'_>) -> bool {
             "events_twice" => "duplicates",
             "goodput" | "error_budget" => "availability",
             "saga_p99" => "p50",
-            id if LatencyBand::of(id, None).is_some() => "p50",
+            id if is_latency(id) => "p50",
             id => id,
         });
     lead_symptom == symptom
@@ -281,7 +281,7 @@ fn is_trade_off(lead: &Effect<'_>, effect: &Effect<'_>, confirmed: &[&Effect<'_>
             has_availability_moved
                 && !effect.has_risen()
                 && !(effect.is_seen && are_successes_faster)
-                && LatencyBand::of(base, None).is_some()
+                && is_latency(base)
         }
     };
     effect.size >= MIN_TRADE_OFF_SIZE
@@ -365,8 +365,8 @@ fn responsible_settings(
         .filter(|(_, influence)| **influence == reported_influence);
     let paths: Vec<_> = paths.map(|((path, _), _)| path.clone()).collect();
     let words = match paths.len() {
-        _ if reported_influence == Dispensable => ", with either of the two changes".to_owned(),
-        1 | 2 => format!(", due to {}", paths.join(" and ")),
+        _ if reported_influence == Dispensable => " Either of the two changes suffices.".to_owned(),
+        1 | 2 => format!(" This is due to {}.", paths.join(" and ")),
         _ => String::new(),
     };
     Ok((paths, words))

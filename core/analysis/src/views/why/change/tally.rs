@@ -20,7 +20,7 @@ pub(super) struct CauseGrowth {
     pub(super) cause: Cause,
     /// The name of its node or route.
     pub(super) place_name: String,
-    is_exact: bool,
+    pub(super) is_exact: bool,
     pub(super) low_amount: f64,
     pub(super) high_amount: f64,
 }
@@ -43,6 +43,10 @@ impl CauseGrowth {
 
     pub(super) fn fill_in_place(&self, phrase: &str, shape: &Shape) -> String {
         words::locate(phrase, self.cause.place, self.is_exact, shape)
+    }
+
+    pub(super) fn sentence(&self, phrase: &str, shape: &Shape) -> String {
+        words::sentence(phrase, self.cause.place, self.is_exact, shape)
     }
 }
 
@@ -95,12 +99,6 @@ impl CauseTotals {
     /// The sum of all amounts. `Iterator::sum` would give -0.0 for none, which flips the sign of a ratio.
     pub(super) fn total(&self) -> f64 {
         self.0.values().flat_map(SortedMap::values).fold(0.0, |sum, amount| sum + amount)
-    }
-
-    /// The total at a node and on the calls to it.
-    pub(super) fn total_at(&self, node: u16, shape: &Shape) -> f64 {
-        let amounts = self.0.values().flat_map(SortedMap::iter);
-        amounts.filter(|(place, _)| place.node(shape) == node).map(|(_, amount)| amount).sum()
     }
 
     /// The amount of a cause at its node or route.

@@ -33,6 +33,8 @@ pub(super) struct OpenTransaction {
     execution: Execution,
     /// The time at which the current lock wait is checked for a deadlock.
     deadlock_check: Option<Instant>,
+    /// True if a statement has waited for a lock.
+    has_waited: bool,
     /// On a standby: the LSN and the snapshot that the transaction reads.
     standby_snapshot: Option<Box<(Lsn, Database)>>,
 }
@@ -111,6 +113,7 @@ impl DatabaseDriver {
             service_time: Span::ZERO,
             execution: Execution::new(transaction, row, columns as u32),
             deadlock_check: None,
+            has_waited: false,
             standby_snapshot: standby,
         };
         self.open_transactions.insert(transaction, state);
@@ -191,7 +194,10 @@ impl DatabaseDriver {
                 state.statement_index += 1;
                 self.start_next_statement(transaction, run);
             }
-            Err(Stop::Waits) => self.begin_lock_wait(transaction, run),
+            Err(Stop::Waits) => {
+                state.has_waited = true;
+                self.begin_lock_wait(transaction, run);
+            }
             Err(Stop::Aborted(reason)) => self.end_transaction(transaction, Err(reason), run),
         }
     }
@@ -227,6 +233,10 @@ impl DatabaseDriver {
                 self.vote(branch, transaction, state.request, end, run);
             }
             (TransactionOwner::Caller(query, value), None) => {
+                // This step lets a trace tell the wait for a lock from the commit that follows it.
+                if state.has_waited {
+                    run.note_work(query.task, query.request.request, Span::ZERO);
+                }
                 self.end_on_primary(transaction, (query, value), end, run);
             }
             (TransactionOwner::Caller(query, value), Some(standby)) => {

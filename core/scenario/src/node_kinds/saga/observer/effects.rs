@@ -17,6 +17,7 @@ use netsplit_machines::transactions::saga::{Effect, Key, SagaOutcome};
 
 use super::untracked::{LostWrites, UntrackedEffects};
 use super::{Saga, SagaStep};
+use crate::cause::{Cause, Mechanism};
 use crate::node_kinds::database::{surviving_commits, transactions_commute};
 use crate::node_kinds::saga::params::Moves;
 
@@ -106,6 +107,24 @@ impl<'a> StepEffects<'a> {
     pub(super) fn anomaly(&mut self, saga: &Saga) -> Option<(Anomaly, u32)> {
         let steps = 0..saga.steps.len() as u32;
         steps.filter_map(|step| Some((self.check(saga, step)?, step))).min()
+    }
+
+    /// The cause of a saga's anomaly, if its step is a call.
+    pub(super) fn cause(&mut self, saga: &Saga) -> Option<Cause> {
+        let (anomaly, step) = self.anomaly(saga)?;
+        let call = self.facts.plan.orchestrator(saga.process)?.call(step)?;
+        let executions = self.executions.get(&Key { saga: saga.number, step });
+        let is_repeated = !call.idempotent && executions.is_some_and(|count| count.actions > 1);
+        let mechanism = match (anomaly, saga.steps[step as usize].effect) {
+            (Anomaly::Missing | Anomaly::Unknown(_), _) => return None,
+            (Anomaly::Duplicated, _) => Mechanism::RepeatedStep,
+            (Anomaly::NotUndone, _) if is_repeated => Mechanism::RepeatedStep,
+            (Anomaly::NotUndone, Some((Effect::Refused, _))) => Mechanism::RejectedStep,
+            (Anomaly::NotUndone, _) => Mechanism::UncompensatedStep,
+            (Anomaly::Late, _) => Mechanism::LateStep,
+            (Anomaly::Overcompensated, _) => Mechanism::ExtraCompensation,
+        };
+        Some(mechanism.on(call.action.route))
     }
 
     fn check(&mut self, saga: &Saga, step: u32) -> Option<Anomaly> {

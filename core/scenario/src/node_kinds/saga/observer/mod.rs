@@ -128,3 +128,12 @@ pub(crate) fn abandoned_sagas(facts: &Facts<'_>) -> Vec<Part> {
     };
     facts.get::<AllSagas>().0.iter().filter(|saga| saga.given_up).map(part).collect()
 }
+
+/// The finished sagas that break atomicity, each attributed to the call of its faulty step.
+pub(crate) fn torn_sagas(facts: &Facts<'_>) -> Vec<Part> {
+    let mut effects = effects::StepEffects::of(facts);
+    let sagas = facts.get::<AllSagas>();
+    let finished = sagas.0.iter().filter(|saga| saga.outcome().is_some());
+    let part = |saga: &Saga| Some(effects.cause(saga)?.hits(saga.request(), saga.begun));
+    finished.filter_map(part).collect()
+}

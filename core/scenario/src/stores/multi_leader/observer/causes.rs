@@ -3,6 +3,7 @@
 use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_engine::observer::{Derived, Facts};
 use netsplit_engine::vocabulary::{NO_REQUEST, Observed};
+use netsplit_machines::replication::multi_leader::{Conflicts, MultiLeaderSettings};
 
 use super::guarantees::writer_request;
 use super::updates::UndoneUpdates;
@@ -18,6 +19,13 @@ pub(super) fn attribute_write(
     mechanism
         .at(store.first_process + write.dot.replica)
         .hits(writer_request(write).unwrap_or(NO_REQUEST), write.at)
+}
+
+/// True if the store of a process resolves conflicts by their timestamps.
+pub(super) fn is_last_write_wins(facts: &Facts<'_>, process: u32) -> bool {
+    let node = usize::from(facts.plan.shape.processes[process as usize].node);
+    let settings = facts.plan.settings[0].nodes[node].machine_as::<MultiLeaderSettings>();
+    settings.is_some_and(|settings| settings.conflicts == Conflicts::LastWriteWins)
 }
 
 pub(crate) fn lost_updates(facts: &Facts<'_>) -> Vec<Part> {
@@ -45,7 +53,7 @@ pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
     divide_by_total(total, parts)
 }
 
-/// The values that a replica discarded in favour of a write that was accepted earlier.
+/// The values that a replica discarded in favour of the higher timestamp of a write that was accepted earlier.
 pub(crate) struct OutrankedWrites(pub(crate) SortedSet<u32>);
 
 impl Derived for OutrankedWrites {
@@ -58,7 +66,9 @@ impl Derived for OutrankedWrites {
             } else if let Observed::Merged { key, value, counts, .. } = observation.what {
                 let winner = current_values.entry((observation.process, key)).or_insert(value);
                 let loser = if counts { std::mem::replace(winner, value) } else { value };
-                if accepted_at.get(&*winner) < accepted_at.get(&loser) {
+                if accepted_at.get(&*winner) < accepted_at.get(&loser)
+                    && is_last_write_wins(facts, observation.process)
+                {
                     outranked_values.insert(loser);
                 }
             }

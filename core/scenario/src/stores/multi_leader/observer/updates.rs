@@ -11,7 +11,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::{Derived, Facts, Judgement};
 use netsplit_machines::replication::multi_leader::{ITEMS, Update, Vector};
 
-use super::causes::attribute_write;
+use super::causes::{attribute_write, is_last_write_wins};
 use super::guarantees::writer_request;
 use super::writes::{AcceptedWrite, AllWrites, AppliedUpdate, WriteHistory};
 use crate::cause::{Mechanism, Part};
@@ -42,8 +42,11 @@ impl Derived for UndoneUpdates {
                         Some(mismatch_evidence(facts, store, applied, mismatch));
                 }
             }
+            let is_last_write_wins = is_last_write_wins(facts, store.first_process);
+            let mechanism =
+                if is_last_write_wins { Mechanism::Overwritten } else { Mechanism::Merged };
             let attribute_to_merge = |write: &u32| {
-                attribute_write(Mechanism::Merged, store, &store.accepted_writes[*write as usize])
+                attribute_write(mechanism, store, &store.accepted_writes[*write as usize])
             };
             undone.lost.extend(
                 audit

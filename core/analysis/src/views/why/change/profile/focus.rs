@@ -21,16 +21,21 @@ use crate::experiment::{Run, traced_rerun};
 /// The number of traced requests. A main cause needs fewer than a comparison of two runs.
 const SAMPLE_SIZE: usize = 100;
 
+/// The number of requests that are traced to find what holds the threads of a node.
+const MAX_THREAD_HOLDERS: usize = 3000;
+
 /// The number of events between checks for the end of the rerun.
 const EVENTS_PER_SLICE: u32 = 200;
 
 impl Profile {
-    /// A profile that can diagnose the metrics and verdicts `ids`; `None` if that means repeating more than about `max_events` events.
+    /// A profile that can diagnose the metrics and verdicts `ids`; `None` if that means repeating more than about `max_events` events,
+    /// or if it is cancelled.
     pub(crate) fn of_results(
         run: &Run,
         seed: u32,
         ids: &[String],
         max_events: f64,
+        is_cancelled: &dyn Fn() -> bool,
     ) -> Option<Self> {
         let mut profiler = Profiler::untraced(run, seed, ids);
         let (followed, end) = profiler.select_requests(run, ids);
@@ -41,7 +46,11 @@ impl Profile {
         profiler.simulation = profiler.simulation.following(&followed);
         while profiler.simulation.progress() < fraction
             && profiler.advance(EVENTS_PER_SLICE) == Progress::Running
-        {}
+        {
+            if is_cancelled() {
+                return None;
+            }
+        }
         profiler.simulation.cut_short();
         Some(profiler.finish())
     }
@@ -56,7 +65,7 @@ impl Profiler {
             let may_violate = has_verdict
                 && (harm < Harm::Failures || harm == Harm::InDoubt)
                 && metric.is_none_or(|id| run.summary.metric(id).is_some());
-            if may_violate || ids.iter().any(|id| Some(split_metric_id(id).0) == metric) {
+            if may_violate || ids.iter().any(|id| harms_of(id).contains(&harm)) {
                 let parts = harm.parts(&facts);
                 let sample = sample_parts(&parts, MAX_WITNESSES);
                 harms.push((harm, parts, sample));
@@ -69,6 +78,7 @@ impl Profiler {
             sampled_requests: Default::default(),
             latencies: Vec::new(),
             harms,
+            subjects: ids.to_vec(),
             simulation: traced_rerun(&run.plan, &run.recording, seed, &[]),
             lineage: Lineage::default(),
         }
@@ -84,7 +94,8 @@ impl Profiler {
         let (mut followed, mut end) = (Vec::new(), Instant::ZERO);
         for id in ids {
             let (base, kind) = split_metric_id(id);
-            let harm = Harm::of(base).or_else(|| violations.get(id).copied());
+            let mut harms = harms_of(id);
+            harms.extend(violations.get(id));
             if let Some(band) = LatencyBand::of(base, kind) {
                 if band.statistic == "mean" {
                     end = Instant::NEVER;
@@ -95,9 +106,8 @@ impl Profiler {
                     id,
                     band.only_successes,
                 ));
-            } else if let Some((harm, _, sample)) =
-                self.harms.iter().find(|entry| Some(entry.0) == harm)
-            {
+            }
+            for (harm, _, sample) in self.harms.iter().filter(|entry| harms.contains(&entry.0)) {
                 let witnesses = untraced_witnesses(sample);
                 // Other harms can outlast the response to their request.
                 if *harm != Harm::Failures && !witnesses.is_empty() {
@@ -115,10 +125,18 @@ impl Profiler {
             measured.retain(|id| operations[*id as usize].arrived < end);
             self.sampled_requests[0] = stratified_sample(&measured, SAMPLE_SIZE);
             followed.extend(&self.sampled_requests[0]);
+            // Any request may be among the few that hold all threads.
+            followed.extend(stratified_sample(&measured, MAX_THREAD_HOLDERS));
         }
         followed.extend(stalled_request(&run.recording));
         (followed, end)
     }
+}
+
+/// The harms that a metric measures or results from.
+fn harms_of(id: &str) -> Vec<Harm> {
+    let (base, _) = split_metric_id(id);
+    Harm::behind(base).iter().copied().chain(Harm::of(base)).collect()
 }
 
 /// True if a cause may need a sample of all requests, which shows how threads spend their time and why attempts are repeated.

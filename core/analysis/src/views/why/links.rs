@@ -1,0 +1,257 @@
+//! Follows the cause of one request's harm to its root. Each rule sees one cause, its place, and the requests that were there at the time.
+
+use netsplit_base::time::Instant;
+use netsplit_engine::internal::settings_at;
+use netsplit_engine::vocabulary::Outcome;
+use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Witness};
+
+use super::Place;
+use super::attribution::awaited_calls;
+use super::circumstances::node_of;
+use super::critical::TracedRun;
+use super::journey::{Attempt, Call, Journey, Task};
+
+/// The number of times that a cause is followed to another request or attempt.
+const MAX_DEPTH: u32 = 4;
+
+/// A node is out of CPU if it uses this ratio of its capacity.
+const CPU_SATURATION: f64 = 0.9;
+
+impl TracedRun<'_> {
+    /// The causes behind one occurrence of a cause, the nearest first; `None` if that needs a trace which is missing.
+    pub(super) fn roots_of(&self, cause: Cause, witness: Witness) -> Option<Vec<Cause>> {
+        if let (Mechanism::Overwritten | Mechanism::Merged, Place::Process(process)) =
+            (cause.mechanism, cause.place)
+        {
+            let shape = &self.plan.shape;
+            let route = shape.peer_routes[usize::from(cause.place.node(shape))];
+            let (cut, _) = self.conditions.unreachable_peer_counts(process, None, witness.at);
+            let partition = route.map(|route| Mechanism::Spent(Delay::Partition).on(route));
+            return Some(Vec::from_iter(partition.filter(|_| cut > 0)));
+        }
+        Some(self.roots(self.request_trace(witness.request?)?, cause, 0).unwrap_or_default())
+    }
+
+    fn roots(&self, journey: &Journey, cause: Cause, depth: u32) -> Option<Vec<Cause>> {
+        let mechanism = Some(cause.mechanism).filter(|_| depth < MAX_DEPTH)?;
+        let node = cause.place.node(&self.plan.shape);
+        match (mechanism, mechanism.delay(), cause.place) {
+            (.., Place::Process(process)) if mechanism.is_queueing() => {
+                self.thread_holder(journey, process, depth)
+            }
+            (_, Some(Delay::Work), Place::Process(process)) => {
+                let tasks = journey.tasks.iter().filter(|task| task.process == process);
+                let (at, _) = tasks.flat_map(|task| &task.works).next_back()?;
+                let bin = (at.0 / self.recording.bin.0) as usize;
+                let usage = self.recording.cpus.get(&node)?.bins.get(bin)?;
+                // A replica that is still starting has a CPU, but gets no requests.
+                let replicas = node_of(self.plan, process).processes();
+                let serving = replicas.filter(|replica| {
+                    let load = self.recording.processes[*replica as usize].bins.get(bin);
+                    load.is_some_and(|load| load.slot_area > 0)
+                });
+                let cpu = settings_at(self.plan, *at).nodes[usize::from(node)].cpu?;
+                let capacity = self.recording.bin.scaled(cpu.capacity() * serving.count() as f64);
+                (usage.used > capacity.min(usage.available).scaled(CPU_SATURATION))
+                    .then(|| vec![Mechanism::CpuSaturated.at(process)])
+            }
+            (Mechanism::Failed(Outcome::BreakerOpen), _, Place::Call(route)) => {
+                let at = journey.calls.iter().rfind(|call| call.route == route)?.from;
+                let failures = self.sent_attempts(route).filter(|(.., attempt)| {
+                    attempt.over <= at && attempt.outcome.is_some_and(Outcome::is_failure)
+                });
+                let (other, call, attempt) = failures.max_by_key(|(.., attempt)| attempt.over)?;
+                Some(self.failure_chain(other, call, attempt, depth))
+            }
+            (
+                Mechanism::Failed(Outcome::BulkheadFull | Outcome::NoConnection),
+                _,
+                Place::Call(route),
+            )
+            | (_, Some(Delay::Connection), Place::Call(route)) => {
+                let at = journey.calls.iter().rfind(|call| call.route == route)?.from;
+                let (other, call, _) = self
+                    .sent_attempts(route)
+                    .find(|(.., attempt)| (attempt.sent..attempt.over).contains(&at))?;
+                // An ordinary call in flight does not show that it has made this one wait.
+                self.wait_chain(other, call, self.first_caller(route), at, depth)
+                    .filter(|chain| !matches!(chain[..], [only] if is_ordinary(only)))
+            }
+            _ if mechanism.follows_failed_attempt() => {
+                let routes = &self.plan.shape.routes;
+                let mut calls = journey.calls.iter();
+                calls.find_map(|call| {
+                    let attempt = call.attempts.first().filter(|attempt| {
+                        routes[usize::from(call.route)].to == node
+                            && attempt.outcome.is_some_and(Outcome::is_failure)
+                    })?;
+                    Some(self.failure_chain(journey, call, attempt, depth))
+                })
+            }
+            _ => None,
+        }
+    }
+
+    /// The traced attempts that were sent on a route.
+    fn sent_attempts(&self, route: u16) -> impl Iterator<Item = (&Journey, &Call, &Attempt)> {
+        self.request_traces.values().flat_map(move |journey| {
+            let calls = journey.calls.iter().filter(move |call| call.route == route);
+            calls.flat_map(move |call| {
+                let sent = call.attempts.iter().filter(|attempt| attempt.to.is_some());
+                sent.map(move |attempt| (journey, call, attempt))
+            })
+        })
+    }
+
+    /// A cause, followed by its roots.
+    fn chain(&self, journey: &Journey, cause: Cause, depth: u32) -> Vec<Cause> {
+        [vec![cause], self.roots(journey, cause, depth + 1).unwrap_or_default()].concat()
+    }
+
+    /// The reasons why an attempt failed, the nearest first.
+    fn failure_chain(
+        &self,
+        journey: &Journey,
+        call: &Call,
+        attempt: &Attempt,
+        depth: u32,
+    ) -> Vec<Cause> {
+        let cause = self.attempt_root_cause(journey.request, journey, call, attempt).cause;
+        let timeout =
+            self.is_timed_out(call, attempt).then(|| Mechanism::CallTimeout.on(call.route));
+        timeout.into_iter().chain(self.chain(journey, cause, depth)).collect()
+    }
+
+    /// The reasons why a call takes long, the nearest first. An unfinished call counts until `at`.
+    fn wait_chain(
+        &self,
+        journey: &Journey,
+        call: &Call,
+        caller: u32,
+        at: Instant,
+        depth: u32,
+    ) -> Option<Vec<Cause>> {
+        let cause = self.wait_cause(journey, call, caller, end_or(call.to, at))?;
+        Some(self.chain(journey, cause, depth))
+    }
+
+    /// True if an attempt lasted exactly as long as the timeout of its route. A deadline can end it sooner.
+    fn is_timed_out(&self, call: &Call, attempt: &Attempt) -> bool {
+        let timeout = settings_at(self.plan, attempt.sent).routes[usize::from(call.route)].timeout;
+        attempt.outcome == Some(Outcome::Timeout) && timeout == Some(attempt.over - attempt.sent)
+    }
+
+    /// What one of the tasks does that hold the threads of a process while a request waits for one, or is turned away.
+    fn thread_holder(&self, waiter: &Journey, process: u32, depth: u32) -> Option<Vec<Cause>> {
+        let attempts = waiter.calls.iter().flat_map(|call| &call.attempts);
+        let waits = attempts.filter(|attempt| attempt.to == Some(process)).map(|attempt| {
+            let end = attempt.over.min(self.recording.end);
+            let task = attempt.task.map(|task| &waiter.tasks[task]);
+            task.map_or((attempt.sent, end), |task| (task.entered, task.begun.min(end)))
+        });
+        let (from, to) = waits.max_by_key(|(from, to)| to.since(*from))?;
+        let at = from + to.since(from).scaled(0.5);
+        let holders = self.request_traces.values().flat_map(|journey| {
+            let tasks = journey.tasks.iter().filter(|task| {
+                task.process == process
+                    && (task.begun..task.left).contains(&at)
+                    && self.crash_time(task, at).is_none()
+            });
+            tasks.map(move |task| (journey, task))
+        });
+        let holders: Vec<_> = holders.collect();
+        // Each waiter looks at another thread, so that together they sample all threads.
+        let (journey, task) = holders[(waiter.request as usize).checked_rem(holders.len())?];
+        Some(self.holder_chain(journey, task, end_or(task.left, to), depth))
+    }
+
+    /// The reasons why a task holds its thread until `end`, the nearest first.
+    fn holder_chain(&self, journey: &Journey, task: &Task, end: Instant, depth: u32) -> Vec<Cause> {
+        let duration = |call: &Call| call.to.min(end).since(call.from).0;
+        let calls = task.calls.iter().map(|call| &journey.calls[*call]);
+        if let Some(call) = calls.clone().max_by_key(|call| duration(call))
+            && 2 * calls.filter(|other| other.route == call.route).map(duration).sum::<u64>()
+                > end.since(task.begun).0
+        {
+            let roots = self.wait_chain(journey, call, task.process, end, depth);
+            return [vec![Mechanism::HeldThreads.on(call.route)], roots.unwrap_or_default()]
+                .concat();
+        }
+        let activity = self.dominant_delay(&self.thread_segments(journey, task, end));
+        let activity =
+            activity.map(|(delay, place)| Cause { mechanism: Mechanism::Spent(delay), place });
+        let mut chain = activity.map_or_else(Vec::new, |cause| self.chain(journey, cause, depth));
+        chain.retain(|cause| Some(*cause) != activity || !is_ordinary(*cause));
+        chain.insert(0, Mechanism::BusyThreads.at(task.process));
+        let retried = journey.calls.iter().find(|call| {
+            call.attempts.windows(2).any(|pair| {
+                pair[0].outcome != Some(Outcome::NotLeader)
+                    && pair[0].over <= pair[1].sent
+                    && pair[1]
+                        .task
+                        .is_some_and(|index| std::ptr::eq(&raw const journey.tasks[index], task))
+            })
+        });
+        chain.extend(retried.map(|call| Mechanism::RetryLoad.on(call.route)));
+        chain
+    }
+
+    /// The call policies that turn one occurrence of a cause into a harm; `None` if its request is not traced.
+    pub(super) fn policies_after(&self, cause: Cause, witness: Witness) -> Option<Vec<Cause>> {
+        let journey = self.request_trace(witness.request?)?;
+        let timed_out = journey.calls.iter().find(|call| {
+            call.attempts.iter().any(|attempt| {
+                self.is_timed_out(call, attempt)
+                    && self.attempt_root_cause(journey.request, journey, call, attempt).cause
+                        == cause
+            })
+        });
+        let is_revisited = |call: &&Call| {
+            self.plan.shape.routes[usize::from(call.route)].to == cause.place.node(&self.plan.shape)
+                && self.revisits_host(call)
+        };
+        // No retry gets past a lasting outage, and it would add to an overload.
+        let is_transient = match cause.mechanism {
+            Mechanism::Failed(_) | Mechanism::TimedOut(Delay::Work | Delay::Retransmission) => {
+                !cause.mechanism.is_queueing()
+            }
+            _ => false,
+        };
+        let denied = journey.calls.iter().find(|call| {
+            is_transient && self.denied_retries.contains(&(journey.request, call.route))
+        });
+        let policies = [
+            (Mechanism::CallTimeout, timed_out),
+            (Mechanism::RevisitedHost, awaited_calls(journey).find(is_revisited)),
+            (Mechanism::RetryDenied, denied),
+        ];
+        Some(policies.iter().filter_map(|(policy, call)| Some(policy.on((*call)?.route))).collect())
+    }
+
+    /// True if a failed call went back to a replica that was down or paused, and left a running replica untried.
+    fn revisits_host(&self, call: &Call) -> bool {
+        let shape = &self.plan.shape;
+        let route = &shape.routes[usize::from(call.route)];
+        let callee = &shape.topology.nodes[usize::from(route.to)];
+        let is_up = |process| self.downtime(process, call.from, call.to).0 == 0;
+        let mut tried: Vec<_> = call.attempts.iter().filter_map(|attempt| attempt.to).collect();
+        tried.dedup();
+        let mut replicas = callee.first + route.endpoints.0..callee.first + route.endpoints.1;
+        call.has_failed()
+            && (1..tried.len())
+                .any(|index| tried[..index].contains(&tried[index]) && !is_up(tried[index]))
+            && replicas.any(|process| !tried.contains(&process) && is_up(process))
+            && !shape.traits[usize::from(route.to)].is_led
+            && self.plan.led_stores().all(|(store, _)| store.name != callee.name)
+    }
+}
+
+/// True for time that every request spends.
+pub(super) fn is_ordinary(cause: Cause) -> bool {
+    matches!(cause.mechanism, Mechanism::Spent(Delay::Work | Delay::Network))
+}
+
+/// The end of an activity, or `otherwise` if the trace does not show it.
+fn end_or(end: Instant, otherwise: Instant) -> Instant {
+    if end == Instant::NEVER { otherwise } else { end }
+}
