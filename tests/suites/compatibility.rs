@@ -10,6 +10,8 @@
 //! TypeScript declarations and programs.
 
 mod blocks;
+mod delta;
+mod designs;
 mod engine;
 mod freeze;
 mod labs;

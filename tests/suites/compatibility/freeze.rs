@@ -1,4 +1,4 @@
-//! Freezes a release: its engine, digests and labs, read from its commit.
+//! Freezes a release: its engine, digests and labs, read from its commit. Only the differences from the release before are stored.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,15 +8,9 @@ use netsplit_core::experiment;
 use netsplit_core::scenario::{ControlState, Document, Editor, apply, controls};
 use serde_json::{Map, Value, json};
 
-use super::release;
+use super::{delta, release};
 
-/// Parts of a lab that are mostly prose. They are kept only where they use a field that no earlier lab of the release uses,
-/// or where the lab needs them: a call may be made only under an option of a control.
-const PROSE_SECTIONS: [&str; 3] = ["controls", "claims", "story"];
-
-/// The file with `ENGINE` and the folder of labs, for a core of several crates and for a core of one.
-const REPOSITORY_LAYOUTS: [(&str, &str); 2] =
-    [("core/engine/src/lib.rs", "core/model/presets"), ("core/src/lib.rs", "core/presets")];
+const LABS_FOLDER: &str = "core/model/presets";
 
 #[test]
 #[ignore = "writes files; run it once for each release, as compatibility.rs describes"]
@@ -25,27 +19,33 @@ fn freeze() {
     let is_new = release::all().iter().all(|release| release.name != name);
     assert!(is_new, "{name} is frozen already");
     let git_show = |path: &str| git(&["show", &format!("{name}:{path}")]);
-    let list_files = |path: &str| git(&["ls-tree", "-r", "--name-only", &name, path]);
-    let layout = REPOSITORY_LAYOUTS.into_iter().find(|(_, labs)| !list_files(labs).is_empty());
-    let (engine_file, labs_folder) = layout.expect("the commit has labs in one of LAYOUTS");
-    let source = git_show(engine_file);
+    let source = git_show("core/engine/src/lib.rs");
     let (_, after) = source.split_once("ENGINE: &str = \"").expect("ENGINE");
     let (engine, _) = after.split_once('"').expect("the end of ENGINE");
 
-    let mut fields = BTreeSet::new();
+    let previous = release::all().pop().expect("a release is frozen");
+    let previous_rows = previous.lab_rows();
     let mut labs = String::new();
-    for file in list_files(labs_folder).lines() {
-        let document = Document::parse(&git_show(file)).expect("a lab is a scenario");
-        labs += &frozen_lab_row(&document, &mut fields).to_string();
-        labs.push('\n');
+    for file in git(&["ls-tree", "-r", "--name-only", &name, LABS_FOLDER]).lines() {
+        let row = frozen_lab_row(&Document::parse(&git_show(file)).expect("a lab is a scenario"));
+        let id = &row["scenario"]["id"];
+        let old =
+            previous_rows.iter().find(|old| old["scenario"]["id"] == *id).unwrap_or(&Value::Null);
+        if *old != row {
+            labs.extend([json!([id, delta::between(old, &row)]).to_string(), "\n".to_owned()]);
+        }
     }
+    let previous_digests = previous.digests();
+    let digests = git_show("tests/suites/digests.txt");
+    let is_new = |line: &&str| previous_digests.lines().all(|old| old != line.trim_end());
+    let digests = digests.split_inclusive('\n').filter(is_new).collect();
 
     let (folder, index) =
         (release::releases_folder().join(&name), release::releases_folder().join("index.txt"));
     fs::create_dir_all(&folder).expect("the folder can be created");
     for (file, text) in [
-        (folder.join("labs.jsonl"), labs),
-        (folder.join("digests.txt"), git_show("tests/suites/digests.txt")),
+        (folder.join(release::LAB_CHANGES), labs),
+        (folder.join(release::DIGEST_CHANGES), digests),
         (index.clone(), format!("{}{name} {engine}\n", release::read_file(&index))),
     ] {
         fs::write(file, text).expect("the file can be written");
@@ -61,8 +61,8 @@ fn git(arguments: &[&str]) -> String {
     String::from_utf8(output.stdout).expect("the output of git is UTF-8")
 }
 
-/// One line of `labs.jsonl`. `fields` holds the prose fields that earlier lines use.
-fn frozen_lab_row(document: &Document, fields: &mut BTreeSet<String>) -> Value {
+/// A lab, as one line of `labs.jsonl` has it.
+fn frozen_lab_row(document: &Document) -> Value {
     let mut values = Map::new();
     for control in controls(document, document) {
         let is_runnable = |text: &String| {
@@ -74,19 +74,7 @@ fn frozen_lab_row(document: &Document, fields: &mut BTreeSet<String>) -> Value {
         values.insert(control.name, accepted_values.into_iter().collect());
     }
     let story_steps = document.get("story.tries").and_then(Value::as_array);
-    let mut scenario = document.value().as_object().expect("an object").clone();
-    let known_field_count = fields.len();
-    for part in PROSE_SECTIONS {
-        collect_fields(part, scenario.get(part).unwrap_or(&Value::Null), fields);
-    }
-    let mut trimmed_json = scenario.clone();
-    trimmed_json.retain(|name, _| !PROSE_SECTIONS.contains(&name.as_str()));
-    let trimmed_document =
-        Document::from_value(Value::Object(trimmed_json.clone())).expect("it has a version");
-    if fields.len() == known_field_count && experiment::plan(&trimmed_document).is_ok() {
-        scenario = trimmed_json;
-    }
-    json!({ "controls": values, "tries": story_steps.map_or(0, Vec::len), "scenario": scenario })
+    json!({ "controls": values, "tries": story_steps.map_or(0, Vec::len), "scenario": document.value() })
 }
 
 /// The default of a control, and every option or both ends of its range.
@@ -101,16 +89,4 @@ fn sample_values(control: &ControlState) -> Vec<String> {
     values.push(control.text.clone());
     values.extend(control.optional.then(|| "none".to_owned()));
     values
-}
-
-/// Adds the path of every field below a value. The keys of a `set` are data, not fields.
-fn collect_fields(path: &str, value: &Value, fields: &mut BTreeSet<String>) {
-    fields.insert(path.to_owned());
-    for item in value.as_array().into_iter().flatten() {
-        collect_fields(path, item, fields);
-    }
-    for (name, field) in value.as_object().into_iter().flatten() {
-        let child_value = if name == "set" { &Value::Null } else { field };
-        collect_fields(&format!("{path}.{name}"), child_value, fields);
-    }
 }

@@ -28,7 +28,7 @@ fn released_scenarios_open_whole_as_files() {
     }
 }
 
-/// Revisions serve links only. `--set` and the JavaScript option `set` name the controls of the current lab.
+/// Revisions serve links and blocks only. `--set` and the JavaScript option `set` name the controls of the current lab.
 #[test]
 fn released_lab_ids_and_control_names_are_in_the_current_labs() {
     for lab in release::all().iter().flat_map(Release::labs) {

@@ -1,10 +1,18 @@
 //! The frozen data of the releases.
 
+use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
 use netsplit_core::scenario::Document;
 use serde_json::Value;
+
+use super::delta;
+
+/// The files that later releases have in place of `labs.jsonl` and `digests.txt`: the id and the [`delta`] of each lab, and the line of each digest,
+/// that differs from the release before.
+pub(super) const LAB_CHANGES: &str = "lab-changes.jsonl";
+pub(super) const DIGEST_CHANGES: &str = "digest-changes.txt";
 
 /// A release, as `releases/index.txt` lists it.
 pub(super) struct Release {
@@ -18,7 +26,7 @@ pub(super) struct FrozenLab {
     pub(super) id: String,
     /// Its path below [`Release::labs_folder`].
     pub(super) file: String,
-    /// Its scenario. Most labs are frozen without controls, claims and story.
+    /// Its scenario. Up to cab91dc, a lab may be frozen without controls, claims and story.
     pub(super) document: Document,
     /// Each control name, with every option or both ends of its range.
     pub(super) controls: Vec<(String, Vec<String>)>,
@@ -64,19 +72,48 @@ impl Release {
         }
     }
 
+    fn read(&self, file: &str) -> String {
+        read_file(&releases_folder().join(&self.name).join(file))
+    }
+
+    /// The release before, if this one is stored as its differences from it.
+    fn base(&self) -> Option<Self> {
+        let has_changes = releases_folder().join(&self.name).join(LAB_CHANGES).exists();
+        all().into_iter().take_while(|release| has_changes && release.name != self.name).last()
+    }
+
     pub(super) fn digests(&self) -> String {
-        read_file(&releases_folder().join(&self.name).join("digests.txt"))
+        let Some(base) = self.base() else {
+            return self.read("digests.txt");
+        };
+        let lines = base.digests() + &self.read(DIGEST_CHANGES);
+        let latest: BTreeMap<_, _> =
+            lines.lines().filter_map(|line| line.rsplit_once(' ')).collect();
+        latest.into_iter().flat_map(|(run, digest)| [run, " ", digest, "\n"]).collect()
+    }
+
+    pub(super) fn lab_rows(&self) -> Vec<Value> {
+        let parse = |line: &str| serde_json::from_str::<Value>(line).expect("a line is JSON");
+        let Some(base) = self.base() else {
+            return self.read("labs.jsonl").lines().map(parse).collect();
+        };
+        let mut rows = base.lab_rows();
+        for change in self.read(LAB_CHANGES).lines().map(parse) {
+            match rows.iter_mut().find(|row| row["scenario"]["id"] == change[0]) {
+                Some(row) => delta::apply(row, &change[1]),
+                None => rows.push(change[1][0].clone()),
+            }
+        }
+        rows
     }
 
     pub(super) fn labs(&self) -> Vec<FrozenLab> {
-        let lines = read_file(&releases_folder().join(&self.name).join("labs.jsonl"));
-        lines.lines().map(FrozenLab::parse).collect()
+        self.lab_rows().iter().map(FrozenLab::from_row).collect()
     }
 }
 
 impl FrozenLab {
-    fn parse(line: &str) -> Self {
-        let row: Value = serde_json::from_str(line).expect("a line is JSON");
+    fn from_row(row: &Value) -> Self {
         let text = |value: &Value| value.as_str().expect("a string").to_owned();
         let control = |(name, values): (&String, &Value)| {
             let values = values.as_array().expect("a list of values");
