@@ -16,7 +16,7 @@ use super::reports::K6_REQUEST_METRICS;
 use super::request::{ImportRequest, ambiguous_unit_error, exactly_one};
 use super::samples::{SampleCollector, SeriesFilter};
 use super::stream::Input;
-use super::table::{Column, choose_column};
+use super::table::{Column, check_not_percentiles, choose_column};
 use super::values::{
     MILLISECOND, NANOSECOND, Notation, RawLatency, SECOND, parse_unit_cell, percent_to_probability,
 };
@@ -402,6 +402,11 @@ fn choose_field(
     }
     let columns: Vec<_> =
         fields.into_iter().map(|(key, values)| Column::new(key, values)).collect();
+    for (index, column) in columns.iter().enumerate() {
+        let cells: Vec<_> =
+            preview.iter().map(|record| record[&column.title].to_string()).collect();
+        check_not_percentiles(&columns, index, cells.iter().map(String::as_str), request)?;
+    }
     let column = &columns[choose_column(&columns, request)?];
     Ok((column.title.clone(), column.name.unit()))
 }

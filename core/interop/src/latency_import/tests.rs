@@ -433,3 +433,44 @@ fn a_mismatched_mean_gets_a_note_with_an_adjusted_distribution() {
     }
     assert!(import_ok("avg=26ms min=1ms med=3ms max=101ms", "").measured.notes.is_empty());
 }
+
+#[test]
+fn percentile_rows_are_recognised_by_their_values() {
+    for text in [
+        "%ile,Latency (ms)\n50,20\n90,45\n99.9,2000\n",
+        "Perzentil;Antwortzeit (ms)\n50;20\n90;45\n99,9;2000\nMittelwert;31\n",
+        "分位\t延迟\n0.5\t20\n0.9\t45\n0.999\t2000\n",
+        "Rang,Durée (ms)\n99.9%,2000\n90%,45\n50%,20\n",
+        "Latency rank,ms\n50,20\n90,45\n99.9,2000\n",
+        "latency_ms,rank\n20,50\n45,90\n2000,99.9\n",
+        "50 20\n90 45\n99.9 2000\n",
+    ] {
+        assert_eq!(imported_points(text, ""), "50=20ms 90=45ms 99.9=2s", "{text}");
+    }
+}
+
+#[test]
+fn rows_that_may_be_percentiles_are_refused() {
+    for text in [
+        "Rang,latency\n10,10\n50,20\n80,45\n",
+        "Quartil,latency\n25,10\n50,20\n75,45\n",
+        "Rang;latency\n50e;10\n90e;20\n99e;45\n",
+        r#"[{"q":0.5,"latency":10},{"q":0.9,"latency":20},{"q":0.99,"latency":45}]"#,
+    ] {
+        assert!(import_error(text, "").problem.contains("holds percentiles"), "{text}");
+        assert_eq!(imported_points(text, "column=latency"), "0=10ms 50=20ms 100=45ms", "{text}");
+    }
+}
+
+#[test]
+fn other_columns_of_round_numbers_are_no_percentiles() {
+    let numbered_rows = (1..=100).map(|row| format!("{row},{row}0\n"));
+    for text in [
+        &["Nr,latency\n".to_owned()].into_iter().chain(numbered_rows).collect::<String>(),
+        "cpu,latency\n50,10\n90,20\n99,45\n",
+        "Nr,Latenz\n1,50\n2,90\n3,99\n",
+        "t,latency\n25,45\n50,10\n75,20\n",
+    ] {
+        assert!(!import_ok(text, "").summary.contains("percentiles"), "{text}");
+    }
+}

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::columns::Column;
+use super::labels::are_percentiles;
 use super::rows::{
     BOX_DRAWING_DELIMITER, MULTI_SPACE_DELIMITER, RowReader, SINGLE_COLUMN, is_space_delimiter,
 };
@@ -89,7 +90,10 @@ fn has_two_columns(text: &str) -> bool {
     let is_split = |(_, cells): &Row| cells.len() > 1 && parse_unit(&cells[1]).is_none();
     let mut numeric_rows = data.iter().map(|(_, cells)| cells).filter(|cells| has_number(cells));
     let has_units = titles.iter().any(|(_, cells)| cells.len() > 1 && is_unit_field(&cells[1]));
-    has_units || numeric_rows.all(|cells| cells.len() > 1) && titles.last().is_none_or(is_split)
+    let has_labels = are_percentiles(numeric_rows.clone().map(|cells| cells[0].as_str()));
+    has_units
+        || numeric_rows.all(|cells| cells.len() > 1)
+            && (has_labels || titles.last().is_none_or(is_split))
 }
 
 /// Whether a row names a latency, a percentile or the requested column.

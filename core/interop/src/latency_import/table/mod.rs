@@ -1,6 +1,7 @@
 //! Tables: CSV with any common delimiter, aligned columns, and lists of samples.
 
 mod columns;
+mod labels;
 mod layout;
 mod percentiles;
 mod rows;
@@ -16,6 +17,7 @@ use super::stream::Input;
 use super::values::Notation;
 use crate::input::Refusal;
 pub(super) use columns::{Column, choose_column};
+pub(super) use labels::check_not_percentiles;
 pub(super) use layout::Layout;
 use rows::{RowReader, SINGLE_COLUMN, is_space_delimiter};
 use tools::Schema;
@@ -59,6 +61,9 @@ pub(super) fn read(
     }
     if layout.header_line == 0 && layout.preview_rows.len() == 1 && layout.columns.len() > 1 {
         return read_single_line_samples(layout, input, request);
+    }
+    for index in 0..layout.columns.len() {
+        check_not_percentiles(&layout.columns, index, layout.preview_cells(index), request)?;
     }
     read_samples(layout, None, input, request)
 }

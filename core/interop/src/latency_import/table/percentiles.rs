@@ -7,6 +7,7 @@ use netsplit_base::time::Span;
 use netsplit_formats::internal::ambiguous;
 
 use super::columns::{choose_among, selectable_titles};
+use super::labels::{are_percentiles, may_hold_labels, parse_number};
 use super::layout::Layout;
 use super::{for_each_data_row, infer_notation, series_column};
 use crate::input::Refusal;
@@ -226,12 +227,16 @@ fn check_repeated_header(
 
 /// The column that names the percentile of each row.
 pub(super) fn label_column(layout: &Layout) -> Option<usize> {
-    (0..layout.columns.len()).filter(|_| layout.columns.len() > 1).find(|index| {
+    let indices = || (0..layout.columns.len()).filter(|_| layout.columns.len() > 1);
+    let by_name = indices().find(|index| {
         let column = &layout.columns[*index];
-        let has_percentile_title = column
-            .name
-            .has_any_word("percentile percentiles quantile pct served")
-            || ["percent", "percentage", "%", "p"].contains(&column.title.to_lowercase().as_str());
+        let title = column.title.to_lowercase();
+        let has_stem =
+            ["%ile", "centil", "zentil", "quantil"].iter().any(|stem| title.contains(stem));
+        let has_percentile_title =
+            column.name.has_any_word("percentile percentiles quantile pct served")
+                || has_stem && !title.contains(|c: char| c.is_ascii_digit())
+                || ["percent", "percentage", "%", "p"].contains(&title.as_str());
         // Without a percentile title, cells such as `50%` are more likely utilisation figures, and `p1` or `p2` are more likely names.
         let percentiles = layout
             .preview_cells(*index)
@@ -241,6 +246,19 @@ pub(super) fn label_column(layout: &Layout) -> Option<usize> {
             && layout.preview_rows.len() < 100;
         (has_percentile_title && column.name.percentile().is_none() && !column.name.is_latency())
             || has_percentile_labels
+    });
+    let is_beside_latencies = |label: usize| {
+        let mut others = layout.columns.iter().enumerate().filter(|(index, _)| *index != label);
+        others.any(|(index, other)| {
+            !other.preview_values.is_empty() && (index > label || other.name.is_latency())
+        })
+    };
+    by_name.or_else(|| {
+        indices().find(|index| {
+            is_beside_latencies(*index)
+                && may_hold_labels(&layout.columns, *index)
+                && are_percentiles(layout.preview_cells(*index))
+        })
     })
 }
 
@@ -254,7 +272,6 @@ pub(super) fn read_rows(
     request.forbid_series(FORMAT)?;
     let column = choose_value_column(layout, label, request)?;
     let notation = infer_notation(layout, layout.preview_cells(column))?;
-    let parse_number = |cell: &str| Notation::DecimalPoint.parse_number(&cell.replace(',', "."));
     let is_fraction =
         layout.preview_cells(label).filter_map(parse_number).all(|number| number <= 1.0);
     let scale = if is_fraction { 100.0 } else { 1.0 };
