@@ -215,3 +215,58 @@ fn none_does_not_fall_back_to_a_default() {
     let scenario_json = netsplit_core::params::Field::write(&*document.scenario().unwrap());
     assert_eq!(scenario_json["nodes"]["cache"].get("ttl"), Some(&serde_json::Value::Null));
 }
+
+#[test]
+fn every_lab_runs_without_its_faults() {
+    for preset in presets::all() {
+        let lab = preset.document();
+        let document = with_setting(&lab, "faults", "[]");
+        netsplit_core::experiment::plan(&document)
+            .unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
+    }
+}
+
+#[test]
+fn a_control_whose_target_is_gone_is_hidden_and_cannot_be_set() {
+    for (lab, path, value, name) in [
+        ("caching", "faults", "[]", "outage"),
+        (
+            "caching",
+            "faults",
+            r#"[{"name":"crash2","fault":"crash","at":"1s","target":"db"}]"#,
+            "outage",
+        ),
+        ("graceful-degradation", "faults", "[]", "fails"),
+        ("circuit-breaker", "calls", "{}", "breaker"),
+        ("quorum", "nodes.db.replication", r#"{"mode":"raft"}"#, "w"),
+    ] {
+        let original = presets::find(lab).unwrap().document();
+        let state = |document: &Document| {
+            controls(document, &original).into_iter().find(|state| state.name == name)
+        };
+        let mut document = with_setting(&original, path, value);
+        netsplit_core::experiment::plan(&document)
+            .unwrap_or_else(|issues| panic!("{lab}: {issues}"));
+        assert_eq!(state(&document), None, "{lab}");
+        let refusal = apply(&mut document, name, &state(&original).unwrap().text).unwrap_err();
+        assert!(refusal.problem.contains("which this control sets"), "{lab}: {refusal}");
+    }
+}
+
+#[test]
+fn a_mistyped_target_of_a_control_is_an_error() {
+    for (path, is_valid) in [
+        ("faults.removed.duration", true),
+        ("faults.crsh.duration", false),
+        ("faults.crash.duraton", false),
+        ("nodes.apps.replicas", false),
+        ("nodes.app.replicas.count", false),
+    ] {
+        let mut document = presets::first().document();
+        document.set("id", serde_json::Value::Null).unwrap();
+        document
+            .set("controls", serde_json::json!([{ "name": "own", "label": "Own", "path": path }]))
+            .unwrap();
+        assert_eq!(netsplit_core::experiment::plan(&document).is_ok(), is_valid, "{path}");
+    }
+}

@@ -6,7 +6,7 @@ use netsplit_base::internal::NameSource;
 use netsplit_base::params::{Issues, Path, listed, shorten, unknown};
 use netsplit_engine::plan::{Plan, check_type};
 
-use crate::internal::{IMMUNE_TO, SLIDERS, slider_names};
+use crate::internal::{IMMUNE_TO, SLIDERS, dangling_controls, slider_names};
 use crate::scenario::{
     Control, ControlState, Document, Editor, changed, controls, global_controls,
 };
@@ -54,6 +54,10 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
             let metrics = catalogue.metrics.iter().map(|(id, _)| *id);
             issues.add(&path.child("tiles"), NameSource::Metrics.unknown("metric", id, metrics));
         }
+    }
+    for (index, target) in dangling_controls(document) {
+        let path = Path::root().child("controls").child(&index.to_string());
+        issues.add(&path, mismatch_message("the path of a parameter", &target));
     }
     let states = [controls(document, document), global_controls(document, document)].concat();
     check_control_names(

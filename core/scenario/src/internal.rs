@@ -58,6 +58,7 @@ pub use crate::node_kinds::table::observer::torn_writes;
 pub use crate::node_kinds::two_phase::settings::CoordinatorSettings;
 pub use crate::planner::deployments::hosting;
 pub use crate::policies::resolved::{ResolvedBulkhead, ResolvedLimit, ResolvedPool};
+pub use crate::scenario::control_target::dangling_controls;
 pub use crate::scenario::document::{Origin, value_at};
 pub use crate::scenario::positions::moves_since;
 pub use crate::scenario::standard::control_names;

@@ -8,6 +8,7 @@ use serde_json::Value;
 
 use super::calls;
 use crate::node_kinds;
+use crate::scenario::control_target::{is_gone, missing_targets};
 use crate::scenario::reserved::is_reserved;
 use crate::scenario::{Control, Scenario, may_set, numeric_kind, unmet_condition};
 
@@ -241,7 +242,6 @@ fn check_control(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let exists = |target: &str| scenario.find(&target.split('.').collect::<Vec<_>>()).is_some();
     if control.path.is_none() == control.options.is_empty() {
         let found = if control.path.is_some() { "both" } else { "neither" };
         issues.add(
@@ -255,18 +255,14 @@ fn check_control(
             "expected a default value for a control with a `template`, found none; add `default`",
         );
     }
-    let paths = control.path.iter().chain(&control.also);
-    let option_paths = control.options.iter().flat_map(|option| option.set.keys());
-    let invalid_paths = paths
-        .filter(|target| !exists(target))
-        .chain(option_paths.filter(|target| !may_set(scenario, json, target)));
+    let invalid_paths = missing_targets(control, scenario, json).into_iter();
     // The parameters of a hidden control need not exist.
     let is_active = control.when.is_empty() || unmet_condition(control, json).is_none();
     let conditions = control.when.keys();
     let invalid_conditions = conditions.filter(|target| !may_set(scenario, json, target));
     // Suggesting a path walks the whole scenario, so it is done only for issues that will be shown.
-    for target in invalid_paths.filter(|_| is_active).chain(invalid_conditions).take(issues.room())
-    {
+    let targets = invalid_paths.filter(|_| is_active).chain(invalid_conditions);
+    for target in targets.filter(|target| !is_gone(scenario, json, target)).take(issues.room()) {
         let problem = format!(
             "{} (in the path {})",
             crate::scenario::unknown_path_error(scenario, target),

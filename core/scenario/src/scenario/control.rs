@@ -8,6 +8,7 @@ use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use super::control_target::missing_targets;
 use super::document::value_at;
 use super::parameter::{self, find_param, validated_scenario, write_value};
 use super::typed::input_text;
@@ -98,7 +99,10 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
         return Vec::new();
     };
     let (json, base_json) = (scenario.write(), base_scenario.write());
-    let is_active = |control: &&Control| unmet_condition(control, &json).is_none();
+    let is_active = |control: &&Control| {
+        unmet_condition(control, &json).is_none()
+            && missing_targets(control, &scenario, &&json).is_empty()
+    };
     let rules = original.challenge_rules();
     let states = scenario.controls.iter().filter(is_active).map(|control| {
         let text = current_text(control, &scenario, &json);
@@ -162,6 +166,12 @@ fn apply_control(
     let json = scenario.write();
     if let Some(problem) = unmet_condition(control, &json) {
         return Err(to_issue(problem));
+    }
+    if let Some(path) = missing_targets(control, scenario, &&json).first() {
+        let path = super::aliases::standard::standard_path(path);
+        return Err(to_issue(format!(
+            "expected the scenario to have {path}, which this control sets, found no such parameter"
+        )));
     }
     let labels = labels_of(control, scenario);
     let is_option = control.options.iter().any(|option| option.name == text.trim());

@@ -10,6 +10,7 @@ pub(crate) mod aliases;
 mod call;
 pub(crate) mod challenge;
 mod control;
+pub(crate) mod control_target;
 pub(crate) mod document;
 pub(crate) mod extension;
 mod fault;

@@ -4,6 +4,8 @@ use std::cell::OnceCell;
 
 use netsplit_analysis::experiment;
 use netsplit_base::params::{Issues, place};
+use netsplit_model::internal::dangling_controls;
+use netsplit_model::scenario::Document;
 use serde_json::Value;
 
 use super::DraftDesign;
@@ -26,6 +28,7 @@ impl DraftDesign {
         loop {
             let document = self.document()?;
             let issues = match experiment::plan(&document) {
+                Ok(_) if self.drop_dangling_control(&document) => continue,
                 Ok(plan) => {
                     self.plan = Some(plan.into());
                     return Ok(self);
@@ -45,6 +48,16 @@ impl DraftDesign {
                 None => return Err(issues),
             }
         }
+    }
+
+    /// Drops a control whose target the edit has removed. Returns false if there is none.
+    fn drop_dangling_control(&mut self, document: &Document) -> bool {
+        let earlier = dangling_controls(&self.original);
+        let is_new = |(_, target): &(usize, String)| earlier.iter().all(|(_, old)| old != target);
+        let control = dangling_controls(document).into_iter().find(is_new);
+        let dropped =
+            control.and_then(|(index, _)| self.drop_item_at(&format!("controls.{index}")));
+        dropped.map(|description| self.dropped_items.push(description)).is_some()
     }
 
     /// Drops the call policy that contains `path`, and returns its description.

@@ -145,6 +145,15 @@ fn removing_a_node_drops_the_items_that_refer_to_it() {
 }
 
 #[test]
+fn a_control_is_removed_with_its_node() {
+    let lab = netsplit_model::presets::first().document();
+    let with_control = edit(&lab, &Edit::Control("nodes.db.concurrency".into())).unwrap().document;
+    assert!(with_control.text().contains("nodes.db.concurrency"));
+    let without_node = edit(&with_control, &Edit::Remove("db".into())).unwrap().document;
+    assert!(!without_node.text().contains("nodes.db.concurrency"));
+}
+
+#[test]
 fn any_parameter_can_be_a_control() {
     let path = "nodes.service.concurrency";
     let toggle =
