@@ -134,15 +134,15 @@ Getting started:
   netsplit run start                             run a lab
   netsplit run start --set rate=400/s --seed 7   run it with more load and another seed
   netsplit why start                             explain its tail latency
-  netsplit new web-app > mine.json               create your own design
-  netsplit run mine.json                         check its SLOs; the exit code gives the result
-  netsplit lint mine.json                        find design risks and measure fixes
+  netsplit new web-app --yaml > mine.yaml        create your own design
+  netsplit run mine.yaml                         check its SLOs; the exit code gives the result
+  netsplit lint mine.yaml                        find design risks and measure fixes
   netsplit compare start --with rate=400/s       test whether a change is significant
-  netsplit search mine.json                      find faults that break the design
-  netsplit optimize mine.json --over NAME=1..40  find the cheapest design that meets the SLOs
-  netsplit link mine.json                        share it
-  netsplit render mine.json > mine.svg           draw it for a README
-  netsplit export mine.json --as envoy           export its timeouts, retries and limits
+  netsplit search mine.yaml                      find faults that break the design
+  netsplit optimize mine.yaml --over NAME=1..40  find the cheapest design that meets the SLOs
+  netsplit link mine.yaml                        share it
+  netsplit render mine.yaml > mine.svg           draw it for a README
+  netsplit export mine.yaml --as envoy           export its timeouts, retries and limits
   netsplit import envoy.yaml --as envoy          import policies from a real system
   netsplit check jepsen.log                      check a real system's history
   netsplit validate                              check Netsplit against published figures

@@ -57,7 +57,7 @@ Examples:
   netsplit guide                                 list the questions and the default recommendations
   netsplit guide --need latency                  list the patterns for a need, each with its lab
   netsplit guide data=money place=several
-  netsplit new data=money place=several > mine.json")]
+  netsplit new data=money place=several --yaml > mine.yaml")]
 pub(crate) struct Guide {
     /// Answers to the guide's questions. An unanswered question uses its first option.
     #[arg(value_name = "QUESTION=ANSWER", value_parser = parse_setting)]
@@ -75,9 +75,9 @@ pub(crate) struct Guide {
 #[command(after_help = "\
 Examples:
   netsplit new                                   list the templates
-  netsplit new payments > mine.json
-  netsplit new payments place=several > mine.json
-  netsplit new data=content load=reads > mine.json
+  netsplit new payments --yaml > mine.yaml
+  netsplit new payments place=several --yaml > mine.yaml
+  netsplit new data=content load=reads --yaml > mine.yaml
   netsplit new payments --json | jq .objectives
 
 `netsplit guide` lists the questions.")]
@@ -85,6 +85,9 @@ pub(crate) struct New {
     /// A template name, answers to the questions in `netsplit guide`, or both.
     #[arg(value_name = "NAME|QUESTION=ANSWER")]
     pub(crate) wanted: Vec<String>,
+    /// Prints the scenario as short YAML in reading order, instead of JSON.
+    #[arg(long, requires = "wanted", conflicts_with = "json")]
+    pub(crate) yaml: bool,
     /// Prints the scenario with the stable keys that scripts read, such as `objectives` for `slos`.
     #[arg(long, requires = "wanted")]
     pub(crate) json: bool,

@@ -40,7 +40,7 @@ pub(super) fn print_guide(args: &Guide) -> Result<bool, Issues> {
         given_answers.iter().map(|(question, answer)| format!(" {question}={answer}")).collect();
     let arguments = if arguments.is_empty() { " web-app".to_owned() } else { arguments.concat() };
     let next_step = format!(
-        "\nTo create a scenario with these decisions: netsplit new{arguments} > mine.json\n"
+        "\nTo create a scenario with these decisions: netsplit new{arguments} --yaml > mine.yaml\n"
     );
     output::print(&(text + &next_step))?;
     Ok(true)

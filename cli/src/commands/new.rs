@@ -2,13 +2,14 @@
 
 use netsplit_core::guidance::design;
 use netsplit_core::guidance::guide::{self, Answers};
+use netsplit_core::input::print_source;
 use netsplit_core::params::{Issue, Issues};
 
 use crate::arguments::New;
 use crate::output;
 use crate::table::Table;
 
-/// Prints a starter scenario as JSON, or lists the templates.
+/// Prints a starter scenario as JSON or YAML, or lists the templates.
 ///
 /// # Errors
 /// If a template, question or answer is unknown.
@@ -40,6 +41,10 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
         }
     }
     let design = design(&guide, &title, &answers)?;
+    if new.yaml {
+        output::print(&print_source(&design))?;
+        return Ok(true);
+    }
     if new.json {
         return output::print_json(design.value());
     }

@@ -12,7 +12,7 @@ fn answers_lead_to_decisions_with_reasons_and_labs() {
     let money_advice = netsplit(&["guide", "data=money"]).stdout;
     assert!(money_advice.contains("Consistency: Strong"), "{money_advice}");
     assert!(money_advice.contains("netsplit run flash-sale"), "{money_advice}");
-    assert!(money_advice.contains("netsplit new data=money > mine.json"), "{money_advice}");
+    assert!(money_advice.contains("netsplit new data=money --yaml > mine.yaml"), "{money_advice}");
     let json = netsplit(&["guide", "data=money", "--json"]).json();
     assert_eq!(json["answers"]["place"], "one");
     assert_eq!(json["decisions"][0]["decision"], "strong");
@@ -101,4 +101,18 @@ fn report_fails_only_on_the_selected_harm() {
     assert_eq!(flags.map(|flag| exit_code(&scenario, flag)), [0, 1, 0, 2]);
     scenario["nodes"]["idle"] = json!({ "kind": "service" });
     assert_eq!(exit_code(&scenario, passing_flag), 3);
+}
+
+#[test]
+fn new_prints_the_same_scenario_as_short_yaml() {
+    for template in
+        netsplit(&["new"]).stdout.lines().filter_map(|line| line.split_whitespace().next())
+    {
+        let yaml = netsplit(&["new", template, "--yaml"]).stdout;
+        let json = netsplit(&["new", template, "--json"]);
+        assert_eq!(run_with_stdin(&["open", "-"], yaml.as_bytes()).json(), json.json());
+        assert!(yaml.starts_with("v: 1\n"), "{yaml}");
+        assert!(yaml.lines().count() * 2 < json.stdout.lines().count(), "{yaml}");
+    }
+    assert_eq!(netsplit(&["new", "payments", "--yaml", "--json"]).exit_code, 2);
 }

@@ -144,3 +144,32 @@ fn every_command_applies_a_links_step_before_its_settings() {
         netsplit(&["digest", "start"]).stdout
     );
 }
+
+#[test]
+fn a_setting_takes_the_same_value_in_yaml_and_json() {
+    let link =
+        |name: &str, value: &str| netsplit(&["link", "start", "--set", &format!("{name}={value}")]);
+    let faults = r#"[{"fault":"crash","target":"app/2","at":"3s"}]"#;
+    for (name, yaml, plain) in [
+        ("calls.app->db.retry", "{ attempts: 3 }", r#"{"attempts":3}"#),
+        ("calls.app->db.retry", "attempts: 3", r#"{"attempts":3}"#),
+        ("faults", "[{ fault: crash, target: app/2, at: 3s }]", faults),
+        ("faults", "- fault: crash\n  target: app/2\n  at: 3s", faults),
+        ("nodes.app.zones", "[eu/a, eu/b]", "eu/a,eu/b"),
+        ("rate", "'300/s'", "300/s"),
+        ("calls.lb->app.timeout", "null", "none"),
+    ] {
+        let output = link(name, yaml);
+        assert_eq!(
+            (output.exit_code, output.stdout),
+            (0, link(name, plain).stdout),
+            "{yaml}: {}",
+            output.stderr
+        );
+    }
+    for title in ["[draft]", "[draft] Shop", "Shop: checkout", "null"] {
+        assert_eq!(netsplit(&["open", link("title", title).stdout.trim()]).json()["title"], title);
+    }
+    let output = link("calls.app->db.retry", "{ attempts: 3");
+    assert!(output.exit_code == 2 && output.stderr.contains("YAML"), "{}", output.stderr);
+}

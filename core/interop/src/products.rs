@@ -1,9 +1,10 @@
 //! The default settings of third-party products: call policies in `products.json`, and node settings in `node-defaults.json`. Each entry states the
 //! product's version and lists what is not modelled.
 
-use netsplit_base::params::{Field, Issues, Path, declare};
+use netsplit_base::params::{Field, Issue, Issues, Path, declare};
+use netsplit_formats::internal::yaml;
 use netsplit_model::internal::WholeCall;
-use netsplit_model::scenario::{Document, canonical_path, change, read_json};
+use netsplit_model::scenario::{Document, apply, canonical_path, change, read_json};
 use serde_json::{Map, Value};
 
 declare! {
@@ -60,17 +61,45 @@ pub fn node_defaults() -> Vec<NodeDefault> {
 /// A value counts as product defaults if it equals an entry of [`node_defaults`], or has the same keys as an entry with at least three
 /// keys. Merging preserves fields for which products have no default, such as `replicas`.
 ///
+/// A value may be written in YAML.
+///
 /// # Errors
-/// Those of [`change`].
+/// Those of [`change`], and syntax errors in a value.
 pub fn apply_settings(
     document: &mut Document,
     settings: &[(String, String)],
 ) -> Result<(), Issues> {
-    let expand = |setting: &(String, String)| {
-        field_settings(document, setting).unwrap_or_else(|| vec![setting.clone()])
+    let mut expanded = Vec::new();
+    for (name, text) in settings {
+        let setting = (name.clone(), from_yaml(document, name, text)?);
+        expanded.extend(field_settings(document, &setting).unwrap_or_else(|| vec![setting]));
+    }
+    change(document, &expanded)
+}
+
+/// Converts a value in YAML to the text that [`change`] takes. Plain values, and the values of text parameters, are returned unchanged.
+fn from_yaml(document: &Document, name: &str, text: &str) -> Result<String, Issue> {
+    let applied = |text: &str| {
+        let mut changed = document.clone();
+        apply(&mut changed, name, text).ok().map(|()| changed)
     };
-    let settings: Vec<_> = settings.iter().flat_map(expand).collect();
-    change(document, &settings)
+    let is_bracketed = text.trim_start().starts_with(['{', '[']);
+    let converted = match yaml::read(text).as_deref() {
+        Ok([value @ (Value::Object(_) | Value::Array(_))]) if is_bracketed => {
+            let json = value.to_string();
+            let is_text = applied(&json)
+                .is_some_and(|changed| changed.get(name).is_some_and(Value::is_string));
+            return Ok(if is_text { text.to_owned() } else { json });
+        }
+        Ok([value @ (Value::Object(_) | Value::Array(_))]) => Ok(value.to_string()),
+        Ok([Value::String(value)]) if text.starts_with(['"', '\'']) => Ok(value.clone()),
+        Ok([Value::Null]) if ["null", "~"].contains(&text) => Ok("none".to_owned()),
+        Err(problem) if is_bracketed => {
+            Err(Issue { path: name.to_owned(), problem: problem.clone() })
+        }
+        _ => return Ok(text.to_owned()),
+    };
+    if applied(text).is_some() { Ok(text.to_owned()) } else { converted }
 }
 
 /// Splits a setting that assigns a product's defaults to an object into one setting per field. Returns `None` for any other setting.
