@@ -17,6 +17,8 @@
   addEventListener("unhandledrejection", ({ reason }) => failAtStart(reason));
 
   const asked = new URLSearchParams(location.search);
+  // The commonest of the tracking parameters that the engine ignores. Any other only costs the poster.
+  for (const name of [...asked.keys()]) if (/^(utm_.*|mc_[ce]id|(fb|g)clid|ref)$/.test(name)) asked.delete(name);
 
   /** The theme that was chosen last, where the browser lets a page remember. */
   const remembered = () => {
@@ -62,7 +64,7 @@
   const showPoster = () => {
     if (![...asked.keys()].every((name) => /^(lab|e|embed|theme|controls|tiles)$/.test(name))) return;
     if (root.dataset.noPoster?.split(" ").includes(lab)) return;
-    const isHome = !location.search && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
+    const isHome = !String(asked) && !/\/labs\/[^/]+\/(index\.html)?$/.test(location.pathname);
     const isDark = root.dataset.theme ? root.dataset.theme === "dark" : matchMedia("(prefers-color-scheme: dark)").matches;
     const fragment = [isDark && "dark", matchMedia("(prefers-reduced-motion: reduce)").matches && "still"].filter(Boolean).join("-");
     const src = address(`./posters/${lab}${isHome ? ".home" : ""}${innerWidth <= 540 ? ".narrow" : ""}.svg`);

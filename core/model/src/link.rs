@@ -9,6 +9,7 @@ mod origin;
 mod packed;
 pub(crate) mod stem;
 pub(crate) mod step;
+pub(crate) mod tracking;
 pub(crate) mod view;
 
 use netsplit_base::params::{Issue, Issues, shorten};
@@ -22,6 +23,7 @@ use netsplit_scenario::internal::moves_since;
 pub use netsplit_scenario::internal::{RESERVED_NAMES, is_reserved};
 pub use packed::{pack, unpack};
 pub use stem::Stem;
+use tracking::without_tracking;
 pub use view::{LONGEST_NAME, VIEW_NAMES};
 
 /// A parsed shareable link: a scenario, a seed and view settings, plus any problems found.
@@ -68,17 +70,27 @@ impl Link {
         fragment: &str,
         find: impl FnOnce(&str) -> Result<Document, String>,
     ) -> Self {
+        let mut link = Self::open_unchecked(query, fragment, find);
+        link.check_view();
+        link
+    }
+
+    /// Like [`Self::open_with`], but leaves the view settings unchecked.
+    fn open_unchecked(
+        query: &str,
+        fragment: &str,
+        find: impl FnOnce(&str) -> Result<Document, String>,
+    ) -> Self {
         let mut problems = Vec::new();
-        let pairs: Vec<(String, String)> =
-            form_urlencoded::parse(query.trim_start_matches('?').as_bytes()).into_owned().collect();
-        let value_of =
-            |name: &str| pairs.iter().find(|(key, _)| key == name).map(|(_, value)| value.as_str());
         let (lab, original) = load_base_scenario(
-            value_of("lab"),
-            fragment.trim_start_matches('#'),
+            query_parameter(query, "lab").as_deref(),
+            without_tracking(fragment, &[]).trim_start_matches('#'),
             find,
             &mut problems,
         );
+        let controls = original.get("controls").and_then(Value::as_array).into_iter().flatten();
+        let controls: Vec<_> = controls.filter_map(|control| control["name"].as_str()).collect();
+        let pairs = query_pairs(query, &controls);
         let base_link = Self {
             document: original.clone(),
             original,
@@ -96,7 +108,6 @@ impl Link {
             link.problems.extend(issues.0);
             link.document = link.original.clone();
         }
-        link.check_view();
         link
     }
 
@@ -283,11 +294,15 @@ impl Link {
     }
 }
 
+/// The parameters of a query, without the tracking parameters that are not among `controls`.
+fn query_pairs(query: &str, controls: &[&str]) -> Vec<(String, String)> {
+    let query = without_tracking(query, controls);
+    form_urlencoded::parse(query.trim_start_matches('?').as_bytes()).into_owned().collect()
+}
+
 /// The first value of a query parameter.
 fn query_parameter(query: &str, name: &str) -> Option<String> {
-    let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
-    let pair = pairs.find(|(key, _)| key == name);
-    pair.map(|(_, value)| value.into_owned())
+    query_pairs(query, &[]).into_iter().find(|(key, _)| key == name).map(|(_, value)| value)
 }
 
 /// Gives document-level issues the path `s1`, the link's fragment.

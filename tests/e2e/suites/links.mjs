@@ -113,6 +113,17 @@ export const tests = {
     }
   },
 
+  "tracking parameters are ignored by the page and the API": async (world) => {
+    const tracking = "utm_source=news&fbclid=x";
+    const page = await world.open(`?lab=${LAB}&seed=7&${tracking}`);
+    assert.equal(await alert(page).count(), 0);
+    await page.waitForFunction(() => !location.search.includes("utm_"));
+    const seed = await page.evaluate(async ([script, link]) => (await import(script)).parse(link).seed, [world.address("netsplit.js"), `?lab=${LAB}&seed=7&${tracking}`]);
+    assert.equal(seed, 7);
+    const heading = async (link) => (await world.open(link)).locator("h1").textContent();
+    assert.equal(await heading(`?${tracking}`), await heading(""));
+  },
+
   "a link leads to a chart": async (world) => {
     const page = await world.open(`?lab=${LAB}&chart=availability`);
     await page.waitForFunction(() => {

@@ -1,5 +1,6 @@
 //! The page's URL and the browser history.
 
+use netsplit_model::internal::without_tracking;
 use netsplit_model::link::Link;
 use wasm_bindgen::JsValue;
 use web_sys::Location;
@@ -20,7 +21,7 @@ pub fn parts() -> (String, String) {
     }
     let location = window().location();
     let query = location_part(&location, Location::search);
-    let fragment = location_part(&location, Location::hash);
+    let fragment = without_tracking(&location_part(&location, Location::hash), &[]);
     let page_lab = browser::root().get_attribute("data-lab");
     match page_lab.filter(|_| fragment.is_empty() && Link::lab_of(&query, &fragment).is_none()) {
         Some(id) => (format!("lab={id}&{}", query.trim_start_matches('?')), fragment),
@@ -30,7 +31,7 @@ pub fn parts() -> (String, String) {
 
 /// Whether the URL is the site's home page, with no lab or other parameters.
 pub fn is_home() -> bool {
-    current().trim_end_matches("index.html") == base()
+    without_tracking(&current(), &[]).trim_end_matches("index.html") == base()
 }
 
 /// True if the site is served from a loopback address, so that its links open on no other machine.

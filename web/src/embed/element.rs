@@ -3,7 +3,7 @@
 use netsplit_base::internal::Caveat;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::time::Span;
-use netsplit_model::internal::is_view_name;
+use netsplit_model::internal::{is_tracking_name, is_view_name};
 use netsplit_model::link::RESERVED_NAMES;
 use netsplit_session::internal::{all_controls, outcome_word};
 use netsplit_session::session::Design;
@@ -41,7 +41,7 @@ pub(super) fn use_element(state: &StateHandle) {
 }
 
 fn is_setting(name: &str) -> bool {
-    !is_view_name(name) && !RESERVED_NAMES.contains(&name)
+    !is_view_name(name) && !is_tracking_name(name) && !RESERVED_NAMES.contains(&name)
 }
 
 /// Whether the element sets a lesson step or a setting by attribute. If so, the initial step replaces the settings, just as a step assigned later

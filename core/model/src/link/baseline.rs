@@ -1,10 +1,10 @@
 //! The baseline run that a link compares with, encoded as a nested link with its own overrides.
 
-use netsplit_base::params::Issues;
+use netsplit_base::params::{Issue, Issues};
 use netsplit_scenario::internal::Origin;
 use serde_json::Value;
 
-use super::{DEFAULT_SEED, Link, pack, query_parameter};
+use super::{DEFAULT_SEED, Link, pack, preset_document, query_parameter};
 use crate::scenario::Document;
 
 /// The link parameter for the run before the last change. It is encoded like `baseline`, but does not pin that run as the baseline.
@@ -61,12 +61,12 @@ impl Link {
         self.decode_baseline(self.shown("baseline")?).ok()
     }
 
-    /// Decodes the scenario and seed of a baseline run.
+    /// Decodes the scenario and seed of a baseline run. It cannot have a baseline of its own, which bounds the recursion.
     pub(super) fn decode_baseline(&self, settings: &str) -> Result<(Document, u32), Issues> {
-        let baseline = if let Some(packed_and_seed) = settings.strip_prefix("s1=") {
+        let mut baseline = if let Some(packed_and_seed) = settings.strip_prefix("s1=") {
             let (packed, seed_query) =
                 packed_and_seed.split_once('&').unwrap_or((packed_and_seed, ""));
-            Self::open(seed_query, &format!("s1={packed}"))
+            Self::open_unchecked(seed_query, &format!("s1={packed}"), preset_document)
         } else {
             let (first_pair, rest) = settings.split_once('&').unwrap_or((settings, ""));
             let count = query_parameter(first_pair, FIRST_FAULTS_PARAMETER)
@@ -76,8 +76,13 @@ impl Link {
                     Some(truncated_base) => (truncated_base, rest),
                     None => (self.base_document().clone(), settings),
                 };
-            Self::open_with(&format!("lab=&{settings}"), "", |_| Ok(base))
+            Self::open_unchecked(&format!("lab=&{settings}"), "", |_| Ok(base))
         };
+        if baseline.shown("baseline").or(baseline.shown(CHANGED_FROM)).is_some() {
+            let problem = "expected the settings of one run, found a nested comparison";
+            return Err(Issue::whole(problem).into());
+        }
+        baseline.check_view();
         if baseline.problems.is_empty() {
             Ok((baseline.document, baseline.seed))
         } else {
@@ -144,6 +149,17 @@ mod tests {
             let opened = round_trip(&Link::to(after).compared_with(&before, 1));
             assert!(opened.shown("baseline").unwrap().len() < 20);
             assert_eq!(opened.baseline().unwrap().0.scenario(), before.scenario());
+        }
+    }
+
+    #[test]
+    fn a_nested_comparison_is_reported_at_any_depth() {
+        for level in ["changed-from=", "baseline=", "baseline=changed-from="] {
+            for depth in [2, 50_000] {
+                let link = Link::open(&format!("lab=start&seed=7&{}", level.repeat(depth)), "");
+                assert_eq!((link.problems.len(), link.seed, reference_run(&link)), (1, 7, None));
+                assert!(link.problems[0].problem.contains("found a nested comparison"));
+            }
         }
     }
 

@@ -14,7 +14,7 @@ use netsplit_base::sort;
 use netsplit_engine::ENGINE;
 use netsplit_scenario::internal::Origin;
 
-use super::{Link, query_parameter};
+use super::{Link, query_pairs, query_parameter};
 use crate::presets::{self, Revision};
 use crate::scenario::Document;
 
@@ -152,6 +152,5 @@ fn candidate_revisions<T>(
 fn has_lab_settings(query: &str) -> bool {
     const LAB_INDEPENDENT_NAMES: [&str; 7] =
         ["lab", "seed", "t", "embed", "view", "theme", "autoplay"];
-    let mut pairs = form_urlencoded::parse(query.trim_start_matches('?').as_bytes());
-    pairs.any(|(name, _)| !LAB_INDEPENDENT_NAMES.contains(&&*name))
+    query_pairs(query, &[]).iter().any(|(name, _)| !LAB_INDEPENDENT_NAMES.contains(&name.as_str()))
 }
