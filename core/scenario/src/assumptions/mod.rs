@@ -86,7 +86,8 @@ pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mu
     }
     PlanOptions::edit(Arc::make_mut(&mut plan.settings[0]), |options| {
         options.assume(assumptions, slos);
-        options.is_lab = scenario.id.is_some();
+        // A user's design may have an `id` too, but only a lab has the steps of a lesson.
+        options.is_lab = scenario.id.is_some() && !scenario.story.tries.0.is_empty();
         options.shown_metrics.clone_from(&scenario.story.tiles);
         for shown in scenario.story.tries.0.iter().flat_map(|step| &step.shows) {
             if let crate::scenario::Shown::Metric(id) = shown {
