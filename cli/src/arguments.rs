@@ -187,15 +187,18 @@ pub(crate) struct Run {
     /// The scenario.
     #[command(flatten)]
     pub(crate) selection: Selection,
-    /// Stops after N seconds of wall-clock time and evaluates the run up to that point.
+    /// Stops after N seconds of wall-clock time and evaluates the run up to that point. The limit covers the diagnosis too.
     #[arg(long, value_name = "N", value_parser = max_seconds, allow_negative_numbers = true)]
     pub(crate) max_seconds: Option<u64>,
     /// Records one request in N, so that 100,000 requests per second fit in memory. A sampled run has no verdicts, because they need every request.
     #[arg(long, value_name = "N", value_parser = sample, allow_negative_numbers = true)]
     pub(crate) sample: Option<u32>,
-    /// Prints the definition of each metric.
+    /// Also prints every verdict, metric, node, route, default and notice.
     #[arg(long, short)]
     pub(crate) verbose: bool,
+    /// Skips the diagnosis, which repeats the run up to 20 times to find the trigger and a fix of each failed SLO.
+    #[arg(long)]
+    pub(crate) no_diagnosis: bool,
     /// Prints JSON. Values are in seconds, ratios from 0 to 1, dollars and counts.
     #[arg(long)]
     pub(crate) json: bool,

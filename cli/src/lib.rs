@@ -15,6 +15,7 @@ mod progress;
 mod report;
 mod source;
 mod table;
+mod terminal;
 mod trials;
 
 use std::process::ExitCode;

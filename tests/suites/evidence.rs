@@ -2,7 +2,7 @@
 
 use netsplit_core::experiment;
 use netsplit_core::internal::tested::confidence;
-use netsplit_core::internal::{CaveatCode, Diagnosis, evaluate};
+use netsplit_core::internal::{CaveatCode, default_caveats, evaluate};
 use netsplit_core::observer::Facts;
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::dice::Dice;
@@ -275,7 +275,7 @@ fn at_most_two_percent_of_healthy_designs_get_a_notice_about_defaults(sample: Sa
         let mut caveats = evaluate(&Facts::new(&run.plan, &run.recording))
             .1
             .into_iter()
-            .chain(Diagnosis::of(&run, seed).caveats);
+            .chain(default_caveats(&run, seed));
         caveats.find(|caveat| {
             matches!(caveat.code, CaveatCode::UnsetDefault | CaveatCode::NotExercised)
         })

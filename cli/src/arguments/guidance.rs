@@ -31,7 +31,7 @@ pub(crate) struct Lint {
     /// Sets a control ("rate=400/s") or a parameter by path ("nodes.app.replicas=4"); may be repeated.
     #[arg(long, value_name = "NAME=VALUE", value_parser = parse_setting)]
     pub(crate) set: Vec<(String, String)>,
-    /// Explains and measures every finding. By default, one finding stands for three or more of the same rule.
+    /// Prints every finding. By default, one finding stands for three or more of the same rule, and advice that does not help in its trials is left out.
     #[arg(long)]
     pub(crate) all: bool,
     /// Also exits with 1 if a common design mistake is found.

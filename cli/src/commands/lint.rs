@@ -70,10 +70,8 @@ pub(super) fn lint(lint: &Lint) -> Result<bool, Issues> {
     progress.clear();
     if lint.json {
         output::print_json(&findings_json(&notices, &failures, &advice_groups, &assumptions))?;
-    } else if !advice_groups.is_empty() {
-        let sort_label = if seeds == 0 { "not measured" } else { "by measured benefit" };
-        let advice: String = advice_groups.iter().map(advice_text).collect();
-        print(&format!("\nAdvice, {sort_label}:\n{advice}"))?;
+    } else {
+        print(&advice_section(&advice_groups, lint.all, seeds))?;
     }
     Ok(is_clean)
 }
@@ -202,7 +200,8 @@ fn notices_or_summary(
 
 fn failure_text(failure: &Failure) -> String {
     let Failure { rule, path, problem, .. } = failure;
-    let mut lines: Vec<_> = failure.causes.iter().map(|cause| format!("Cause: {cause}.")).collect();
+    let mut lines = Vec::from_iter(failure.trigger.iter().map(|text| format!("Trigger: {text}.")));
+    lines.extend(failure.causes.iter().map(|cause| format!("Cause: {cause}.")));
     lines.extend(failure.no_cure.iter().map(|sentence| format!("{sentence}.")));
     lines.extend(failure.cure.iter().flat_map(|cure| change_lines("Fix: ", cure)));
     lines.extend(
@@ -213,6 +212,23 @@ fn failure_text(failure: &Failure) -> String {
     );
     let path = standard_path(path);
     format!("\n{path} [{rule}]: {problem}.\n  {}\n", lines.join("\n  "))
+}
+
+/// Formats the advice. Unless `shows_all`, it only counts advice that its trials show to be useless or harmful.
+fn advice_section(groups: &[AdviceGroup], shows_all: bool, seeds: u32) -> String {
+    let (shown, omitted): (Vec<_>, Vec<_>) = groups.iter().partition(|(assessment, _)| {
+        shows_all || !matches!(assessment.rating, Rating::Neutral | Rating::Harmful)
+    });
+    let mut text: String = shown.into_iter().map(advice_text).collect();
+    if !text.is_empty() {
+        let order = if seeds == 0 { "not measured" } else { "by measured benefit" };
+        text = format!("\nAdvice, {order}:\n{text}");
+    }
+    if !omitted.is_empty() {
+        let count = counted(omitted.len(), "suggestion");
+        text = format!("{text}\n--all prints {count} that did not help in trials.\n");
+    }
+    text
 }
 
 fn advice_text((assessment, similar): &AdviceGroup) -> String {
@@ -280,6 +296,7 @@ fn failure_json(failure: &Failure) -> Value {
     let mut value = failure.cure.as_ref().map_or_else(unfixed_entry, advice_json);
     value["check"] = json!(failure.check);
     value["holds"] = json!(failure.holds);
+    value["trigger"] = json!(failure.trigger);
     value["causes"] = json!(failure.causes);
     value["mitigation"] = json!(failure.mitigation.as_ref().map(advice_json));
     value

@@ -5,7 +5,7 @@ use std::sync::OnceLock;
 
 use netsplit_core::experiment;
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Simulator, StressReport, Weakness};
-use netsplit_core::internal::{Caveat, CaveatCode, plan_caveats, without_incidents};
+use netsplit_core::internal::{Caveat, CaveatCode, finding_cause, plan_caveats, without_incidents};
 use netsplit_core::link::Link;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::run_export::markdown_text;
@@ -29,6 +29,7 @@ struct FindingEntry<'a> {
     /// `None` if the scenario is too large for a link.
     link: Option<String>,
     is_searched: bool,
+    cause: Option<String>,
     fix: Option<(Assessment, bool)>,
 }
 
@@ -63,6 +64,7 @@ pub(super) fn print_stress_report(options: &Report) -> Result<Holds, Issues> {
             finding,
             link: Link::follow(&address).is_ok().then(|| format!("{}{address}", options.base)),
             is_searched,
+            cause: is_searched.then(|| finding_cause(finding)).flatten(),
             fix: is_searched.then(|| finding.fix(&simulator)).flatten(),
         }
     });
@@ -162,6 +164,7 @@ fn format_section(
 impl FindingEntry<'_> {
     fn lines(&self) -> Vec<String> {
         let mut lines = self.finding.sentences();
+        lines.extend(self.cause.iter().map(|cause| format!("Cause: {cause}")));
         match &self.fix {
             Some((fix, passes)) => {
                 let label = if *passes { "Fix: " } else { "Best partial fix: " };
@@ -179,6 +182,7 @@ impl FindingEntry<'_> {
         if self.link.is_none() {
             value["scenario"] = self.finding.document.value().clone();
         }
+        value["cause"] = json!(self.cause);
         value["fix_searched"] = json!(self.is_searched);
         value["fix"] = json!(self.fix.as_ref().map(|(fix, _)| super::lint::advice_json(fix)));
         value["fix_passes"] = json!(self.fix.as_ref().map(|(_, passes)| passes));

@@ -4,7 +4,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use netsplit_core::experiment;
-use netsplit_core::internal::{Caveat, Diagnosis, evaluate};
+use netsplit_core::guidance::Job;
+use netsplit_core::internal::{Caveat, Diagnosis, MAX_EVENTS_TO_TRACE, default_caveats, evaluate};
 use netsplit_core::link::Link;
 use netsplit_core::observer::Facts;
 use netsplit_core::params::Issues;
@@ -12,12 +13,13 @@ use netsplit_core::plan::Plan;
 use netsplit_core::recording::Recording;
 use netsplit_core::simulation::{self, Simulation};
 use netsplit_core::summary::Holds;
+use rayon::prelude::*;
 
 use crate::arguments::{Run, max_events};
 use crate::files;
 use crate::output;
 use crate::progress::Progress;
-use crate::report::{self, Explanation, Report};
+use crate::report::{self, Report};
 
 /// The number of events between progress updates, which gives a few updates per second.
 const EVENTS_PER_SLICE: u32 = 100_000;
@@ -37,21 +39,16 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     if let Some(events) = max_events() {
         simulation = simulation.with_budget(events);
     }
-    let (finished_run, diagnosis) = simulate_and_diagnose(plan, simulation, link.seed, time_limit);
-    let explanation = if run.json {
-        Explanation::default()
-    } else {
-        Explanation::of(&finished_run, &link.document, &scenario, &diagnosis, link.seed)
-    };
-    let report = Report {
-        title: scenario.title.clone(),
-        key_metric_ids: scenario.story.tiles.clone(),
-        seed: link.seed,
-        summary: finished_run.summary,
-        digest: finished_run.recording.digest(),
-        caveats: diagnosis.caveats,
-        explanation,
-    };
+    let is_timed_out = start_deadline_timer(time_limit);
+    let (finished_run, caveats) = simulate(plan, simulation, &is_timed_out);
+    let mut diagnosis = Diagnosis::default();
+    if !run.no_diagnosis {
+        diagnosis = diagnose(&link, &finished_run, MAX_EVENTS_TO_TRACE, &is_timed_out);
+    } else if !is_timed_out() {
+        diagnosis.caveats = default_caveats(&finished_run, link.seed);
+    }
+    diagnosis.caveats.splice(0..0, caveats);
+    let report = Report::new(&finished_run, &scenario, link.seed, diagnosis);
     let write_results = [
         junit.map(|file| files::write(file, &report::junit_xml(&report))),
         markdown.map(|file| files::write(file, &report::markdown_report(&report))),
@@ -59,7 +56,9 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     if run.json {
         output::print_json(&report::run_json(&report))?;
     } else {
-        output::print(&report::text_report(&report, run.verbose))?;
+        let tables =
+            run.verbose.then(|| report::format_tables(&finished_run, &link.document, &scenario));
+        output::print(&report::text_report(&report, tables.as_deref()))?;
     }
     if report.summary.truncated.is_some() && time_limit.is_none() && !run.json {
         output::print_note(output::RAISE_LIMITS_ADVICE);
@@ -69,37 +68,45 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
         .or(report.summary.outcome() == Holds::Yes)
 }
 
-/// Like [`experiment::run`], with a progress bar and the run's caveats.
+/// Like [`experiment::run`], with a progress bar and the caveats of the run's evaluation.
 ///
 /// # Errors
 /// If the scenario is invalid.
 pub(super) fn run_with_progress(link: &Link) -> Result<(experiment::Run, Vec<Caveat>), Issues> {
     let plan = Arc::new(experiment::plan(&link.document)?);
     let simulation = experiment::simulation(&plan, link.seed, None);
-    let (run, diagnosis) = simulate_and_diagnose(plan, simulation, link.seed, None);
-    Ok((run, diagnosis.caveats))
+    Ok(simulate(plan, simulation, &|| false))
 }
 
-/// Simulates and diagnoses a run. The diagnosis contains all the caveats.
-fn simulate_and_diagnose(
+fn simulate(
     plan: Arc<Plan>,
     simulation: Simulation,
-    seed: u32,
-    time_limit: Option<Duration>,
-) -> (experiment::Run, Diagnosis) {
-    let recording = Arc::new(simulate_in_slices(simulation, time_limit));
+    is_timed_out: &dyn Fn() -> bool,
+) -> (experiment::Run, Vec<Caveat>) {
+    let recording = Arc::new(simulate_in_slices(simulation, is_timed_out));
     let _progress = Progress::spinner("checking the run");
     let (summary, caveats) = evaluate(&Facts::new(&plan, &recording));
-    let run = experiment::Run { plan, recording, summary };
-    let mut diagnosis = Diagnosis::of(&run, seed);
-    diagnosis.caveats.splice(0..0, caveats);
-    (run, diagnosis)
+    (experiment::Run { plan, recording, summary }, caveats)
+}
+
+/// Finds the trigger, the cause and a fix of each failed SLO. The cause may take a traced rerun of `max_traced_events`.
+pub(super) fn diagnose(
+    link: &Link,
+    run: &experiment::Run,
+    max_traced_events: f64,
+    is_timed_out: &dyn Fn() -> bool,
+) -> Diagnosis {
+    let progress = Progress::counter("diagnosing", "reruns");
+    let mut diagnosis = Diagnosis::tracing_at_most(run, link.seed, max_traced_events, is_timed_out);
+    let run_jobs =
+        |jobs: &[Job]| jobs.par_iter().map(|job| progress.run_step(|| job.run())).collect();
+    diagnosis.experiment(&link.document, (run, link.seed), &run_jobs, is_timed_out);
+    diagnosis
 }
 
 /// Simulates in slices, to show progress and to stop at the time limit. Slicing does not change the results.
-fn simulate_in_slices(mut simulation: Simulation, time_limit: Option<Duration>) -> Recording {
+fn simulate_in_slices(mut simulation: Simulation, is_timed_out: &dyn Fn() -> bool) -> Recording {
     let progress = Progress::percent_bar("simulating");
-    let is_timed_out = start_deadline_timer(time_limit);
     let mut log = ProgressLog::default();
     while simulation.advance(EVENTS_PER_SLICE) == simulation::Progress::Running {
         progress.set_fraction(simulation.progress());
@@ -166,7 +173,7 @@ mod tests {
     ) -> (Summary, Digest) {
         let plan = Arc::new(experiment::plan(document).unwrap());
         let simulation = experiment::simulation(&plan, seed, None);
-        let (run, _) = simulate_and_diagnose(plan, simulation, seed, limit);
+        let (run, _) = simulate(plan, simulation, &start_deadline_timer(limit));
         (run.summary, run.recording.digest())
     }
 

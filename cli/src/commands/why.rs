@@ -2,6 +2,7 @@
 
 use netsplit_core::experiment;
 use netsplit_core::internal::cause::Harm;
+use netsplit_core::internal::{Answer, Diagnosis};
 use netsplit_core::observer::Facts;
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::unit::Unit;
@@ -11,6 +12,7 @@ use serde::Serialize;
 use crate::arguments;
 use crate::output::{self, sanitize, sanitize_line};
 use crate::progress::Progress;
+use crate::report;
 use crate::table::Table;
 
 /// Prints the latency breakdown.
@@ -20,7 +22,12 @@ use crate::table::Table;
 pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
     let link = args.selection.load()?;
     super::study::print_caveats(&link.document);
-    let (run, caveats) = super::run::run_with_progress(&link)?;
+    let (run, mut caveats) = super::run::run_with_progress(&link)?;
+    let mut diagnosis = match args.request {
+        Some(_) => Diagnosis::of(&run, link.seed),
+        None => super::run::diagnose(&link, &run, f64::INFINITY, &|| false),
+    };
+    caveats.append(&mut diagnosis.caveats);
     super::study::print_run_caveats(&run.plan, &caveats);
     let progress = Progress::spinner("tracing requests");
     if let Some(number) = args.request {
@@ -35,7 +42,9 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
         .map(|_| true);
     }
     let explanation = progress.finish_after(|| experiment::explain(&run, link.seed));
+    let run_report = report::Report::new(&run, &*link.document.scenario()?, link.seed, diagnosis);
     let report = Report {
+        diagnosis: &run_report.answers,
         why: &explanation.latency,
         failures: &explanation.failures,
         events: explanation.events.as_ref(),
@@ -48,6 +57,7 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
         output::print_json(&report)?;
     } else {
         let counted_failures = Harm::Failures.parts(&Facts::new(&run.plan, &run.recording)).len();
+        output::print(&report::failed_slos_text(&run_report))?;
         output::print(&sanitize(&report.text(counted_failures)))?;
     }
     Ok(true)
@@ -58,6 +68,7 @@ pub(super) fn explain_latency(args: &arguments::Why) -> Result<bool, Issues> {
 struct Report<'a> {
     #[serde(flatten)]
     why: &'a Why,
+    diagnosis: &'a [Answer],
     failures: &'a Failures,
     events: Option<&'a EventDelays>,
     truncated: Option<&'a str>,

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use netsplit_core::internal::Caveat;
+use netsplit_core::internal::{Answer, Caveat};
 use netsplit_core::summary::{
     Evidence, NodeSummary, ObjectiveResult, RouteSummary, Summary, Verdict,
 };
@@ -26,6 +26,7 @@ pub(crate) struct RunJson<'a> {
     objectives: Vec<SloJson<'a>>,
     notices: Vec<String>,
     caveats: &'a [Caveat],
+    diagnosis: &'a [Answer],
     digest: String,
     truncated: Option<&'a str>,
     events: u64,
@@ -70,6 +71,7 @@ pub(crate) fn run_json(report: &Report) -> RunJson<'_> {
         objectives: summary.objectives.iter().map(slo_json).collect(),
         notices: report.caveats.iter().filter_map(Caveat::notice).collect(),
         caveats: &report.caveats,
+        diagnosis: &report.answers,
         digest: report.digest.to_string(),
         truncated: summary.truncated.as_deref(),
         events: summary.events,
@@ -114,7 +116,7 @@ fn evidence_json(summary: &Summary, evidence: &Evidence) -> Value {
     json!({
         "at": evidence.at,
         "requests": evidence.requests,
-        "processes": super::text::process_names(summary, evidence),
+        "processes": super::tables::process_names(summary, evidence),
         "says": evidence.says,
     })
 }

@@ -39,7 +39,11 @@ fn test_suite(name: String, cases: impl Iterator<Item = TestCase>) -> TestSuite 
 
 /// Builds the test case for an SLO. Warnings do not fail it: they become properties and `system-out` text, which CI servers display.
 fn slo_case(slo: &ObjectiveResult, report: &Report) -> TestCase {
-    let (mut case, mut output) = (test_case(&slo.want, slo.holds, &slo.says), Vec::new());
+    let mut case = test_case(&slo.want, slo.holds, &slo.says);
+    if let Some(answer) = report.answer_to(&slo.want) {
+        case.status.set_description(super::answer_lines(answer).join("\n"));
+    }
+    let mut output = Vec::new();
     for warning in report.caveats_of(Some(&slo.want)) {
         case.add_property(("warning", warning.text.as_str()));
         output.push(format!("Warning: {warning}"));

@@ -1,116 +1,107 @@
 //! Formats runs and checked histories as text, JSON, `JUnit` XML and Markdown.
 
-mod behaviour;
-mod causes;
 mod censoring;
-mod elections;
 mod json;
 mod judged;
 mod junit;
-mod notes;
 mod outcomes;
-mod overload;
 mod periods;
-mod quorums;
-mod related;
 mod replicas;
 mod settings;
+mod tables;
 mod text;
-mod transactions;
 
 pub(crate) use json::run_json;
 pub(crate) use judged::{
     check_result_json as judged_json, counted, format_check_result as judged_text,
 };
 pub(crate) use junit::junit_xml;
-pub(crate) use text::text_report;
+pub(crate) use tables::format_tables;
+pub(crate) use text::{failed_slos_text, text_report};
+
+use std::fmt::Write as _;
 
 use netsplit_core::experiment::Run;
-use netsplit_core::internal::{Caveat, Diagnosis, is_custom_design, report_with_codes};
+use netsplit_core::internal::{Answer, Caveat, Diagnosis, Fix, report_with_codes};
 use netsplit_core::recording::Digest;
-use netsplit_core::scenario::{Document, Scenario};
+use netsplit_core::run_export::markdown_text;
+use netsplit_core::scenario::Scenario;
 use netsplit_core::summary::Summary;
+
+/// Ends an answer whose search ran out of its budget.
+const STOPPED_EARLY: &str = "The search stopped at its limit. `netsplit lint` searches further.";
 
 /// The results of a run, with its title and seed.
 pub(crate) struct Report {
     /// Title of the scenario.
-    pub(crate) title: String,
+    title: String,
     /// The ids of the scenario's key metrics.
-    pub(crate) key_metric_ids: Vec<String>,
-    pub(crate) seed: u32,
+    key_metric_ids: Vec<String>,
+    seed: u32,
     pub(crate) summary: Summary,
     /// Digest of the recording.
-    pub(crate) digest: Digest,
+    digest: Digest,
     /// The warnings and notices of the run.
     pub(crate) caveats: Vec<Caveat>,
-    pub(crate) explanation: Explanation,
+    pub(crate) answers: Vec<Answer>,
+    /// The ids of the metrics that are lower bounds.
+    censored_ids: Vec<&'static str>,
 }
 
 impl Report {
+    /// The caveats of `diagnosis` must include those of the run's evaluation.
+    pub(crate) fn new(run: &Run, scenario: &Scenario, seed: u32, diagnosis: Diagnosis) -> Self {
+        Self {
+            title: scenario.title.clone(),
+            key_metric_ids: scenario.story.tiles.clone(),
+            seed,
+            summary: run.summary.clone(),
+            digest: run.recording.digest(),
+            caveats: diagnosis.caveats,
+            answers: diagnosis.answers,
+            censored_ids: censoring::censored_ids(run),
+        }
+    }
+
     /// The warnings of an SLO, or the notices of the run for `None`.
     fn caveats_of<'a>(&'a self, slo: Option<&'a str>) -> impl Iterator<Item = &'a Caveat> {
         self.caveats.iter().filter(move |caveat| caveat.is_about(slo))
     }
+
+    fn answer_to(&self, slo: &str) -> Option<&Answer> {
+        self.answers.iter().find(|answer| answer.slo.as_deref() == Some(slo))
+    }
+}
+
+fn value(summary: &Summary, id: &str) -> Option<f64> {
+    summary.metric(id)?.value
+}
+
+/// The flags that apply a fix, quoted for a shell.
+fn set_flags(fix: &Fix) -> String {
+    let flags = fix.set.iter().map(|setting| format!("--set '{}'", setting.replace('\'', r"'\''")));
+    flags.collect::<Vec<_>>().join(" ")
+}
+
+/// An answer as lines of plain text.
+fn answer_lines(answer: &Answer) -> Vec<String> {
+    let parts = answer.parts().into_iter().map(|(label, text)| format!("{label}: {text}"));
+    let stop_note = answer.stopped_early.then(|| STOPPED_EARLY.to_owned());
+    parts.chain(answer.fix.as_ref().map(set_flags)).chain(stop_note).collect()
 }
 
 /// The run as a one-page Markdown report.
 pub(crate) fn markdown_report(report: &Report) -> String {
-    report_with_codes(&report.title, report.seed, &report.summary, &report.caveats)
-}
-
-/// The sections of the text report that explain its numbers.
-#[derive(Default)]
-pub(crate) struct Explanation {
-    causes: String,
-    tail: String,
-    replicas: String,
-    censored_ids: Vec<&'static str>,
-    periods: String,
-    behaviour: Vec<String>,
-    defaults: String,
-    measurement: Vec<String>,
-}
-
-impl Explanation {
-    pub(crate) fn of(
-        run: &Run,
-        document: &Document,
-        scenario: &Scenario,
-        diagnosis: &Diagnosis,
-        seed: u32,
-    ) -> Self {
-        let settings = settings::Settings::new(document, scenario);
-        let mut explanation = Self {
-            behaviour: behaviour::behaviour_notes(run, &settings.effective),
-            measurement: notes::reading_notes(run, &settings.effective, diagnosis.is_too_large),
-            censored_ids: censoring::censored_ids(run),
-            ..Self::default()
-        };
-        // A lab's own text explains its run.
-        if is_custom_design(&run.plan) {
-            let mut results = diagnosis.causes();
-            if causes::has_unexplained_failures(run, &results) {
-                results.extend(Diagnosis::of_metric(run, seed, "availability").causes());
+    let mut answers = String::new();
+    for answer in &report.answers {
+        let lines = answer_lines(answer);
+        let subject = answer.slo.as_ref().or(answer.cause.as_ref().map(|cause| &cause.subject));
+        if let Some(subject) = subject.filter(|_| !lines.is_empty()) {
+            let _ = writeln!(answers, "\n**{}**\n", markdown_text(subject));
+            for line in lines {
+                let _ = writeln!(answers, "- {}", markdown_text(&line));
             }
-            explanation.causes = causes::format_causes(run, &results, &settings);
-            if causes::has_unexplained_tail(run, &results) {
-                let mut tail = Diagnosis::of_metric(run, seed, "p99").causes();
-                // Slower requests than those at a passing p99 may have a different cause.
-                for result in &mut tail {
-                    result.main = result.parts.first().map(|part| {
-                        (
-                            part.cause,
-                            None,
-                            format!("requests near this percentile spend time {}", part.phrase),
-                        )
-                    });
-                }
-                explanation.tail = causes::format_causes(run, &tail, &settings);
-            }
-            explanation.replicas = replicas::format_uneven_replicas(run);
-            explanation.periods = periods::format_periods(run);
-            explanation.defaults = settings.format_defaults(&run.plan);
         }
-        explanation
     }
+    report_with_codes(&report.title, report.seed, &report.summary, &report.caveats, &answers)
 }

@@ -8,7 +8,7 @@ use netsplit_core::observer::Facts;
 use netsplit_core::recording::ClientRequest;
 use netsplit_core::unit::Unit;
 
-use super::notes::value;
+use super::value;
 use crate::table::Table;
 
 /// The maximum number of rows. The last row covers all later periods.

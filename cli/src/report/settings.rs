@@ -1,4 +1,4 @@
-//! The settings of a custom design, as written and as in effect.
+//! Lists the defaults that are in effect in a design.
 
 use netsplit_core::internal::{inactive_parameters_in, input_text, standard_path, value_at};
 use netsplit_core::params::Field;
@@ -42,24 +42,12 @@ const SAFEGUARD_KEYS: [&str; 10] = [
 pub(super) struct Settings<'a> {
     scenario: &'a Scenario,
     written: &'a Value,
-    pub(super) effective: Value,
+    effective: Value,
 }
 
 impl<'a> Settings<'a> {
     pub(super) fn new(document: &'a Document, scenario: &'a Scenario) -> Self {
         Self { scenario, written: document.value(), effective: scenario.write() }
-    }
-
-    pub(super) fn is_written(&self, path: &str) -> bool {
-        value_at(self.written, path).is_some()
-    }
-
-    /// The setting at a canonical path with its value; `None` if it has no single value.
-    pub(super) fn describe(&self, path: &str) -> Option<String> {
-        let value = value_at(&self.effective, path)
-            .filter(|value| !(value.is_null() || value.is_object() || value.is_array()))?;
-        let origin = if self.is_written(path) { "" } else { " (default)" };
-        Some(format!("`{}: {}`{origin}", standard_path(path), input_text(value)))
     }
 
     /// Lists the unwritten values of each node, call and workload, and of the network.
@@ -150,7 +138,7 @@ impl<'a> Settings<'a> {
 }
 
 /// True if the node has no timeouts or retries other than those in `calls`.
-pub(super) fn relies_on_call_policies(node: &NodeShape) -> bool {
+fn relies_on_call_policies(node: &NodeShape) -> bool {
     matches!(node.kind.as_str(), "client" | "service" | "balancer")
 }
 

@@ -138,7 +138,7 @@ fn assumed_slos_and_a_failed_fit_are_reported() {
 #[test]
 fn placeholder_prices_are_marked_until_they_are_set() {
     for command in [
-        "run",
+        "run --verbose",
         "compare --with replicas=3 --seeds 2",
         "sweep --over replicas=2,3 --seeds 1 --metric cost",
         "optimize --over replicas=2 --seeds 1 --confirm 1 --json",

@@ -103,7 +103,7 @@ fn only_an_implicit_default_is_named_as_a_cause() {
             "app: { kind: service, threads: 1, handlers: { any: [{ call: db }] } }, db: { kind: store }",
             "calls: { users->app: { timeout: 200ms } }\nfaults: [{ fault: network-partition, from: [db], at: 5s, duration: 1s }]",
             "calls.app->db.timeout=10s",
-            "partition between app and db, and `timeout` is not set. Add `timeout: 200ms` to `calls.app->db`",
+            "and `timeout` is not set. Add `timeout: 200ms` to `calls.app->db`",
         ),
     ] {
         let text = scenario_yaml(nodes, extra_yaml);
@@ -122,7 +122,7 @@ fn a_counterexample_reports_its_duplicate_write() {
     let text = scenario_yaml("app: { kind: store, replication: { mode: quorum, write_back: true, read_before_write: true } }",
     "slos: [linearizable]\ncalls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }\nfaults: [{ fault: pause, target: app/1, at: 5s, duration: 10s }]").replace("loop:", "mix: { reads: 50%, keys: 3 }, loop:");
     let output = run(&text, &[]).stdout;
-    for words in ["executed more than once", "Add `idempotent_only: true`"] {
+    for words in ["A delayed write overwrites a newer value", "Add `idempotent_only: true`"] {
         assert!(output.contains(words), "{output}");
     }
     let fixed_output = run(&text, &["--set", "calls.users->app.retry.idempotent_only=true"]);
@@ -173,7 +173,7 @@ fn the_unset_default_notice_follows_the_main_cause() {
         );
         let explicit_output = run(&text, &["--set", setting]).stdout;
         assert!(
-            explicit_output.contains("Main causes") && !explicit_output.contains("unset-default"),
+            explicit_output.contains("Cause:") && !explicit_output.contains("unset-default"),
             "{explicit_output}"
         );
     }
@@ -205,9 +205,9 @@ fn a_run_without_slos_names_the_cause_of_its_failures_and_its_window() {
     let faults = "warm_up: 5s\nfaults: [{ fault: crash, target: leader:app+1, at: 2s }]";
     let text =
         scenario_yaml("app: { kind: store, replication: { mode: raft, replicas: 4 } }", faults);
-    let output = run(&text, &[]).stdout;
+    let output = run(&text, &["--verbose"]).stdout;
     for expected_text in
-        ["too few replicas are up for a quorum", "Most metrics cover 5.00 s to 19.0 s"]
+        ["no majority: 2 of its 4 replicas are down", "measured from 5.00 s to 19.0 s"]
     {
         assert!(output.contains(expected_text), "{output}");
     }
@@ -339,8 +339,7 @@ fn a_line_that_changes_nothing_is_not_recommended() {
     );
     let output = run(&text, &[]).stdout;
     assert!(
-        output.contains("its threads spend their time waiting for db")
-            && !output.contains("unset-default"),
+        output.contains("Calls to db hold the threads of app") && !output.contains("unset-default"),
         "{output}"
     );
 }
@@ -365,7 +364,7 @@ fn a_crash_between_transactions_gets_a_time_that_interrupts_one() {
 }
 
 #[test]
-fn the_notes_on_round_robin_and_the_window_match_the_metrics() {
+fn round_robin_retries_over_dead_replicas_match_arithmetic() {
     let text = scenario_yaml(
         &SERVICE_NODES.replace("handlers", "replicas: 3, handlers"),
         "calls: { users->app: { retry: { attempts: 2 } } }\nfaults: [{ fault: crash, target: app/1, at: 0s }, { fault: crash, target: app/2, at: 0s }]",
@@ -373,24 +372,18 @@ fn the_notes_on_round_robin_and_the_window_match_the_metrics() {
     let metric = |id: &str, setting: &str| {
         run(&text, &["--json", "--set", setting]).json()["summary"][id].as_f64().unwrap()
     };
-    let output = run(&text, &[]).stdout;
-    assert!(
-        output.contains("every second request fails") && output.contains("including peak, wasted")
-    );
     assert!((metric("availability", "warm_up=0s") - 0.5).abs() < 0.03);
     assert!((metric("amplification", "faults.1.enabled=false") - 1.5).abs() < 0.03);
     assert_eq!(metric("peak", "warm_up=0s"), metric("peak", "warm_up=18.9s"));
 }
 
 #[test]
-fn notes_name_default_delays_and_an_election_in_the_warm_up() {
+fn the_tables_name_a_default_delay() {
     let text = scenario_yaml("app: { kind: store, replication: { mode: raft } }", "warm_up: 2s");
-    for (note, setting) in
-        [("fsync: 1ms", "nodes.app.fsync=2ms"), ("count from the end of the warm-up", "warm_up=0s")]
-    {
-        assert!(run(&text, &[]).stdout.contains(note), "{note}");
-        assert!(!run(&text, &["--set", setting]).stdout.contains(note));
-    }
+    assert!(run(&text, &["--verbose"]).stdout.contains("fsync: 1ms"));
+    assert!(
+        !run(&text, &["--verbose", "--set", "nodes.app.fsync=2ms"]).stdout.contains("fsync: 1ms")
+    );
 }
 
 #[test]

@@ -178,8 +178,8 @@ fn a_failed_slo_comes_first_with_its_cause_and_fix() {
     assert!(output.stdout.contains("), but does not pass 1 check."), "{}", output.stdout);
     for part in [
         "slos.0 [slo-failed]: \"availability >= 95%\" failed on 2 of 2 seeds",
-        "Cause: the fault faults.crash (App 2 crashes",
-        "on lb->app ended as \"refused\", and the call has no retries",
+        "app/2 crashes",
+        "Cause: App 2 is down.",
         "Fix: Retry lb->app",
         "passes on 2 of 2 seeds instead of 0",
     ] {
@@ -301,4 +301,20 @@ fn findings_of_one_rule_are_grouped_and_assumptions_are_not_findings() {
         !imported_output.contains("has no timeout") && imported_output.contains("were not checked"),
         "{imported_output}"
     );
+}
+
+#[test]
+fn advice_that_fails_its_trials_is_printed_only_on_request() {
+    // Every request takes 400 s, so any timeout that lint tries fails them all.
+    let text = "v: 1\nduration: 900s\ncool_down: 500s\n\
+        nodes: { users: { kind: client }, app: { kind: service, threads: 100, queue: 10, handlers: { any: [{ work: 400s }] } } }\n\
+        workload: { users: { loop: open, to: app, rate: 0.1/s } }";
+    let [short, all] = [&[][..], &["--all"]].map(|flags| {
+        run_with_stdin(&[&["lint", "-", "--seeds", "2"], flags].concat(), text.as_bytes()).stdout
+    });
+    assert!(
+        !short.contains("Set a timeout") && short.contains("--all prints 1 suggestion"),
+        "{short}"
+    );
+    assert!(all.contains("Set a timeout") && all.contains("Not recommended"), "{all}");
 }

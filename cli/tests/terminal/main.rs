@@ -7,6 +7,7 @@ mod check;
 mod ci;
 mod claims;
 mod completions;
+mod diagnosis;
 #[path = "../../../tests/doc_pages.rs"]
 mod doc_pages;
 mod documents;

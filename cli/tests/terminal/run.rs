@@ -49,42 +49,24 @@ fn an_inconclusive_slo_does_not_pass() {
 }
 
 #[test]
-fn text_output_has_every_section() {
-    let output = run(&small_scenario().to_string(), &[]);
-    assert!(output.stdout.starts_with("Small\n"));
+fn text_output_is_short_unless_verbose_and_ends_with_the_result() {
+    let [short, verbose] =
+        [&[][..], &["--verbose"]].map(|flags| run(&small_scenario().to_string(), flags).stdout);
     for part in [
-        "\nKey metrics\n",
-        "\nOther metrics\n",
+        "\nMetrics, measured from",
         "\nNodes\n",
         "\nRoutes\n",
         "\nVerdicts\n",
-        "\nSLOs\n",
-        "\nDigest ",
+        "users->app",
+        "Percentage of requests",
     ] {
-        assert!(output.stdout.contains(part), "{part}: {}", output.stdout);
+        assert!(verbose.contains(part) && !short.contains(part), "{part}: {verbose}");
     }
-    assert!(output.stdout.contains("users->app"));
-    assert!(output.stdout.contains("seed 1, engine "));
-    let verbose = run(&small_scenario().to_string(), &["--verbose"]);
-    assert!(verbose.stdout.contains("Percentage of requests"), "{}", verbose.stdout);
-}
-
-#[test]
-fn a_utilisation_over_replicas_is_marked_as_a_mean() {
-    let is_marked = |replicas: u32| {
-        let scenario = json!({
-            "v": 1,
-            "duration": "2s",
-            "nodes": {
-                "users": { "kind": "client" },
-                "app": { "kind": "service", "replicas": replicas, "concurrency": 2 },
-            },
-            "workload": { "users": { "loop": "open", "to": "app", "rate": "10/s" } },
-        });
-        let output = run(&scenario.to_string(), &[]);
-        output.stdout.contains("the mean over a node's replicas")
-    };
-    assert_eq!([1, 3].map(is_marked), [false, true]);
+    assert!(short.lines().count() <= 10, "{short}");
+    for output in [short, verbose] {
+        assert!(output.starts_with("Small\n") && output.contains("seed 1, engine "), "{output}");
+        assert!(output.lines().last().unwrap().starts_with("1 of 1 SLO passed."), "{output}");
+    }
 }
 
 #[test]
@@ -96,6 +78,7 @@ fn json_output_has_named_fields() {
         [
             "caveats",
             "curves",
+            "diagnosis",
             "digest",
             "engine",
             "events",

@@ -46,7 +46,7 @@ fn common_failures_get_their_cause_and_a_fix() {
             "{}",
             case["name"]
         );
-        let causes = failure.causes.join("\n");
+        let causes = format!("{:?} {:?}", failure.trigger, failure.causes);
         for cause in case["causes"].as_array().expect("a list") {
             assert!(causes.contains(cause.as_str().expect("text")), "{}: {causes}", case["name"]);
         }
@@ -65,8 +65,8 @@ fn a_fault_that_does_not_matter_is_not_blamed() {
         { "name": "hiccup", "fault": "slow", "at": "2s", "lasts": "1s", "target": "api/1", "factor": 2 },
         { "name": "outage", "fault": "crash", "at": "4s", "target": "search/1" },
     ] })));
-    let causes = failure.causes.join("\n");
-    assert!(causes.contains("faults.outage") && !causes.contains("hiccup"), "{causes}");
+    let trigger = failure.trigger.expect("a trigger");
+    assert!(trigger.contains("search/1 crashes") && !trigger.contains("api/1"), "{trigger}");
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Runs the `netsplit` blocks of Markdown files and checks their expectations.
 
 use netsplit_core::block::{Case, Resolved};
-use netsplit_core::internal::{Caveats, Diagnosis, page_truncation, run_case};
+use netsplit_core::internal::{Caveats, default_caveats, page_truncation, run_case};
 use netsplit_core::params::{Issues, unknown};
 use netsplit_core::scenario::RunLimits;
 use netsplit_core::summary::{Holds, ObjectiveResult, Summary};
@@ -94,7 +94,7 @@ fn check_case<'a>(
 ) -> Vec<ExpectationReport<'a>> {
     let (first_run, mut notices, caveats) = run_case(case, block.link.seed, limits);
     notices.retain(|caveat| caveat.slo.is_none());
-    notices.extend(Diagnosis::of(&first_run, block.link.seed).caveats);
+    notices.extend(default_caveats(&first_run, block.link.seed));
     let first_summary = first_run.summary;
     notices.extend(page_truncation(case, block.link.seed, &first_summary));
     let check_all = |summary: &Summary| -> Vec<_> {

@@ -12,9 +12,9 @@ use netsplit_model::runner::objective_of;
 use netsplit_model::scenario::{Claim, Document, changed};
 use serde_json::{Value, json};
 
-use super::diagnosis::Diagnosis;
 use super::improvement::{Improvement, RunResults};
 use super::{Run, catalogue, plan, record};
+use crate::internal::default_caveats;
 
 /// A claimed violation must occur on this seed, because a lab opens with it.
 const DEFAULT_SEED: u32 = netsplit_model::link::DEFAULT_SEED;
@@ -161,7 +161,7 @@ pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, 
     let slo_caveats = if seed == 1 {
         let (summary, caveats) = evaluate(&facts);
         let run = Run { plan: Arc::clone(&group.plan), recording: Arc::clone(&recording), summary };
-        [caveats, Diagnosis::of(&run, seed).caveats].concat()
+        [caveats, default_caveats(&run, seed)].concat()
     } else {
         Vec::new()
     };

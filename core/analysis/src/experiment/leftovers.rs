@@ -11,6 +11,9 @@ const DEPENDENT_LISTS: [&str; 3] = ["controls", "claims", "story.tries"];
 
 /// Drops every item of [`DEPENDENT_LISTS`] that fails validation.
 pub(crate) fn drop_dangling_items(document: &mut Document) {
+    if DEPENDENT_LISTS.iter().all(|list| document.get(list).is_none()) {
+        return;
+    }
     // Dropping a control invalidates the claims and suggested experiments that set it, so repeat until nothing is dropped.
     while let Err(issues) = lint(document) {
         let drop_counts = DEPENDENT_LISTS.map(|list| drop_invalid(document, list, &issues));

@@ -89,6 +89,8 @@ pub(super) struct MeasuredEffect {
     pub(super) severity: RegressionSeverity,
     /// The regressions that count as harm.
     pub(super) harmful_regressions: Vec<String>,
+    /// The clear regressions of the main metrics, whether or not they count as harm.
+    pub(super) costs: Vec<String>,
     /// Reasons why harm cannot be ruled out.
     pub(super) inconclusive_reasons: Vec<String>,
     /// Weighted improvements minus weighted regressions.
@@ -190,6 +192,7 @@ impl MeasuredEffect {
         }
         effect.improvements.truncate(limits[0]);
         effect.all_regressions.truncate(limits[1]);
+        effect.costs.truncate(MAX_LISTED_METRICS);
         effect
     }
 
@@ -271,6 +274,7 @@ impl MeasuredEffect {
         } else if shift.gain < 0.0 && shift.exceeds_tolerance() {
             if shift.is_significant {
                 self.benefit_score += shift.weighted_gain();
+                self.costs.extend((shift.class != MetricClass::Detail).then(|| text.clone()));
                 self.add_regression(text, harm);
             } else if harm != RegressionSeverity::None {
                 self.inconclusive_reasons.push(format!("{text}, which may be random variation"));

@@ -1,11 +1,11 @@
-//! Runs scenarios for lint. Every design uses the same seeds, and results are cached.
+//! Runs scenarios for a diagnosis or for lint. Every design uses the same seeds, and results are cached.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::sync::{Arc, OnceLock};
 
 use netsplit_base::internal::{Caveat, SortedMap};
-use netsplit_base::params::Issues;
+use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
@@ -51,6 +51,18 @@ impl std::ops::Deref for Run {
 }
 
 impl Run {
+    fn new(plan: &Plan, summary: Summary, seed: u32, measurements: Arc<Measurements>) -> Self {
+        let slo_indices = 0..summary.objectives.len();
+        Self {
+            unconfirmed_slos: slo_indices
+                .filter(|index| is_unconfirmed_pass(plan, &summary, *index))
+                .collect(),
+            summary: without_series(summary),
+            seed,
+            measurements,
+        }
+    }
+
     /// The text and result of each SLO, treating any assumed capacity as correct.
     pub(super) fn slo_outcomes(&self) -> impl Iterator<Item = (&str, Holds)> {
         self.objectives.iter().enumerate().map(|(index, slo)| {
@@ -99,6 +111,17 @@ pub struct Simulator<'a> {
     run_jobs: &'a dyn Fn(&[Job]) -> Vec<Summary>,
     cache: RefCell<SortedMap<RunKey, Rc<Run>>>,
     simulated_events: Cell<u64>,
+    first_seed: u32,
+    run_limit: Option<RunLimit<'a>>,
+}
+
+/// A hard limit on the runs of a simulator. Its event budget is then a hard limit too.
+struct RunLimit<'a> {
+    remaining_runs: Cell<u32>,
+    /// The expected events of one run.
+    events_per_run: u64,
+    is_cancelled: &'a dyn Fn() -> bool,
+    has_refused_a_run: Cell<bool>,
 }
 
 /// A design and its runs.
@@ -122,7 +145,52 @@ impl<'a> Simulator<'a> {
             run_jobs: run,
             cache: RefCell::default(),
             simulated_events: Cell::new(0),
+            first_seed: 1,
+            run_limit: None,
         }
+    }
+
+    /// Starts the seeds at that of a finished run of `document`, reuses that run, and allows at most `max_runs` others.
+    pub(super) fn repeating(
+        mut self,
+        document: &Document,
+        (run, seed): (&experiment::Run, u32),
+        max_runs: u32,
+        is_cancelled: &'a dyn Fn() -> bool,
+    ) -> Self {
+        let measurements = Arc::new(Measurements::of(&run.plan, &run.recording, &run.summary));
+        let known_run = Run::new(&run.plan, run.summary.clone(), seed, measurements);
+        self.cache.get_mut().insert((document.text(), seed), Rc::new(known_run));
+        let run_limit = RunLimit {
+            remaining_runs: Cell::new(max_runs),
+            events_per_run: run.summary.events.max(1),
+            is_cancelled,
+            has_refused_a_run: Cell::new(false),
+        };
+        Self { first_seed: seed, run_limit: Some(run_limit), ..self }
+    }
+
+    pub(super) fn limits_runs(&self) -> bool {
+        self.run_limit.is_some()
+    }
+
+    /// True if the limit has prevented a run.
+    pub(super) fn is_exhausted(&self) -> bool {
+        self.run_limit.as_ref().is_some_and(|limit| limit.has_refused_a_run.get())
+    }
+
+    /// Returns how many of `wanted` new runs may start while `reserve` more remain possible, and charges them to the limit.
+    fn admit(&self, wanted: usize, reserve: u32) -> usize {
+        let Some(limit) = &self.run_limit else {
+            return wanted;
+        };
+        let affordable =
+            (self.event_budget - self.simulated_events()) / limit.events_per_run as f64;
+        let available = limit.remaining_runs.get().min(affordable as u32).saturating_sub(reserve);
+        let admitted = if (limit.is_cancelled)() { 0 } else { wanted.min(available as usize) };
+        limit.remaining_runs.set(limit.remaining_runs.get() - admitted as u32);
+        limit.has_refused_a_run.set(self.is_exhausted() || admitted < wanted);
+        admitted
     }
 
     /// The number of seeds on which each scenario is simulated. Zero disables the measurement of fixes.
@@ -143,24 +211,47 @@ impl<'a> Simulator<'a> {
     /// Runs a design on all seeds.
     pub(super) fn run_all_seeds(&self, document: &Document) -> Result<Sample, Issues> {
         let mut sample = Sample::without_runs(document)?;
-        let jobs: Vec<_> = (1..=self.seeds).map(|seed| (&sample, seed)).collect();
-        sample.runs = self.run_cached(&jobs);
+        let seeds = (0..self.seeds).map(|offset| self.first_seed.wrapping_add(offset));
+        let jobs: Vec<_> = seeds.map(|seed| (&sample, seed)).collect();
+        let runs: Option<_> = self.run_cached(&jobs, 0).into_iter().collect();
+        sample.runs = runs.ok_or_else(|| Issue::whole("the budget for reruns is spent"))?;
         Ok(sample)
     }
 
-    /// Runs designs on one seed; `None` for each invalid design.
+    /// Runs designs on one seed; `None` for each design that is invalid or exceeds the limit.
     pub(super) fn run_on_seed(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
-        let planned_samples = documents.iter().map(|document| Sample::without_runs(document).ok());
-        let mut samples: Vec<_> = planned_samples.collect();
-        let jobs: Vec<_> = samples.iter().flatten().map(|sample| (sample, seed)).collect();
-        let summaries = self.run_cached(&jobs);
-        for (sample, summary) in samples.iter_mut().flatten().zip(summaries) {
-            sample.runs.push(summary);
-        }
-        samples
+        self.run_reserving(documents, seed, 0)
     }
 
-    fn run_cached(&self, requests: &[(&Sample, u32)]) -> Vec<Rc<Run>> {
+    /// Like [`Self::run_on_seed`], but leaves enough runs to confirm one design on the other seeds.
+    pub(super) fn screen(&self, documents: &[Document], seed: u32) -> Vec<Option<Sample>> {
+        self.run_reserving(documents, seed, self.seeds.saturating_sub(1))
+    }
+
+    /// The summary of one run, without its series.
+    pub(super) fn summary(&self, document: &Document, seed: u32) -> Option<Summary> {
+        let sample = self.run_on_seed(std::slice::from_ref(document), seed).pop()??;
+        Some(sample.runs[0].summary.clone())
+    }
+
+    fn run_reserving(
+        &self,
+        documents: &[Document],
+        seed: u32,
+        reserve: u32,
+    ) -> Vec<Option<Sample>> {
+        let planned_samples = documents.iter().map(|document| Sample::without_runs(document).ok());
+        let samples: Vec<_> = planned_samples.collect();
+        let jobs: Vec<_> = samples.iter().flatten().map(|sample| (sample, seed)).collect();
+        let mut runs = self.run_cached(&jobs, reserve).into_iter();
+        let with_run = |sample: Option<Sample>| {
+            let sample = sample?;
+            Some(Sample { runs: vec![runs.next()??], ..sample })
+        };
+        samples.into_iter().map(with_run).collect()
+    }
+
+    fn run_cached(&self, requests: &[(&Sample, u32)], reserve: u32) -> Vec<Option<Rc<Run>>> {
         let mut cache = self.cache.borrow_mut();
         if cache.len() > MAX_CACHED_RUNS {
             cache.clear();
@@ -169,27 +260,20 @@ impl<'a> Simulator<'a> {
         let keys: Vec<_> = requests.iter().map(key).collect();
         let keyed_requests = keys.iter().zip(requests);
         let cache_misses = keyed_requests.filter(|(key, _)| !cache.contains_key(*key));
-        let (missing_keys, jobs): (Vec<_>, Vec<_>) = cache_misses
+        let (missing_keys, mut jobs): (Vec<_>, Vec<_>) = cache_misses
             .map(|(key, (sample, seed))| {
                 let (plan, seed) = (Arc::clone(&sample.plan), *seed);
                 (key.clone(), Job { plan, seed, measurements: Arc::default() })
             })
             .unzip();
+        jobs.truncate(self.admit(jobs.len(), reserve));
         for ((key, job), summary) in missing_keys.into_iter().zip(&jobs).zip((self.run_jobs)(&jobs))
         {
             self.simulated_events.set(self.simulated_events.get() + summary.events);
-            let slo_indices = 0..summary.objectives.len();
-            let run = Run {
-                unconfirmed_slos: slo_indices
-                    .filter(|index| is_unconfirmed_pass(&job.plan, &summary, *index))
-                    .collect(),
-                summary: without_series(summary),
-                seed: job.seed,
-                measurements: job.measurements.get().cloned().unwrap_or_default(),
-            };
-            cache.insert(key, Rc::new(run));
+            let measurements = job.measurements.get().cloned().unwrap_or_default();
+            cache.insert(key, Rc::new(Run::new(&job.plan, summary, job.seed, measurements)));
         }
-        keys.iter().map(|key| Rc::clone(&cache[key])).collect()
+        keys.iter().map(|key| cache.get(key).cloned()).collect()
     }
 }
 
@@ -229,12 +313,17 @@ impl Sample {
         })
     }
 
+    /// The run for `seed`. `self` must contain the runs of all seeds.
+    pub(super) fn run(&self, seed: u32) -> &Rc<Run> {
+        &self.runs[seed.wrapping_sub(self.runs[0].seed) as usize]
+    }
+
     /// Returns a sample with only the run for `seed`. `self` must contain the runs of all seeds.
     pub(super) fn on_seed(&self, seed: u32) -> Self {
         Self {
             document: self.document.clone(),
             plan: Arc::clone(&self.plan),
-            runs: vec![Rc::clone(&self.runs[seed as usize - 1])],
+            runs: vec![Rc::clone(self.run(seed))],
         }
     }
 

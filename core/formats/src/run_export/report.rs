@@ -12,7 +12,7 @@ const MARKUP_CHARACTERS: [char; 12] = ['\\', '|', '*', '_', '`', '<', '[', ']', 
 
 /// A Markdown report of a run's SLOs, metrics and notable events.
 pub fn report(title: &str, seed: u32, summary: &Summary) -> String {
-    write_report(title, seed, summary, &|slo| {
+    write_report(title, seed, summary, "", &|slo| {
         let notices = summary.notices.iter();
         notices
             .map(|notice| split_notice(summary, notice))
@@ -31,9 +31,9 @@ fn split_notice<'a>(summary: &'a Summary, notice: &'a str) -> (Option<&'a str>, 
     warning.unwrap_or((None, notice))
 }
 
-/// Like [`report`], with the code of each of the run's `caveats`.
-pub fn report_with_codes(title: &str, seed: u32, summary: &Summary, caveats: &[Caveat]) -> String {
-    write_report(title, seed, summary, &|slo| {
+/// Like [`report`], with the code of each of the run's `caveats`, and the Markdown of its `diagnosis` below the SLOs.
+pub fn report_with_codes(title: &str, seed: u32, summary: &Summary, caveats: &[Caveat], diagnosis: &str) -> String {
+    write_report(title, seed, summary, diagnosis, &|slo| {
         let applies =
             |caveat: &&Caveat| caveat.is_about(slo) && caveat.code != CaveatCode::Truncated;
         caveats.iter().filter(applies).map(format_caveat).collect()
@@ -45,6 +45,7 @@ fn write_report(
     title: &str,
     seed: u32,
     summary: &Summary,
+    diagnosis: &str,
     caveats_of: &dyn Fn(Option<&str>) -> Vec<String>,
 ) -> String {
     let mut text = format!("## {}\n\n", markdown_text(title));
@@ -63,6 +64,7 @@ fn write_report(
         let slo_text = markdown_text(&slo.want);
         let _ = writeln!(text, "| {status} | {slo_text} | {details} |");
     }
+    text += diagnosis;
     for notice in caveats_of(None) {
         let _ = writeln!(text, "\n**Notice:** {notice}");
     }

@@ -2,7 +2,7 @@
 
 use js_sys::{Array, Error, JSON, Map, Object, Reflect};
 use netsplit_analysis::experiment;
-use netsplit_analysis::internal::Diagnosis;
+use netsplit_analysis::internal::default_caveats;
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::summary::{Line, Summary};
@@ -121,9 +121,9 @@ fn run_scenario(
         scenario::change(&mut link.document, &parse_settings(&options)?)?;
     }
     let run = experiment::run_sampled(&link.document, link.seed, sample_interval)?;
-    let diagnosis = Diagnosis::of(&run, link.seed);
+    let caveats = default_caveats(&run, link.seed);
     let mut summary = run.summary;
-    summary.notices.extend(diagnosis.caveats.iter().filter_map(Caveat::notice));
+    summary.notices.extend(caveats.iter().filter_map(Caveat::notice));
     summary.digest = Some(run.recording.digest().to_string());
     summary.notices.splice(0..0, link.notices());
     Ok(summary)

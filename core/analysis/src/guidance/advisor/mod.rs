@@ -9,7 +9,7 @@ mod calls;
 mod chains;
 mod cycles;
 mod deployment;
-pub(super) mod diagnosis;
+pub(crate) mod diagnosis;
 mod evidence;
 pub(super) mod hidden_harm;
 mod nodes;

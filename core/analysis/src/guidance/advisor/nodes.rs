@@ -83,7 +83,7 @@ pub(super) fn describe_fix(fix: &[(String, Value)]) -> String {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
         let value = value.get("mode").unwrap_or(value);
         let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-        format!("{name} {value}")
+        format!("{name} to {value}")
     };
     let mut settings: Vec<(String, Vec<&str>)> = Vec::new();
     for edit in fix {

@@ -29,11 +29,17 @@ impl System<'_> {
 
     /// Whether a callee may apply a retried saga step twice; `None` if the node is not an orchestrator.
     pub(super) fn saga_repeats_effects(&self, node: u16, callee: &str) -> Option<bool> {
+        let is_orchestrator = !self.saga_steps(node).is_empty();
+        is_orchestrator.then(|| self.repeatable_steps(node, callee).next().is_some())
+    }
+
+    /// The indices of the steps that call `callee` and are not idempotent.
+    pub(super) fn repeatable_steps(&self, node: u16, callee: &str) -> impl Iterator<Item = usize> {
         let steps = self.saga_steps(node);
-        let is_unsafe = |step: &Value| {
+        (0..steps.len()).filter(move |index| {
+            let step = &steps[*index];
             let is_called = ["call", "at", "compensate"].iter().any(|key| step[*key] == callee);
             is_called && step["idempotent"] == false
-        };
-        (!steps.is_empty()).then(|| steps.iter().any(is_unsafe))
+        })
     }
 }

@@ -14,6 +14,7 @@ use super::caveats;
 use super::experiments::Experiment;
 use super::harm::{ComparisonMode, Degradation};
 use crate::guidance::Assessment;
+use crate::guidance::advisor::diagnosis::answer::Diagnosis;
 use crate::guidance::advisor::diagnosis::{Incident, find_incident_fix};
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::simulator::{Run, Sample, Simulator};
@@ -289,4 +290,13 @@ impl Finding {
         }
         Some((fix, passes))
     }
+}
+
+/// The measured cause of the first SLO that a finding breaks, or of its worst symptom if no SLO fails.
+pub fn finding_cause(finding: &Finding) -> Option<String> {
+    let run = crate::experiment::run(&finding.document, 1).ok()?;
+    let mut answers = Diagnosis::of(&run, 1).answers.into_iter();
+    let answer = answers
+        .find(|answer| answer.slo.as_ref().is_none_or(|slo| finding.broken.contains(slo)))?;
+    Some(answer.cause?.text)
 }

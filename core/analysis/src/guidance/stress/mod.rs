@@ -4,7 +4,7 @@
 
 mod caveats;
 pub(crate) mod experiments;
-mod finding;
+pub(crate) mod finding;
 mod harm;
 mod load;
 

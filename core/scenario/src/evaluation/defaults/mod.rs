@@ -157,6 +157,9 @@ pub fn symptom_ids(facts: &Facts<'_>, summary: &Summary) -> Vec<String> {
         .collect()
 }
 
+/// The most reruns that test advice on call policies.
+const MAX_TRIALS: u32 = 2;
+
 /// The notices of a run, at most one for each key.
 pub fn default_notices(
     facts: &Facts<'_>,
@@ -170,6 +173,7 @@ pub fn default_notices(
     {
         let context = Context { facts, document, scenario, replan };
         let symptoms = Symptom::all(facts, summary);
+        let mut trials = 0..MAX_TRIALS;
         for symptom in &symptoms {
             for (finding, needs_trial) in candidates(&context, symptom, main_cause) {
                 let Some(finding) = finding.filter(|finding| !rejected.contains(&finding.path))
@@ -180,6 +184,9 @@ pub fn default_notices(
                     && let Some(mut text) = context.describe(&finding)
                 {
                     if needs_trial {
+                        if trials.next().is_none() {
+                            continue;
+                        }
                         let Some(result) =
                             trial::improvement(&context, &finding, summary, &symptoms)
                         else {

@@ -7,7 +7,6 @@ use netsplit_engine::plan::Goal;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
-use crate::assumptions::document_of;
 use crate::cause::{Harm, is_latency};
 
 /// A family of metrics.
@@ -67,13 +66,10 @@ pub(super) struct Symptom<'a> {
 }
 
 impl<'a> Symptom<'a> {
-    /// The symptoms of a run, the worst first. A lab has none, nor has a run that lacks some of its requests.
+    /// The symptoms of a run, the worst first. A run that lacks some of its requests has none.
     pub(super) fn all(facts: &Facts<'a>, summary: &Summary) -> Vec<Self> {
         let (mut symptoms, mut covered): (Vec<Self>, _) = (Vec::new(), Vec::new());
-        if document_of(facts.plan).is_none()
-            || summary.truncated.is_some()
-            || facts.recording.sampled > 0
-        {
+        if summary.truncated.is_some() || facts.recording.sampled > 0 {
             return symptoms;
         }
         let value = |id: &str| summary.metric(id)?.value;

@@ -2,7 +2,7 @@
 
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::unit::Unit;
-use netsplit_engine::plan::Goal;
+use netsplit_engine::plan::{Comparison, Goal, Plan};
 
 use super::Failure;
 use crate::guidance::effect::is_anomaly;
@@ -14,16 +14,25 @@ const SERVICE_VERDICTS: [&str; 3] = ["recovers", "contained", "no-crash-loop"];
 /// The distance from passing that is assigned to a run without a value to compare with the threshold.
 const UNMEASURED_GAP: f64 = f64::MAX;
 
+/// A metric is clearly better if this fraction of its harm is gone, or the smaller fraction if its SLO then passes.
+const CLEAR_GAIN: f64 = 0.2;
+const CLEAR_GAIN_WITH_PASS: f64 = 0.05;
+
 /// An objective or a verdict.
 pub(super) struct Check {
     /// The objective as written, or the id of the verdict.
     pub(super) name: String,
     /// The index among the SLOs; `None` for a verdict.
     pub(super) slo_index: Option<usize>,
-    goal: Goal,
+    pub(super) goal: Goal,
 }
 
 impl Check {
+    pub(super) fn of_slo(plan: &Plan, index: usize) -> Self {
+        let (name, goal) = plan.goals[index].clone();
+        Self { name, slo_index: Some(index), goal }
+    }
+
     /// Returns the checks that fail or are inconclusive in at least one run of the sample, with SLOs first.
     pub(super) fn unmet_in(sample: &Sample) -> Vec<Self> {
         let mut unmet_checks: Vec<Self> = Vec::new();
@@ -84,6 +93,55 @@ impl Check {
         check.map(|(_, holds, _)| holds)
     }
 
+    /// True if `run` is clearly better than `other`, in which the check does not pass.
+    pub(super) fn is_clearly_better(&self, run: &Summary, other: &Summary) -> bool {
+        if run.truncated.is_some() {
+            return false;
+        }
+        let outcome = self.outcome(run);
+        match self.gain(run, other) {
+            Some(gain) if outcome == Some(Holds::Yes) => gain >= CLEAR_GAIN_WITH_PASS,
+            Some(gain) => gain >= CLEAR_GAIN,
+            None if self.outcome(other) == Some(Holds::No) => outcome != Some(Holds::No),
+            None => outcome == Some(Holds::Yes),
+        }
+    }
+
+    /// The fraction of the metric's harm in `other` that is gone in `run`; `None` for a verdict or a missing value.
+    fn gain(&self, run: &Summary, other: &Summary) -> Option<f64> {
+        let Goal::Metric { id, comparison, .. } = &self.goal else {
+            return None;
+        };
+        let metric = other.metric(id)?;
+        let old = metric.value?;
+        let new = run.metric(id)?.value?;
+        Some(match (comparison, metric.unit) {
+            (Comparison::AtLeast, Unit::Share) => (new - old) / (1.0 - old),
+            (Comparison::AtLeast, _) => (new - old) / new,
+            (Comparison::AtMost, _) => (old - new) / old,
+        })
+    }
+
+    /// True if this check is worse in `after` than in `before`: it no longer passes, newly fails, or fails by clearly more.
+    pub(super) fn has_regressed(&self, before: &Summary, after: &Summary) -> bool {
+        match (self.outcome(before), self.outcome(after)) {
+            (_, Some(Holds::Yes) | None)
+            | (Some(Holds::Undecided) | None, Some(Holds::Undecided)) => false,
+            (Some(Holds::No), _) => self.gain(before, after).is_some_and(|gain| gain >= CLEAR_GAIN),
+            _ => true,
+        }
+    }
+
+    /// The check's result in a run, as a clause such as `p99 is 48.0 ms`.
+    pub(super) fn result_clause(&self, run: &Summary) -> String {
+        let value = run.metric(self.id()).and_then(|metric| Some(metric.unit.print(metric.value?)));
+        match (value, self.outcome(run)) {
+            (Some(value), _) => format!("{} is {value}", self.id()),
+            (None, Some(Holds::Yes)) => format!("{} passes", self.name),
+            (None, _) => format!("{} does not fail", self.name),
+        }
+    }
+
     /// The distance of a run from passing: 0 if it passes.
     pub(super) fn gap_to_passing(&self, run: &Summary) -> f64 {
         match (&self.goal, self.outcome(run)) {
@@ -98,16 +156,16 @@ impl Check {
 
     /// The first seed on which the check fails, or else the first on which it is inconclusive.
     pub(super) fn first_unmet_seed(&self, sample: &Sample) -> Option<u32> {
-        let outcomes = || sample.runs.iter().map(|run| self.outcome(run));
-        let first_failure = outcomes().position(|holds| holds == Some(Holds::No));
+        let first_failure = sample.runs.iter().find(|run| self.outcome(run) == Some(Holds::No));
         let first_not_passed =
-            first_failure.or_else(|| outcomes().position(|holds| holds != Some(Holds::Yes)));
-        first_not_passed.map(|index| index as u32 + 1)
+            || sample.runs.iter().find(|run| self.outcome(run) != Some(Holds::Yes));
+        first_failure.or_else(first_not_passed).map(|run| run.seed)
     }
 
     /// Describes the failure on `seed`. The caller adds the causes and the fix.
     pub(super) fn describe_failure(&self, sample: &Sample, seed: u32) -> Failure {
-        let (name, run) = (&self.name, &sample.runs[seed as usize - 1]);
+        let name = &self.name;
+        let run = sample.run(seed);
         let check = check_results(run).find(|(check_name, ..)| check_name == name);
         let (_, holds, message) =
             check.unwrap_or((name, Holds::Undecided, "This SLO or verdict was not evaluated"));
@@ -133,6 +191,7 @@ impl Check {
             problem: format!(
                 "\"{name}\" {verb} on {count} of {seeds} seeds. Seed {seed}: {message}"
             ),
+            trigger: None,
             causes: Vec::new(),
             cure: None,
             mitigation: None,

@@ -1,23 +1,30 @@
-//! Diagnoses each objective or verdict that did not pass: its causes, and a measured fix.
+//! Diagnoses each objective or verdict that did not pass: its trigger, its cause and a measured fix.
+//!
+//! [`answer`] does so for one run, with few reruns. [`diagnose`] uses the same steps on more seeds, with a larger budget.
 
-mod causes;
+pub(crate) mod answer;
 mod check;
 mod cures;
 mod search;
 mod symptoms;
+pub(crate) mod triggers;
 
+use netsplit_base::internal::SortedMap;
 use netsplit_base::params::Issues;
 use netsplit_base::summary::Holds;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
 
 use super::resources::Resource;
-use super::system::System;
 use super::{Advice, Change};
+use crate::experiment;
 use crate::guidance::assessment::{Assessment, Rating, assess};
 use crate::guidance::simulator::{Run, Sample, Simulator};
+use answer::Diagnosis;
 use check::Check;
+use cures::Leads;
 use search::FixSearch;
+use triggers::{TriggerSearch, Triggers};
 
 /// The diagnosis of an SLO or built-in correctness check that failed, or was inconclusive, on at least one seed.
 #[derive(Clone, Debug)]
@@ -33,7 +40,9 @@ pub struct Failure {
     pub holds: Holds,
     /// A message that says on how many seeds the check did not pass, and what was measured.
     pub problem: String,
-    /// Descriptions of the failure's causes, taken from one run in which the check did not pass.
+    /// The faults and load changes without which the check is clearly better, in sentences without the last full stop.
+    pub trigger: Option<String>,
+    /// The measured cause in one run in which the check did not pass, in the same form. Empty if the cause is unknown.
     pub causes: Vec<String>,
     /// A fix that makes the check pass on every seed; `None` if no such fix was found.
     #[doc(alias = "fix")]
@@ -48,6 +57,27 @@ impl Failure {
     pub(in crate::guidance) fn is_passed_by(&self, sample: &Sample) -> bool {
         let mut unmet_checks = Check::unmet_in(sample).into_iter();
         unmet_checks.all(|check| check.name != self.check)
+    }
+
+    /// Adds the trigger and the cause on the seed of `diagnosis`, and returns their places.
+    fn explain(
+        &mut self,
+        check: &Check,
+        baseline: &Sample,
+        (diagnosis, seed): (&Diagnosis, u32),
+        simulator: &Simulator<'_>,
+    ) -> Leads {
+        let summary = baseline.run(seed);
+        let rerun = |document: &Document, seed| simulator.summary(document, seed);
+        let search =
+            TriggerSearch { check, document: &baseline.document, summary, seed, rerun: &rerun };
+        let triggers = summary.truncated.is_none().then(|| search.run()).flatten();
+        let triggers: Triggers = triggers.unwrap_or_default();
+        let cause = diagnosis.cause_of(check, summary);
+        let without_full_stop = |text: &String| text.trim_end_matches('.').to_owned();
+        self.trigger = triggers.text.as_ref().map(without_full_stop);
+        self.causes = cause.iter().map(|chain| without_full_stop(&chain.text)).collect();
+        Leads::new(&baseline.plan, cause.as_ref().map_or(&[], |chain| &chain.causes), &triggers)
     }
 
     fn advice(&self, change: Change, lab: &'static str) -> Advice {
@@ -74,7 +104,7 @@ impl Failure {
 /// Every validation error in the scenario.
 pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Failure>, Issues> {
     let baseline = simulator.run_all_seeds(document)?;
-    let system = System::new(document)?;
+    let mut diagnoses = SortedMap::new();
     let mut failures = Vec::new();
     let mut known_fixes = Vec::new();
     for check in Check::unmet_in(&baseline) {
@@ -82,20 +112,26 @@ pub fn diagnose(document: &Document, simulator: &Simulator<'_>) -> Result<Vec<Fa
             continue;
         };
         let mut failure = check.describe_failure(&baseline, seed);
-        let unconfirmed_slos = &baseline.runs[seed as usize - 1].unconfirmed_slos;
+        let unconfirmed_slos = &baseline.run(seed).unconfirmed_slos;
         if check.slo_index.is_some_and(|index| unconfirmed_slos.contains(&index)) {
             failure.no_cure = Some("Supply the assumed values to decide this SLO".to_owned());
             failures.push(failure);
             continue;
         }
+        let mut leads = Leads::default();
         if failure.holds == Holds::No || check.slo_index.is_some() {
-            failure.causes = causes::failure_causes(&system, &check, &baseline, seed, simulator);
+            if !diagnoses.contains_key(&seed) {
+                let run = experiment::run(document, seed)?;
+                diagnoses
+                    .insert(seed, Diagnosis::tracing_at_most(&run, seed, f64::INFINITY, &|| false));
+            }
+            leads = failure.explain(&check, &baseline, (&diagnoses[&seed], seed), simulator);
         }
         if baseline.is_truncated() {
             let advice = "Fixes cannot be evaluated because the run was truncated; shorten the duration or lower the request rate";
             failure.no_cure = Some(advice.to_owned());
         } else if failure.holds == Holds::No || check.slo_index.is_some() {
-            let result = FixSearch::new(&check, &baseline, &failure, simulator).run(&known_fixes);
+            let result = FixSearch::new(&check, &baseline, leads, simulator).run(&known_fixes);
             let candidate = result.best_fix.as_ref().map(|steps| {
                 assess(document, &failure.advice(steps.change.clone(), steps.lab), simulator)
             });
@@ -144,7 +180,7 @@ pub(in crate::guidance) fn find_incident_fix(
             ("harm", String::new(), incident.title.to_owned());
     }
     let result =
-        FixSearch::new(&check, sample, &failure, simulator).for_incident(incident).run(&[]);
+        FixSearch::new(&check, sample, Leads::default(), simulator).for_incident(incident).run(&[]);
     let steps = result.best_fix?;
     let mut fix = assess(&sample.document, &failure.advice(steps.change, steps.lab), simulator);
     // Keep a working fix even if it is rated harmful: the rating uses totals, in which a rarely used endpoint or a backlog may count for less than the

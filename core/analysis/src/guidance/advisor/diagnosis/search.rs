@@ -10,9 +10,9 @@ use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::node_kinds;
 use netsplit_model::scenario::Document;
 
+use super::Incident;
 use super::check::Check;
-use super::cures::{self, CandidateFix};
-use super::{Failure, Incident};
+use super::cures::{self, CandidateFix, Leads};
 use crate::guidance::advisor::system::System;
 use crate::guidance::effect::{MeasuredEffect, RegressionSeverity, is_latency};
 use crate::guidance::simulator::{Run, Sample, Simulator};
@@ -22,6 +22,10 @@ const MAX_COMBINED_FIXES: usize = 5;
 
 /// The number of candidates that run in parallel. It is fixed so that the result does not depend on the thread count.
 const BATCH_SIZE: usize = 4;
+
+/// A search with few reruns uses smaller batches, and continues from the first batch that leaves at most this fraction of the gap.
+const SHORT_BATCH_SIZE: usize = 2;
+const SHORT_SEARCH_RATIO: f64 = 0.5;
 
 /// A step makes progress if at most this fraction of the gap remains.
 const PROGRESS_RATIO: f64 = 0.9;
@@ -37,6 +41,9 @@ const MAX_FAIL_FAST_RATIO: f64 = 0.01;
 /// A fix that multiplies latency or cost by more than this factor is a last resort.
 const MAX_REGRESSION_FACTOR: f64 = 2.0;
 
+/// A change that makes p99 much worse, and longer than this many seconds, only waits for the fault to end.
+const MAX_ACCEPTABLE_P99: f64 = 5.0;
+
 /// When fixing an incident, a candidate that leaves at most this fraction of the gap is accepted without trying the rest.
 const EARLY_ACCEPT_RATIO: f64 = 0.7;
 
@@ -48,7 +55,7 @@ const MIN_EVENT_BUDGET: f64 = 5e5;
 pub(super) struct FixSearch<'a> {
     check: &'a Check,
     baseline: &'a Sample,
-    failure: &'a Failure,
+    leads: Leads,
     simulator: &'a Simulator<'a>,
     /// If set, the goal is to remove this incident's degradation, and the check only selects the candidates.
     incident: Option<&'a Incident<'a>>,
@@ -56,6 +63,8 @@ pub(super) struct FixSearch<'a> {
     event_limit: f64,
     /// The scenario text of each design tried so far.
     tried_designs: SortedSet<String>,
+    /// The text of each design that passed on one seed, but worsened another check on another.
+    rejected_designs: SortedSet<String>,
     /// If true, the search skips candidates that make latency or cost much worse.
     is_strict: bool,
 }
@@ -84,18 +93,19 @@ impl<'a> FixSearch<'a> {
     pub(super) fn new(
         check: &'a Check,
         baseline: &'a Sample,
-        failure: &'a Failure,
+        leads: Leads,
         simulator: &'a Simulator<'a>,
     ) -> Self {
         let budget_ratio = if check.slo_index.is_some() { 1.0 } else { 0.25 };
         Self {
             check,
             baseline,
-            failure,
+            leads,
             simulator,
             incident: None,
             event_limit: simulator.simulated_events() + budget_ratio * simulator.event_budget(),
             tried_designs: SortedSet::new(),
+            rejected_designs: SortedSet::new(),
             is_strict: false,
         }
     }
@@ -140,7 +150,7 @@ impl<'a> FixSearch<'a> {
                 self.check,
                 run,
                 self.check.time_limit(run),
-                false,
+                Some(&self.leads),
             );
         };
         let mut candidates = incident
@@ -148,7 +158,7 @@ impl<'a> FixSearch<'a> {
             .map_or_else(Vec::new, |resource| cures::bottleneck_fixes(system, resource));
         if candidates.is_empty() || !is_first {
             let limit = Check::unmet_in(current).iter().find_map(|check| check.time_limit(run));
-            candidates.splice(0..0, cures::candidate_fixes(system, self.check, run, limit, true));
+            candidates.splice(0..0, cures::candidate_fixes(system, self.check, run, limit, None));
         }
         candidates
     }
@@ -219,17 +229,24 @@ impl<'a> FixSearch<'a> {
             else {
                 break;
             };
-            (steps, current_sample) = (path, probe);
-            if self.gap_to_passing(&current_sample.runs[0]) > 0.0 {
+            if self.gap_to_passing(&probe.runs[0]) > 0.0 {
+                steps = path;
+                current_sample = probe;
                 continue;
             }
-            let Ok(sample) = self.simulator.run_all_seeds(&current_sample.document) else {
-                break;
+            let Ok(sample) = self.simulator.run_all_seeds(&probe.document) else {
+                return (path, false);
             };
+            if self.worsens_another_check(&sample) {
+                self.rejected_designs.insert(sample.document.text());
+                continue;
+            }
+            steps = path;
             let Some(failing_seed) = self.first_unmet_seed(&sample) else {
                 return (steps, true);
             };
-            (seed, current_sample) = (failing_seed, sample.on_seed(failing_seed));
+            seed = failing_seed;
+            current_sample = sample.on_seed(failing_seed);
         }
         (steps, false)
     }
@@ -245,13 +262,19 @@ impl<'a> FixSearch<'a> {
     ) -> Option<(Vec<CandidateFix>, Sample)> {
         let before = self.baseline.on_seed(seed);
         let mut best: Option<((f64, RegressionSeverity), &Vec<CandidateFix>, Sample)> = None;
-        let (batch_size, target_gap) =
-            self.incident.map_or((BATCH_SIZE, 0.0), |_| (1, EARLY_ACCEPT_RATIO * gap));
+        let (batch_size, target_gap) = match self.incident {
+            Some(_) => (1, EARLY_ACCEPT_RATIO * gap),
+            None if self.simulator.limits_runs() => (SHORT_BATCH_SIZE, SHORT_SEARCH_RATIO * gap),
+            None => (BATCH_SIZE, 0.0),
+        };
         for batch in paths.chunks(batch_size) {
             let designs =
                 batch.iter().filter_map(|path| Some((path, self.design_with_fixes(path)?)));
             let (batch, designs): (Vec<_>, Vec<_>) = designs.unzip();
-            let probes = batch.into_iter().zip(self.simulator.run_on_seed(&designs, seed));
+            let samples = self.simulator.screen(&designs, seed);
+            // Later candidates could only be planned, which takes as long as a short run.
+            let is_last = self.simulator.is_exhausted() && samples.iter().any(Option::is_none);
+            let probes = batch.into_iter().zip(samples);
             for (path, probe) in probes.filter_map(|(path, probe)| Some((path, probe?))) {
                 self.tried_designs.insert(probe.document.text());
                 let score = (
@@ -261,6 +284,7 @@ impl<'a> FixSearch<'a> {
                 let is_progress = score.0 < PROGRESS_RATIO * gap
                     && score.1 <= max_harm
                     && !self.passes_by_refusing(&before, &probe)
+                    && !self.worsens_another_check(&probe)
                     && !(self.is_strict && is_much_worse(&before.runs[0], &probe.runs[0]));
                 // A later candidate is a larger change, so it has to be clearly better.
                 let is_better_than = |(other, ..): &((f64, RegressionSeverity), _, _)| {
@@ -270,13 +294,29 @@ impl<'a> FixSearch<'a> {
                     best = Some((score, path, probe));
                 }
             }
-            if self.is_over_budget()
+            if is_last
+                || self.is_over_budget()
                 || best.as_ref().is_some_and(|((gap, _), ..)| *gap <= target_gap)
             {
                 break;
             }
         }
         best.map(|(_, path, probe)| (path.clone(), probe))
+    }
+
+    /// True if another SLO or verdict is worse on some seed of `after`, or if users now wait out the fault. The score of an incident covers both.
+    fn worsens_another_check(&self, after: &Sample) -> bool {
+        let mut other_checks = Check::unmet_in(after);
+        other_checks.retain(|check| check.name != self.check.name);
+        self.incident.is_none()
+            && after.runs.iter().any(|run| {
+                let before = self.baseline.run(run.seed);
+                let p99 = run.metric_or_zero("p99");
+                other_checks.iter().any(|check| check.has_regressed(before, run))
+                    || p99
+                        > MAX_ACCEPTABLE_P99
+                            .max(MAX_REGRESSION_FACTOR * before.metric_or_zero("p99"))
+            })
     }
 
     /// True if a design looks better only because it fails requests, which lowers latency and avoids anomalies.
@@ -306,8 +346,15 @@ impl<'a> FixSearch<'a> {
     /// Drops the steps that later ones made unnecessary.
     fn prune_redundant_steps(&self, steps: &mut Vec<CandidateFix>) {
         let harm_if_passing = |steps: &[CandidateFix]| {
-            let sample = self.simulator.run_all_seeds(&self.design_with_fixes(steps)?).ok()?;
-            let passes = self.first_unmet_seed(&sample).is_none();
+            let design = self.design_with_fixes(steps)?;
+            let seed = self.first_unmet_seed(self.baseline)?;
+            let probe = self.simulator.screen(std::slice::from_ref(&design), seed).pop()??;
+            if self.gap_to_passing(&probe.runs[0]) > 0.0 {
+                return None;
+            }
+            let sample = self.simulator.run_all_seeds(&design).ok()?;
+            let passes =
+                self.first_unmet_seed(&sample).is_none() && !self.worsens_another_check(&sample);
             passes.then(|| MeasuredEffect::from_samples(self.baseline, &sample, &[]).severity)
         };
         let first_removable = usize::from(self.incident.is_some());
@@ -322,13 +369,12 @@ impl<'a> FixSearch<'a> {
         }
     }
 
-    /// Applies the changes to the baseline. Returns `None` if the result is invalid or has fewer guarantees.
+    /// Applies the changes to the baseline. Returns `None` if the result is invalid, has fewer guarantees or was rejected.
     fn design_with_fixes(&self, steps: &[CandidateFix]) -> Option<Document> {
-        let cure = CandidateFix::merge_all(steps)?;
-        let advice = self.failure.advice(cure.change, cure.lab);
-        let design = advice.mend(&self.baseline.document).ok()?;
-        (count_missing_guarantees(&design)? <= count_missing_guarantees(&self.baseline.document)?)
-            .then_some(design)
+        let design = CandidateFix::merge_all(steps)?.apply_to(&self.baseline.document)?;
+        let keeps_guarantees = count_missing_guarantees(&design)?
+            <= count_missing_guarantees(&self.baseline.document)?;
+        (keeps_guarantees && !self.rejected_designs.contains(&design.text())).then_some(design)
     }
 }
 

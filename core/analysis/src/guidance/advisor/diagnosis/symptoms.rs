@@ -1,4 +1,4 @@
-//! Extracts symptoms from a run: failed attempts, saturated resources and the slowest node.
+//! Extracts symptoms from a run: failed attempts and saturated resources. They only suggest fixes to try, and are never reported.
 
 use netsplit_base::summary::{NodeSummary, Summary};
 use netsplit_engine::vocabulary::Outcome;
@@ -18,9 +18,9 @@ pub(super) struct FailedAttempts {
     pub(super) route: u16,
     /// `None` for attempts that were never answered.
     pub(super) outcome: Option<Outcome>,
-    pub(super) count: u64,
+    count: u64,
     /// True if the callee only propagates the failures of its own downstream calls.
-    pub(super) is_propagated: bool,
+    is_propagated: bool,
 }
 
 /// The symptoms of one run.
@@ -31,9 +31,6 @@ pub(super) struct Symptoms {
     pub(super) saturated_pools: Vec<ResourceUsage>,
     /// Saturated nodes, the busiest first, but callees before the callers that wait for them.
     pub(super) saturated_nodes: Vec<u16>,
-    /// The node in which a request spends the most time outside queues and callees, with that time in seconds. For a client it is the time
-    /// on the network and between attempts.
-    pub(super) slowest_node: Option<(u16, f64)>,
 }
 
 impl Symptoms {
@@ -76,14 +73,7 @@ impl Symptoms {
             }
             _ => false,
         });
-        let self_times =
-            nodes().filter_map(|(node, _)| Some((node, self_time(system, run, node)?)));
-        Self {
-            slowest_node: self_times.max_by(|(_, left), (_, right)| left.total_cmp(right)),
-            failed_attempts: failed,
-            saturated_pools: pools,
-            saturated_nodes,
-        }
+        Self { failed_attempts: failed, saturated_pools: pools, saturated_nodes }
     }
 }
 
@@ -134,32 +124,6 @@ fn unanswered_count(run: &Summary, call: &Call<'_>) -> u64 {
 }
 
 /// Mean time in the queue, by Little's law.
-pub(super) fn queueing_time(load: &NodeSummary) -> f64 {
+fn queueing_time(load: &NodeSummary) -> f64 {
     if load.throughput > 0.0 { load.queue_mean / load.throughput } else { 0.0 }
-}
-
-/// Estimates a node's time per request outside queues and callees, from mean times. Parallel calls are treated as sequential.
-fn self_time(system: &System<'_>, run: &Summary, node: u16) -> Option<f64> {
-    let node_summary = &run.nodes[node as usize];
-    // The time in a broker includes its deliveries, which no request waits for.
-    if system.traits(node).calls_later {
-        return None;
-    }
-    let is_client = system.traits(node).sends;
-    let total_time = if is_client {
-        run.metric("mean")?.value?
-    } else {
-        node_summary.time_in_node? - queueing_time(node_summary)
-    };
-    let attempts = |call: &Call<'_>| run.routes[call.route as usize].attempts as f64;
-    let incoming_calls = system.calls().filter(|call| call.to == node);
-    let received_count: f64 = incoming_calls.map(|call| attempts(&call)).sum();
-    let calls = system.calls().filter(|call| call.from == node && system.is_waited_for(call.route));
-    let callee_times = calls.map(|call| {
-        let calls_per_request =
-            if is_client { 1.0 } else { attempts(&call) / received_count.max(1.0) };
-        calls_per_request * run.nodes[call.to as usize].time_in_node.unwrap_or(0.0)
-    });
-    let min_time = if is_client { total_time / 2.0 } else { 0.0 };
-    Some(total_time - callee_times.sum::<f64>()).filter(|time| *time > min_time)
 }

@@ -189,6 +189,8 @@ impl Profile {
             || main.harm == Some(Harm::Failures) && links.is_answered;
         let states = chain.iter().filter_map(|link| self.state_sentence(*link, &main.witnesses));
         let mut sentences: Vec<_> = states.collect();
+        // A call that waits for a pool is held up by another that waits for the same pool.
+        sentences.dedup();
         if let Some(phrase) = duration {
             sentences.push(words::sentence(&phrase, place, main.part.is_exact, shape));
         } else if let Some(harm) = main.harm {

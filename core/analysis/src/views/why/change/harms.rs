@@ -15,7 +15,7 @@ use super::{Clause, RunPair};
 const MIN_EXPLAINED_RATIO: f64 = 0.25;
 
 /// A cause that accounts for a smaller fraction of a result, or of its change, is reported as one of several.
-pub const DOMINANT_RATIO: f64 = 2.0 / 3.0;
+pub(super) const DOMINANT_RATIO: f64 = 2.0 / 3.0;
 
 /// The smallest factor by which a harm or the load must grow to explain another change.
 pub(super) const MIN_GROWTH_FACTOR: f64 = 1.25;

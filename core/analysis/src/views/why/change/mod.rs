@@ -19,7 +19,6 @@ mod evidence;
 mod harms;
 mod latency;
 mod mix;
-mod parts;
 mod policies;
 mod profile;
 mod saturation;
@@ -32,8 +31,6 @@ use netsplit_model::internal::cause::{Cause, Witness};
 use serde::{Deserialize, Serialize};
 
 pub use chain::CauseChain;
-pub use harms::DOMINANT_RATIO;
-pub use parts::CausePart;
 pub use profile::{Profile, Profiler};
 pub use study::{ChangeStudy, Scope};
 use tally::CauseTotals;

@@ -8,20 +8,19 @@ use netsplit_base::internal::SortedMap;
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
-use netsplit_base::unit::Unit;
 use netsplit_engine::internal::Lineage;
 use netsplit_engine::observer::{Facts, share};
 use netsplit_engine::plan::{Goal, Plan};
 use netsplit_engine::recording::{Recording, RouteSeries};
 use netsplit_engine::simulation::{Progress, Simulation};
 use netsplit_engine::vocabulary::{Outcome, RequestKind};
-use netsplit_model::internal::cause::{Cause, Delay, Harm, Mechanism, Part, Witness};
+use netsplit_model::internal::cause::{Cause, Harm, Mechanism, Part, Witness};
 
+use super::super::Place;
 use super::super::attribution::awaited_calls;
 use super::super::critical::{Segment, TracedRun};
 use super::super::groups::stratified_sample;
 use super::super::journey::Outage;
-use super::super::{Place, words};
 use super::chain::Links;
 use super::evidence::split_metric_id;
 use super::mix::MeasuredRequest;
@@ -429,31 +428,6 @@ impl Profile {
                 .max_by(|left, right| total(left).total_cmp(&total(right)))
         };
         Harm::of(base).or_else(|| self.harm_by_verdict.get(id).copied()).or_else(behind)
-    }
-
-    /// The main cause of a harm other than latency.
-    pub fn main_cause(&self, id: &str) -> Option<String> {
-        self.harm_of(id).and_then(|_| Some(self.explain(id)?.text))
-    }
-
-    /// The largest part of the mean latency besides queueing, and its description.
-    pub(crate) fn main_delay(&self) -> Option<(Delay, String)> {
-        let traces = self.traces.iter().filter(|trace| trace.is_uniform);
-        let segments = traces
-            .clone()
-            .flat_map(|trace| &trace.segments)
-            .filter(|segment| segment.delay != Delay::Queue);
-        let main = CauseTotals::from_segments(segments, traces.count(), &self.plan.shape)
-            .largest_growth_since(&CauseTotals::default())?;
-        let Mechanism::Spent(delay) = main.cause.mechanism else {
-            return None;
-        };
-        let phrase = format!(
-            "requests spend a mean of {} {}",
-            Unit::Seconds.print(main.high_amount),
-            words::activity(delay)
-        );
-        Some((delay, main.fill_in_place(&phrase, &self.plan.shape)))
     }
 
     /// The parts of a harm to requests of one type, or to all.

@@ -91,11 +91,6 @@ impl CauseTotals {
         tally
     }
 
-    /// Removes a mechanism at one node or route.
-    pub(super) fn remove(&mut self, part: &CauseGrowth) {
-        self.0.remove(&(part.cause.mechanism, part.place_name.clone()));
-    }
-
     /// The sum of all amounts. `Iterator::sum` would give -0.0 for none, which flips the sign of a ratio.
     pub(super) fn total(&self) -> f64 {
         self.0.values().flat_map(SortedMap::values).fold(0.0, |sum, amount| sum + amount)

@@ -1,5 +1,6 @@
 //! Candidate fixes that change call policies.
 
+use netsplit_base::params::Share;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::Outcome;
@@ -9,7 +10,7 @@ use super::CandidateFix;
 use crate::guidance::advisor::calls::{allows_fallback, deduplication_fix, short_open_breaker_fix};
 use crate::guidance::advisor::deployment::health_check_fix;
 use crate::guidance::advisor::diagnosis::symptoms::FailedAttempts;
-use crate::guidance::advisor::system::{Call, System, format_duration};
+use crate::guidance::advisor::system::{Call, System, format_duration, parse_parameter};
 
 /// When a call's timeout is raised, so are the timeouts of up to this many upstream layers.
 const MAX_UPSTREAM_LAYERS: u32 = 4;
@@ -125,6 +126,44 @@ pub(super) fn raise_limit_fixes(
         call_fix(call, lab, remedy, &[(&field, json!(new_limit))])
     };
     old_limit.into_iter().flat_map(|old| [2 * old, 8 * old]).map(raise).collect()
+}
+
+/// Candidate fixes that let more retries through a call's retry budget, or its limit on retries in flight.
+pub(super) fn retry_limit_fixes(system: &System<'_>, call: &Call<'_>) -> Vec<CandidateFix> {
+    let limits =
+        [("active", "share", "limit on retries in flight"), ("budget", "ratio", "retry budget")];
+    let mut fixes = Vec::new();
+    for (limit, key, label) in limits {
+        let old = parse_parameter::<Share>(&system.policies(call)["retry"][limit][key]);
+        for new in [Share(0.2), Share(0.5), Share(1.0)] {
+            if old.is_some_and(|old| old.0 < new.0) {
+                let remedy = format!("Raise the {label} of {} to {new}", call.name);
+                let field = format!("retry.{limit}.{key}");
+                fixes.push(call_fix(
+                    call,
+                    "retry-rules",
+                    remedy,
+                    &[(&field, json!(new.to_string()))],
+                ));
+            }
+        }
+    }
+    fixes
+}
+
+/// One immediate retry, which reaches another replica of a service.
+pub(super) fn second_attempt_fix(system: &System<'_>, call: &Call<'_>) -> Option<CandidateFix> {
+    let applies = call.settings.retry.attempts == 1
+        && system.handlers(call.to).is_some()
+        && system.initial_replicas(call.to) > 1;
+    let remedy = format!("Retry {} once", call.name);
+    let fix = call_fix(call, "retry-rules", remedy, &[("retry.attempts", json!(2))]);
+    without_duplicate_writes(system, call, fix).filter(|_| applies)
+}
+
+pub(super) fn untried_host_fix(call: &Call<'_>) -> CandidateFix {
+    let remedy = format!("Send each retry of {} to a replica that it has not tried", call.name);
+    call_fix(call, "retry-rules", remedy, &[("retry.host", json!("untried"))])
 }
 
 /// Longer timeouts for a call whose attempts time out.

@@ -1,16 +1,22 @@
 //! Candidate fixes for the symptoms of a run, most conventional first. The search simulates them to find which ones work.
 
 mod calls;
+mod leads;
 mod nodes;
+mod placement;
 
+use netsplit_model::internal::standard_path;
+use netsplit_model::scenario::Document;
 use serde_json::Value;
 
 use super::check::Check;
 use super::symptoms::{FailedAttempts, Symptoms};
+use crate::experiment::drop_dangling_items;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::{Advice, Change, apply_rules};
 use crate::guidance::simulator::Run;
+pub(super) use leads::Leads;
 
 /// The maximum number of failing calls, and of saturated nodes, for which fixes are proposed.
 const MAX_SYMPTOMS: usize = 3;
@@ -26,6 +32,30 @@ impl CandidateFix {
     fn new(lab: &'static str, remedy: String, fix: Vec<(String, Value)>) -> Self {
         let change = Change::new(remedy, fix);
         Self { change, lab }
+    }
+
+    fn paths(&self) -> impl Iterator<Item = &str> {
+        self.change.settings.iter().map(|(path, _)| path.as_str())
+    }
+
+    /// True if this fix changes only the design. Faults, load, SLOs, service times and error rates state the problem.
+    pub(super) fn keeps_problem(&self) -> bool {
+        self.paths().all(|path| match path.split('.').collect::<Vec<_>>()[..] {
+            ["nodes", _, "read" | "write"] => false,
+            ["nodes" | "calls", _, ref keys @ ..] => !keys
+                .iter()
+                .any(|key| matches!(*key, "work" | "wait" | "fail" | "refuse" | "fsync" | "lag")),
+            _ => false,
+        })
+    }
+
+    pub(super) fn apply_to(&self, document: &Document) -> Option<Document> {
+        let mut design = document.clone();
+        for (path, value) in &self.change.settings {
+            design.set(path, value.clone()).ok()?;
+        }
+        drop_dangling_items(&mut design);
+        Some(design)
     }
 
     /// Appends this fix to `steps`, dropping any earlier fix whose settings it overwrites completely.
@@ -82,15 +112,19 @@ pub(super) fn bottleneck_fixes(system: &System<'_>, resource: Resource) -> Vec<C
 /// General-purpose lint rules. They produce many findings, which rarely fix a specific failure.
 const GENERAL_RULES: [&str; 4] = ["no-timeout", "no-bulkhead", "no-breaker", "endless-queue"];
 
-/// Returns the candidate fixes for a check that a run does not pass. `limit` is the exceeded latency threshold, in seconds. If a stress test injected
-/// the fault, fixes for its symptoms come before general advice.
+/// Returns the candidate fixes for a check that a run does not pass. `limit` is the exceeded latency threshold, in seconds. `leads` is `None` if a
+/// stress test injected the fault; fixes for its symptoms then come before general advice.
 pub(super) fn candidate_fixes(
     system: &System<'_>,
     check: &Check,
     run: &Run,
     limit: Option<f64>,
-    is_injected: bool,
+    leads: Option<&Leads>,
 ) -> Vec<CandidateFix> {
+    let is_injected = leads.is_none();
+    let faulted_nodes = leads
+        .map_or_else(|| system.faulted_nodes().collect(), |leads| leads.triggered_nodes(system));
+    let cause_nodes = leads.map_or_else(Vec::new, |leads| leads.cause_nodes(system));
     let symptoms = Symptoms::of(system, run);
     let failures = || symptoms.failed_attempts.iter().take(MAX_SYMPTOMS);
     // Health checks are proposed later, after retries, because retries also save the requests that fail before detection.
@@ -100,7 +134,6 @@ pub(super) fn candidate_fixes(
         advice.rule == "deep-readiness" || !is_injected && !GENERAL_RULES.contains(&advice.rule)
     };
     let saturated_nodes = || symptoms.saturated_nodes.iter().take(MAX_SYMPTOMS).copied();
-    let slowest_node = symptoms.slowest_node.map(|(node, _)| node);
     let mut fixes = Vec::new();
     if check.is_about_data() {
         fixes = data_fixes(system, run, &symptoms, &advice);
@@ -108,7 +141,7 @@ pub(super) fn candidate_fixes(
     if check.id().starts_with("cost") {
         fixes.extend(nodes::scale_in_fixes(system));
     }
-    fixes.extend(nodes::redundancy_fix(system));
+    fixes.extend(placement::redundancy_fix(system, &faulted_nodes));
     fixes.extend(advice.iter().filter(is_priority).map(fix_from_advice));
     fixes.extend(
         symptoms.saturated_pools.iter().flat_map(|pool| bottleneck_fixes(system, pool.resource)),
@@ -121,8 +154,7 @@ pub(super) fn candidate_fixes(
             .flat_map(|node| nodes::capacity_fixes(system, node)),
     );
     fixes.extend(failures().flat_map(|attempts| attempt_fixes(system, run, attempts, is_injected)));
-    let suspect_nodes =
-        || slowest_node.into_iter().chain(system.faulted_nodes()).take(MAX_SYMPTOMS);
+    let suspect_nodes = || cause_nodes.iter().chain(&faulted_nodes).copied().take(MAX_SYMPTOMS);
     let calls_to = |node: u16| system.calls().filter(move |call| call.to == node);
     let slow_calls = || suspect_nodes().flat_map(calls_to).filter(|_| limit.is_some());
     fixes.extend(slow_calls().flat_map(|call| calls::latency_fixes(system, &call, limit)));
@@ -134,10 +166,12 @@ pub(super) fn candidate_fixes(
     let shedding = saturated_nodes().filter_map(|node| nodes::load_shedding_fix(system, node));
     let bad_calls = failures().map(|attempts| system.call(attempts.route)).chain(slow_calls());
     let fallbacks = bad_calls.filter_map(|call| calls::fallback_fix(system, &call, limit));
-    if is_injected {
-        fixes.extend(fallbacks.chain(general_fixes));
+    if let Some(leads) = leads {
+        fixes = leads.prioritize(system, fixes.into_iter().chain(general_fixes).collect());
+        fixes.extend(shedding.chain(fallbacks));
+        fixes.retain(CandidateFix::keeps_problem);
     } else {
-        fixes.extend(general_fixes.chain(shedding).chain(fallbacks));
+        fixes.extend(fallbacks.chain(general_fixes));
     }
     distinct_fixes(fixes)
 }
@@ -174,7 +208,7 @@ fn attempt_fixes(
 }
 
 fn fix_from_advice(advice: &Advice) -> CandidateFix {
-    let remedy = format!("{} ({})", advice.remedy, advice.path);
+    let remedy = format!("{} ({})", advice.remedy, standard_path(&advice.path));
     CandidateFix::new(advice.lab, remedy, advice.fix.clone())
 }
 

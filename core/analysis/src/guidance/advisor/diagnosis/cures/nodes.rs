@@ -5,14 +5,15 @@ use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
 use serde_json::{Value, json};
 
-use super::CandidateFix;
-use crate::guidance::advisor::UNTRACED_CONSUMERS;
+use super::{CandidateFix, placement};
 use crate::guidance::advisor::calls::deduplication_fix;
 use crate::guidance::advisor::nodes::{describe_fix, with_full_paths};
-use crate::guidance::advisor::system::{System, format_duration, parameter_path, parse_parameter};
+use crate::guidance::advisor::system::{
+    Call, System, format_duration, parameter_path, parse_parameter,
+};
 
-/// The maximum number of single-parameter changes to try when no symptom suggests a fix.
-const MAX_TOGGLE_FIXES: usize = 32;
+/// The maximum number of single-parameter changes to try at one node.
+const MAX_TOGGLE_FIXES: usize = 16;
 
 fn node_field_fix(
     node: &NodeShape,
@@ -39,7 +40,7 @@ pub(super) fn capacity_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFi
     }
     if let Some(old) = parameters["concurrency"].as_u64() {
         for new in [2 * old, 4 * old, 16 * old] {
-            let remedy = format!("Raise the concurrency limit of {name} to {new}");
+            let remedy = format!("Give each replica of {name} {new} threads");
             fixes.push(node_field_fix(node, "scaling-cost", remedy, "concurrency", json!(new)));
         }
     }
@@ -72,13 +73,13 @@ fn cpu_fixes(node: &NodeShape, parameters: &Value) -> Vec<CandidateFix> {
 }
 
 /// The minimum and maximum replica count of an autoscaled service.
-fn autoscale_range(parameters: &Value) -> Option<(u64, u64)> {
+pub(super) fn autoscale_range(parameters: &Value) -> Option<(u64, u64)> {
     let autoscale = &parameters["autoscale"];
     autoscale["min"].as_u64().zip(autoscale["max"].as_u64())
 }
 
 /// The fields that make an autoscaled service start with, and keep, at least `min` replicas.
-fn min_replica_fields(min: u64, max: u64) -> Vec<(String, Value)> {
+pub(super) fn min_replica_fields(min: u64, max: u64) -> Vec<(String, Value)> {
     vec![
         ("replicas".to_owned(), json!(min)),
         ("autoscale.min".to_owned(), json!(min)),
@@ -163,82 +164,40 @@ pub(super) fn topic_partition_fixes(system: &System<'_>) -> Vec<CandidateFix> {
 }
 
 /// True if the replicas of a node form a Raft group, whose leader does all the work.
-fn has_replicated_log(parameters: &Value) -> bool {
+pub(super) fn has_replicated_log(parameters: &Value) -> bool {
     parameters["kind"] == "locks" || parameters["kind"] == "orchestrator"
 }
 
 /// The number of replicas that share a node's load, or `None` if the node cannot scale out: unsharded caches would serve stale entries, and a router
 /// with cross-shard transactions has one process.
-fn scalable_replica_count(parameters: &Value) -> Option<u64> {
+pub(super) fn scalable_replica_count(parameters: &Value) -> Option<u64> {
     let is_cross_shard = parameters["pairs"].get(0).is_some();
     let can_scale =
         parameters["sharded"] != false && !is_cross_shard && !has_replicated_log(parameters);
     parameters["replicas"].as_u64().filter(|_| can_scale)
 }
 
-/// Proposes replicating every single point of failure that a fault targets. They are replicated together, because one remaining outage could hide the
-/// gain.
-pub(super) fn redundancy_fix(system: &System<'_>) -> Option<CandidateFix> {
-    let is_real = |node: &u16| system.node(*node).name != UNTRACED_CONSUMERS;
-    let nodes = system.faulted_nodes().filter(is_real);
-    let fixes: Vec<_> = nodes.filter_map(|node| replication_fix(system, node)).collect();
-    CandidateFix::merge_all(&fixes)
-}
-
-fn replication_fix(system: &System<'_>, index: u16) -> Option<CandidateFix> {
-    let (node, parameters) = (system.node(index), system.parameters(index));
-    let name = &node.name;
-    let faults = system.expanded_json["faults"].as_array()?;
-    let zone = parameters["zones"].as_array().filter(|zones| zones.len() == 1);
-    let zone = zone
-        .and_then(|zones| zones[0].as_str())
-        .filter(|zone| faults.iter().any(|fault| fault["target"] == format!("zone:{zone}")));
-    let mut fields = Vec::new();
-    let mut instance = format!("leader:{name}");
-    let is_single = system.initial_replicas(index) == 1;
-    let mut remedy = if !is_single {
-        zone.map(|_| format!("Spread {name}"))?
-    } else if has_replicated_log(parameters) {
-        fields.push(("replicas".to_owned(), json!(3)));
-        format!("Replicate {name} with Raft on 3 replicas")
-    } else if scalable_replica_count(parameters).is_some() {
-        let replicas = if zone.is_some() { 3 } else { 2 };
-        match autoscale_range(parameters) {
-            Some((_, max)) => fields = min_replica_fields(replicas, max),
-            None => fields.push(("replicas".to_owned(), json!(replicas))),
-        }
-        instance = format!("{name}/1");
-        format!("Run {replicas} replicas of {name}")
-    } else if parameters["replication"].is_object() {
-        fields.push(("replication".to_owned(), json!({ "mode": "raft", "replicas": 3 })));
-        format!("Replicate {name} with Raft on 3 replicas")
-    } else if parameters["topics"].is_object() {
-        fields.push(("replicated".to_owned(), json!({})));
-        format!("Replicate the log of {name} on 3 brokers")
-    } else {
-        return None;
+/// Candidate fixes for a store that lacks a quorum: majority quorums of its replicas, and of two more.
+pub(super) fn quorum_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFix> {
+    let node = system.node(index);
+    let replication = &system.parameters(index)["replication"];
+    let with_replicas = |replicas: u64| {
+        let quorums = ["read", "write", "commit_quorum", "election_quorum"].into_iter();
+        let quorums = quorums.filter(|key| replication[key].is_u64());
+        let fields: Vec<_> = std::iter::once(("replicas", replicas))
+            .chain(quorums.map(|key| (key, replicas / 2 + 1)))
+            .filter(|(key, count)| replication[key] != *count)
+            .map(|(key, count)| (format!("replication.{key}"), json!(count)))
+            .collect();
+        let remedy = format!("{} at {}", describe_fix(&fields), node.name);
+        (!fields.is_empty())
+            .then(|| CandidateFix::new("two-is-not-enough", remedy, with_full_paths(node, &fields)))
     };
-    if let Some(zone) = zone {
-        let (region, _) = zone.split_once('/')?;
-        let all_zones = ["a", "b", "c"].map(|letter| format!("{region}/{letter}"));
-        let other_zones = all_zones.into_iter().filter(|other| other != zone).take(2);
-        fields
-            .push(("zones".to_owned(), [zone.to_owned()].into_iter().chain(other_zones).collect()));
-        remedy += " across three zones";
-    }
-    let mut fix = with_full_paths(node, &fields);
-    // A fault on a node name hits all its processes. Retarget it so that it still hits only one, as in the original scenario.
-    let stops_process = |fault: &Value| {
-        let is_outage = ["crash", "restart", "pause"].iter().any(|kind| fault["fault"] == *kind);
-        is_single && fault["target"] == *name && is_outage
-    };
-    let process_faults = faults.iter().enumerate().filter(|(_, fault)| stops_process(fault));
-    fix.extend(process_faults.map(|(i, _)| (format!("faults.{i}.target"), json!(instance))));
-    if fix.len() > fields.len() {
-        remedy =
-            format!("{remedy} (the scenario's fault then targets only the instance {instance})");
-    }
-    Some(CandidateFix::new("nines", remedy, fix))
+    let counts = replication["replicas"].as_u64().into_iter().flat_map(|old| [old, (old + 1) | 1]);
+    placement::redundancy_fix(system, &[index])
+        .into_iter()
+        .chain(counts.filter_map(with_replicas))
+        .collect()
 }
 
 /// Candidate fixes that give a node the guarantees that it lacks, both separately and combined.
@@ -260,6 +219,23 @@ pub(super) fn guarantee_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     fixes
 }
 
+/// Makes the saga steps that an orchestrator sends on this call idempotent.
+pub(super) fn idempotent_step_fix(system: &System<'_>, call: &Call<'_>) -> Option<CandidateFix> {
+    let callee = &system.node(call.to).name;
+    let steps = system.repeatable_steps(call.from, callee);
+    let fields: Vec<_> =
+        steps.map(|index| (format!("steps.{index}.idempotent"), json!(true))).collect();
+    let remedy =
+        format!("Make the saga step at {callee} idempotent, so that a retry has no second effect");
+    (!fields.is_empty()).then(|| {
+        CandidateFix::new(
+            "idempotency-keys",
+            remedy,
+            with_full_paths(system.node(call.from), &fields),
+        )
+    })
+}
+
 /// Longer leases for lock services, to outlast a paused holder.
 pub(super) fn longer_lease_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     let extend_lease = |index: u16, node: &NodeShape| {
@@ -277,6 +253,7 @@ pub(super) fn longer_lease_fixes(system: &System<'_>) -> Vec<CandidateFix> {
 pub(super) fn toggle_fixes(system: &System<'_>, with_choices: bool) -> Vec<CandidateFix> {
     let mut fixes = Vec::new();
     for (index, node, _) in system.nodes() {
+        let limit = fixes.len() + MAX_TOGGLE_FIXES;
         let mut declared_params = Vec::new();
         system.scenario.nodes[&node.name].list("", &mut declared_params);
         for (field, param) in declared_params {
@@ -307,7 +284,7 @@ pub(super) fn toggle_fixes(system: &System<'_>, with_choices: bool) -> Vec<Candi
                 )
             }));
         }
+        fixes.truncate(limit);
     }
-    fixes.truncate(MAX_TOGGLE_FIXES);
     fixes
 }

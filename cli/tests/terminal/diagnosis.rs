@@ -1,0 +1,140 @@
+//! `run` answers each failed SLO with its trigger, its cause and a tested fix.
+
+use serde_json::{Value, json};
+
+use crate::harness::{CliOutput, run_with_stdin, write_temp_file};
+
+/// Two replicas without a retry. Each fault in `faults` is a line of YAML.
+fn design(faults: &[&str]) -> String {
+    format!(
+        "v: 1\nduration: 12s\nnodes:\n  users: {{ kind: client }}\n  idle: {{ kind: store }}\n  \
+         app: {{ kind: service, replicas: 2, handlers: {{ any: [{{ work: 5ms }}] }} }}\n\
+         calls: {{ users->app: {{ timeout: 200ms }} }}\n\
+         workload: {{ users: {{ loop: open, to: app, rate: 40/s, mix: {{ reads: 100% }} }} }}\n\
+         slos: [availability >= 99%]\nfaults: [{}]\n",
+        faults.join(", ")
+    )
+}
+
+const CRASH: &str = "{ name: outage, fault: crash, target: app/1, at: 3s, duration: 4s }";
+const HARMLESS: &str = "{ name: harmless, fault: crash, target: idle, at: 2s }";
+
+fn netsplit_on(text: &str, arguments: &[&str]) -> CliOutput {
+    let arguments = [&[arguments[0], "-"], &arguments[1..]].concat();
+    run_with_stdin(&arguments, text.as_bytes())
+}
+
+fn first_answer(text: &str, flags: &[&str]) -> Value {
+    netsplit_on(text, &[&["run", "--json"], flags].concat()).json()["diagnosis"][0].clone()
+}
+
+#[test]
+fn a_failed_slo_gets_a_short_answer_whose_flags_fix_it() {
+    let text = design(&[HARMLESS, CRASH]);
+    let output = netsplit_on(&text, &["run"]).stdout;
+    assert!(output.lines().count() <= 20 && !output.contains('\x1b'), "{output}");
+    let trigger = "Trigger: At 3 s app/1 crashes and refuses connections for 4 s. Without that, availability is 100 %.";
+    assert!(output.contains(trigger) && !output.contains("idle"), "{output}");
+    assert!(output.lines().last().unwrap().starts_with("1 of 1 SLO failed."), "{output}");
+    let flags = output.lines().find(|line| line.trim_start().starts_with("--set")).expect(&output);
+    let flags = shlex::split(flags).expect("a shell can read the flags");
+    for seed in ["1", "2", "3"] {
+        let mut arguments = vec!["run", "--seed", seed];
+        arguments.extend(flags.iter().map(String::as_str));
+        assert_eq!(netsplit_on(&text, &arguments).exit_code, 0, "{output}");
+    }
+}
+
+#[test]
+fn every_format_gives_the_same_cause() {
+    let text = design(&[CRASH]);
+    let answer = first_answer(&text, &[]);
+    let cause = answer["cause"].as_str().expect("a cause");
+    let [junit, markdown] = ["cause.xml", "cause.md"].map(|name| write_temp_file(name, b""));
+    let outputs = [
+        netsplit_on(&text, &["run", "--junit", &junit, "--markdown", &markdown]).stdout,
+        std::fs::read_to_string(junit).unwrap(),
+        std::fs::read_to_string(markdown).unwrap(),
+        netsplit_on(&text, &["why"]).stdout,
+        netsplit_on(&text, &["why", "--json"]).stdout,
+        netsplit_on(&text, &["lint", "--seeds", "1"]).stdout,
+    ];
+    for output in &outputs {
+        assert!(output.contains(cause), "{cause}: {output}");
+    }
+    assert!(outputs[3].starts_with("  failed  availability >= 99%"), "{}", outputs[3]);
+}
+
+#[test]
+fn each_necessary_fault_is_a_trigger() {
+    // The retry hides either crash alone.
+    let second = "{ name: second, fault: crash, target: app/2, at: 4s, duration: 2s }";
+    let flags = ["--set", "calls.users->app.retry={\"attempts\":2,\"host\":\"untried\"}"];
+    let answer = first_answer(&design(&[CRASH, HARMLESS, second]), &flags);
+    assert_eq!(answer["triggers"], json!(["faults.outage", "faults.second"]));
+}
+
+#[test]
+fn faults_that_each_suffice_are_a_minimal_set() {
+    let pause = "{ name: pause, fault: pause, target: app, at: 3s, duration: 4s }";
+    let partition = "{ name: cut, fault: network-partition, from: [app], at: 3s, duration: 4s }";
+    let answer = first_answer(&design(&[pause, HARMLESS, partition]), &[]);
+    assert_eq!(answer["triggers"], json!(["faults.pause", "faults.cut"]));
+    assert!(answer["trigger"].as_str().unwrap().ends_with("Without both, availability is 100 %."));
+    // Every replica is out of reach, so only a change to the faults would help.
+    assert_eq!(answer["fix"], Value::Null);
+}
+
+#[test]
+fn one_trigger_is_found_among_many_faults() {
+    let mut faults = vec!["{ fault: pause, target: idle, at: 2s, duration: 1s }"; 15];
+    faults.insert(6, CRASH);
+    assert_eq!(first_answer(&design(&faults), &[])["triggers"], json!(["faults.outage"]));
+}
+
+#[test]
+fn a_spike_is_a_trigger_and_a_steady_overload_has_none() {
+    // Two threads serve 400 requests per second.
+    let text = design(&[HARMLESS]).replace("replicas: 2", "replicas: 2, threads: 1");
+    let spike = "workload.users.spike={\"at\":\"3s\",\"duration\":\"3s\",\"rate\":\"600/s\"}";
+    for (setting, triggers) in
+        [(spike, json!(["workload.users.spike"])), ("workload.users.rate=450/s", json!([]))]
+    {
+        let answer = first_answer(&text, &["--set", setting]);
+        assert_eq!(answer["triggers"], triggers);
+        assert!(answer["fix"]["set"][0].as_str().unwrap().starts_with("nodes.app."), "{answer}");
+    }
+}
+
+#[test]
+fn a_store_is_spread_without_leaving_the_region_that_fails() {
+    let text = "v: 1\nduration: 12s\nwarm_up: 2s\nnodes:\n  users: { kind: client, zone: b/a }\n  \
+        db: { kind: store, zones: [b/a, a/a, a/b], replication: { mode: raft } }\n\
+        network: { inter_region: 5ms }\ncalls: { users->db: { timeout: 300ms, retry: { attempts: 3 } } }\n\
+        workload: { users: { loop: open, to: db, rate: 20/s } }\nslos: [availability >= 90%]\n\
+        faults: [{ fault: crash, target: \"region:a\", at: 4s }]";
+    let answer = first_answer(text, &[]);
+    assert_eq!(
+        answer["fix"]["set"],
+        json!([r#"nodes.db.zones=["a/a","b/a","third/a"]"#]),
+        "{answer}"
+    );
+}
+
+#[test]
+fn without_a_failed_slo_there_is_only_a_cause() {
+    let text = design(&[CRASH]).replace("slos: [availability >= 99%]\n", "");
+    let answer = first_answer(&text, &[]);
+    assert!(answer["cause"].as_str().unwrap().contains("app"), "{answer}");
+    assert_eq!([&answer["slo"], &answer["trigger"], &answer["fix"]], [&Value::Null; 3]);
+    assert_eq!(first_answer(&design(&[HARMLESS]), &[]), Value::Null);
+}
+
+#[test]
+fn an_id_changes_nothing_and_a_flag_skips_the_diagnosis() {
+    let text = design(&[CRASH]);
+    let [plain, with_id] =
+        ["", "id: mine\n"].map(|id| netsplit_on(&format!("{text}{id}"), &["run"]));
+    assert_eq!(plain.stdout, with_id.stdout);
+    assert_eq!(first_answer(&text, &["--no-diagnosis"]), Value::Null);
+}
