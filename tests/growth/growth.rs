@@ -13,6 +13,7 @@
 
 use std::env;
 
+use netsplit_core::internal::Diagnosis;
 use netsplit_core::scenario::Document;
 use netsplit_tests::{counted, labs};
 use serde_json::{Value, json};
@@ -49,6 +50,13 @@ fn only_run() {
 #[ignore = "a part of the others, run by them"]
 fn run_and_judged() {
     labs::run(&scenario_from_env(), 1);
+}
+
+#[test]
+#[ignore = "a part of the others, run by them"]
+fn run_and_diagnosed() {
+    let diagnosis = Diagnosis::of(&labs::run(&scenario_from_env(), 1), 1);
+    assert!(diagnosis.answers[0].cause.is_some());
 }
 
 /// The step counts for simulating a scenario and for checking the run.
@@ -213,6 +221,37 @@ fn scales_with_store_replicas() {
         // nine, so a leader may compare all with all to find what a majority has.
         let scaled = |others: u32| store(&replicated(mode, 1 + others), 200, 20, 10);
         assert_growth(LINEAR, &scaled(2), &scaled(4));
+    }
+}
+
+/// Triggers and fixes take a bounded number of ordinary runs, so only the search for the cause can grow faster than the run.
+#[test]
+#[ignore = "needs a build that counts"]
+fn diagnosis_scales_with_request_rate() {
+    let orchestrated = |protocol: &str, rate: u32| {
+        let mut scenario = service(rate, 1, 10);
+        let steps = json!([{ "debit": "a" }, { "credit": "b" }]);
+        scenario["nodes"]["app"] = json!({ "kind": "orchestrator", "protocol": protocol, "steps": steps });
+        scenario["nodes"]["a"] = json!({ "kind": "participant" });
+        scenario["nodes"]["b"] = json!({ "kind": "participant", "refuse": "20%" });
+        scenario["workload"]["users"]["mix"] = json!({ "reads": "0%", "keys": 100 * rate });
+        scenario
+    };
+    let designs: [&dyn Fn(u32) -> Value; 4] = [
+        &|rate| service(rate, 4, 10),
+        &|rate| store(&replicated("raft", 3), rate, rate, 10),
+        &|rate| orchestrated("saga", rate),
+        &|rate| orchestrated("two-phase", rate),
+    ];
+    for design in designs {
+        let [(once, _), (twice, scenario)] = [250, 500].map(|rate| {
+            let mut scenario = design(rate);
+            scenario["slos"] = json!(["p99 <= 1us", "availability >= 99%"]);
+            let [checked, diagnosed] = ["run_and_judged", "run_and_diagnosed"]
+                .map(|test| counted::steps_of(test, SCENARIO, &scenario.to_string()));
+            (diagnosed - checked, scenario)
+        });
+        assert_within("diagnosing", LINEAR, once, twice, &scenario);
     }
 }
 

@@ -36,6 +36,8 @@ mod controls;
 #[cfg(not(target_arch = "wasm32"))]
 mod deliveries;
 #[cfg(not(target_arch = "wasm32"))]
+mod diagnosis;
+#[cfg(not(target_arch = "wasm32"))]
 mod evidence;
 #[cfg(not(target_arch = "wasm32"))]
 mod explanations;

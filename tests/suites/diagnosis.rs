@@ -1,0 +1,123 @@
+//! Properties of the diagnosis on random architectures that mix all families.
+
+use std::cell::Cell;
+
+use netsplit_core::experiment::{self, Run};
+use netsplit_core::guidance::Job;
+use netsplit_core::internal::{Answer, Diagnosis};
+use netsplit_core::scenario::{Document, change};
+use netsplit_core::summary::{Holds, Summary};
+use netsplit_tests::architecture::architecture;
+use netsplit_tests::labs;
+use rayon::prelude::*;
+use serde_json::json;
+
+use crate::sample::{Sample, property_test};
+
+/// A random architecture with SLOs that its run on seed 1 misses by a little; `None` if no request fails.
+fn failing_design(seed: u64) -> Option<Document> {
+    let mut document = architecture(seed);
+    let summary = labs::run(&document, 1).summary;
+    let availability = summary.metric("availability")?.value.filter(|ratio| *ratio < 0.95)?;
+    let p50 = summary.metric("p50")?.value?;
+    let slos = json!([
+        { "want": format!("availability >= {:.1}%", 50.0 * (1.0 + availability)) },
+        { "want": format!("p50 <= {:.3}ms", 500.0 * p50 + 0.001) },
+    ]);
+    document.set("objectives", slos).expect("the path exists");
+    summary.truncated.is_none().then_some(document)
+}
+
+/// The answers for a run, and the number of reruns for their triggers and fixes.
+fn diagnose(document: &Document, run: &Run) -> (Vec<Answer>, usize) {
+    let rerun_count = Cell::new(0);
+    let run_jobs = |jobs: &[Job]| {
+        rerun_count.set(rerun_count.get() + jobs.len());
+        jobs.iter().map(Job::run).collect()
+    };
+    let mut diagnosis = Diagnosis::of(run, 1);
+    diagnosis.experiment(document, (run, 1), &run_jobs, &|| false);
+    (diagnosis.answers, rerun_count.get())
+}
+
+fn a_fault_or_node_that_changes_no_metric_is_never_blamed(sample: Sample) {
+    let check = |seed| {
+        let mut document = failing_design(seed)?;
+        let original = labs::run(&document, 1).summary;
+        document.set("nodes.zz-decoy", json!({ "kind": "store" })).expect("the path exists");
+        for kind in ["crash", "pause"] {
+            let name = format!("decoy-{kind}");
+            document.intervene(
+                json!({ "name": name, "fault": kind, "target": "zz-decoy", "at": "500ms" }),
+            );
+        }
+        let run = labs::run(&document, 1);
+        // A fault on a whole zone or on random targets may now hit the decoy instead.
+        if run.summary.objectives != original.objectives {
+            return None;
+        }
+        let (answers, rerun_count) = diagnose(&document, &run);
+        let text = json!(answers).to_string();
+        assert!(!text.contains("decoy"), "design {seed}: {text}");
+        assert!(rerun_count <= 17, "design {seed}: {rerun_count} reruns");
+        Some(answers.iter().any(|answer| answer.cause.is_some()))
+    };
+    let results: Vec<_> = sample.select(1..=20).into_par_iter().filter_map(check).collect();
+    assert!(!sample.is_whole || results.iter().filter(|has_cause| **has_cause).count() >= 6);
+}
+
+property_test!(a_fault_or_node_that_changes_no_metric_is_never_blamed);
+
+fn failed_checks(summary: &Summary) -> Vec<&str> {
+    let slos = summary.objectives.iter().filter(|slo| slo.holds != Holds::Yes);
+    let verdicts = summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No);
+    slos.map(|slo| slo.want.as_str()).chain(verdicts.map(|verdict| verdict.id.as_str())).collect()
+}
+
+fn assert_fix_passes(document: &Document, slo: &str, set: &[String]) {
+    let pairs = set.iter().map(|setting| setting.split_once('=').expect("PATH=VALUE"));
+    let settings: Vec<_> = pairs.map(|(path, value)| (path.to_owned(), value.to_owned())).collect();
+    let mut fixed = document.clone();
+    change(&mut fixed, &settings).expect("the fix is valid");
+    for key in ["faults", "workload", "objectives", "network"] {
+        assert_eq!(fixed.get(key), document.get(key), "{set:?}");
+    }
+    for seed in 1..=3 {
+        let [before, after] =
+            [document, &fixed].map(|design| experiment::summarise(design, seed).expect("it runs"));
+        for check in failed_checks(&after) {
+            assert!(check != slo && failed_checks(&before).contains(&check), "{set:?}: {check}");
+        }
+    }
+}
+
+fn every_fix_passes_when_applied_and_breaks_nothing(sample: Sample) {
+    let count_fixes = |seed| {
+        let document = failing_design(seed)?;
+        let (answers, _) = diagnose(&document, &labs::run(&document, 1));
+        let fixes =
+            answers.iter().filter_map(|answer| answer.slo.as_ref().zip(answer.fix.as_ref()));
+        Some(fixes.map(|(slo, fix)| assert_fix_passes(&document, slo, &fix.set)).count())
+    };
+    let fix_count: usize = sample.select(21..=50).into_par_iter().filter_map(count_fixes).sum();
+    println!("{fix_count} fixes");
+    assert!(!sample.is_whole || fix_count >= 1, "{fix_count} fixes");
+}
+
+property_test!(every_fix_passes_when_applied_and_breaks_nothing);
+
+#[test]
+fn a_healthy_run_and_a_cancelled_search_cost_no_rerun() {
+    let mut document = netsplit_core::presets::first().document();
+    let no_jobs = |jobs: &[Job]| {
+        assert!(jobs.is_empty());
+        Vec::new()
+    };
+    for (slo, is_cancelled) in [("p99 <= 100s", false), ("p99 <= 1ms", true)] {
+        document.set("objectives", json!([{ "want": slo }])).expect("the path exists");
+        let run = labs::run(&document, 1);
+        let mut diagnosis = Diagnosis::of(&run, 1);
+        diagnosis.experiment(&document, (&run, 1), &no_jobs, &|| is_cancelled);
+        assert_eq!(diagnosis.answers.iter().any(|answer| answer.stopped_early), is_cancelled);
+    }
+}
