@@ -131,7 +131,7 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
             store_design(&async_replication, "60%", rng),
             "nodes.weak.replication.reads",
             "any",
-            "not applied",
+            "behind the writes",
         ),
         planted_weakness(
             store_design(&async_replication, "0%", rng),

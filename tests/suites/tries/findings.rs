@@ -16,6 +16,9 @@ use serde_json::{Value, json};
 /// The maximum number of characters of an explanation, with a lab's labels.
 const MAX_SENTENCE_LENGTH: usize = 220;
 
+/// The most words in one sentence of an explanation.
+const MAX_WORDS: usize = 25;
+
 struct Screen {
     run: Run,
     finding: Finding,
@@ -102,7 +105,7 @@ impl Screen {
             problems.push("the loop does not draw the witness".to_owned());
         }
         if finding.says.chars().count() > MAX_SENTENCE_LENGTH
-            || finding.says.matches(". ").count() > 1
+            || finding.says.split(". ").any(|sentence| sentence.split(' ').count() > MAX_WORDS)
         {
             problems.push(format!("the explanation is too long: {}", finding.says));
         }
@@ -357,7 +360,7 @@ fn three_phase_commit_blames_the_isolated_participant() {
             .intervene(json!({ "fault": "cut", "from": [isolated], "at": "2s", "duration": "6s" }));
         let finding = Finding::of(&document, &labs::run(&document, 2), &Brief::default()).unwrap();
         assert!(
-            finding.says.contains(&format!("when {isolated} decides without the coordinator")),
+            finding.says.contains(&format!("{isolated} decides without the coordinator")),
             "{finding:?}"
         );
     }

@@ -137,7 +137,7 @@ pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
         let node = usize::from(shape.processes[loss.process as usize].node);
         let first_process = shape.topology.nodes[node].first;
         let mechanism = if plan.settings[0].nodes[node].machine_as::<QuorumSettings>().is_some() {
-            facts.get::<QuorumVersions>().inversion_cause(node, loss.value)
+            facts.get::<QuorumVersions>().loss_cause(facts, node, loss)
         } else if shape.traits[node].is_cache || shape.topology.nodes[node].members() == 1 {
             Mechanism::Unflushed
         } else if plan.led_stores().any(|(store, _)| store.first == first_process) {
@@ -162,7 +162,7 @@ pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 /// True if a clock of a store has been wrong by `at`. Without that, only a delayed retry makes an earlier write win.
-fn has_clock_fault(plan: &Plan, store: usize, at: Instant) -> bool {
+pub(super) fn has_clock_fault(plan: &Plan, store: usize, at: Instant) -> bool {
     let processes = plan.shape.topology.nodes[store].processes();
     plan.faults.iter().any(|fault| {
         matches!(fault.effect, Some(Effect::Clock { .. }))

@@ -42,8 +42,7 @@ pub(super) fn label(delay: Delay, place: Place, shape: &Shape) -> String {
     match (delay, category(delay)) {
         (Delay::Leaderless(_), _) => {
             let state = state(Mechanism::Spent(delay)).unwrap_or_default();
-            let (_, reason) = state.split_once(':').unwrap_or_default();
-            locate(&format!("{}:{reason}", activity(delay)), place, false, shape)
+            locate(&format!("{} ({state})", activity(delay)), place, false, shape)
         }
         (
             Delay::Retransmission

@@ -30,15 +30,21 @@ pub fn callout(harm: Harm, mechanism: Mechanism) -> Option<String> {
     Some(format!("{}, so {victims} {fate}", capital(&condition(mechanism)?)))
 }
 
-/// The state behind a mechanism, without its detail. For a wait, a figure gives the waiting process as the place.
+/// The [`state`] behind a mechanism, shortened to fit a figure. For a wait, a figure gives the waiting process as the place.
 pub fn condition(mechanism: Mechanism) -> Option<String> {
-    let phrase = match mechanism {
-        Mechanism::Spent(Delay::Partition) => "# is cut off",
-        Mechanism::Spent(Delay::Lock) => "# waits for a lock",
-        Mechanism::Spent(Delay::FollowerLag) => "# must catch up first",
-        Mechanism::Spent(Delay::Preempted) => "a higher ballot preempts it",
-        Mechanism::LaggingReplica | Mechanism::LaggingProjection => "* lags",
-        Mechanism::DisjointQuorums => "the read set misses the write set",
+    use Mechanism as M;
+    let phrase = match (mechanism, mechanism.delay()) {
+        (M::Spent(Delay::Partition), _) => "# is cut off",
+        (M::Spent(Delay::Lock), _) => "# waits for a lock",
+        (M::Spent(Delay::FollowerLag), _) => "# must catch up first",
+        (M::Spent(Delay::Preempted), _) => "a higher ballot preempts it",
+        (_, Some(Delay::Partition)) => "the network is partitioned",
+        (_, Some(Delay::Retransmission)) => "the network loses packets",
+        (_, Some(Delay::Leaderless(_))) if !mechanism.lacks_replicas() => "@ has no working leader",
+        (M::Failed(Outcome::BreakerOpen), _) => "calls to @ stop at the breaker",
+        (M::LaggingReplica | M::LaggingProjection, _) => "* lags",
+        (M::DisjointQuorums, _) => "the read set misses the write set",
+        (M::Unflushed, _) => "@ had not made the write durable",
         _ => &state(mechanism)?,
     };
     phrase.split(':').next().map(str::to_owned)

@@ -4,7 +4,8 @@ use netsplit_base::internal::{SortedMap, SortedSet};
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::{QuorumStore, settings_at};
-use netsplit_engine::observer::{Derived, Facts};
+use netsplit_engine::observer::{Derived, Facts, Loss};
+use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::StoreCall;
 use netsplit_engine::vocabulary::Observed;
 use netsplit_machines::replication::quorum::{QuorumSettings, Regions};
@@ -31,7 +32,7 @@ pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Par
             if let Some(missed) = writes.latest_before(call).filter(|_| read.is_stale()) {
                 let quorums = settings_at(facts.plan, missed.invoked).nodes[store].machine_as();
                 let mechanism = quorums.map_or(Mechanism::Unknown, |quorums| {
-                    facts.get::<QuorumVersions>().miss_reason(*quorums, call, missed)
+                    facts.get::<QuorumVersions>().miss_reason(facts.plan, *quorums, call, missed)
                 });
                 let cause = mechanism.at(first_process);
                 let loss = lost.get(&(cause.place, Some(missed.request)));
@@ -90,8 +91,8 @@ pub(in crate::evaluation) fn read_inversions(facts: &Facts<'_>) -> Vec<Part> {
 pub(in crate::evaluation) struct QuorumVersions {
     /// By store and value: the time and timestamp of each copy. A write that is sent again gets a new timestamp.
     copies: SortedMap<(usize, u32), Vec<(Instant, u64)>>,
-    /// By store and value: the writes whose timestamp is below one that was stored before they began. Only clock skew does that.
-    backdated: SortedSet<(usize, u32)>,
+    /// By store and key: the times at which a write that was already stored got another timestamp.
+    repeats: SortedMap<(usize, u32), Vec<Instant>>,
     hinted: SortedSet<(usize, u32)>,
 }
 
@@ -100,33 +101,25 @@ impl Derived for QuorumVersions {
         let mut versions = Self::default();
         for (node, _) in QuorumStore::all(facts.plan) {
             let store = usize::from(facts.plan.shape.processes[node.first as usize].node);
-            let writes = facts.calls_of(store).into_iter().filter(|call| call.kind.mutates());
-            let mut writes = writes.peekable();
-            let mut highest_by_key = SortedMap::<u32, u64>::new();
-            let mut highest_before_write = SortedMap::new();
             for observation in facts.observations_of(node) {
                 let (Observed::Stored { key, value, timestamp, .. }
                 | Observed::Hinted { key, value, timestamp, .. }) = observation.what
                 else {
                     continue;
                 };
-                while let Some(write) = writes.next_if(|write| write.invoked <= observation.at) {
-                    let highest = highest_by_key.get(&write.key).copied();
-                    highest_before_write.entry(write.value).or_insert(highest);
-                }
-                let highest = highest_by_key.entry(key).or_default();
-                *highest = timestamp.max(*highest);
-                if highest_before_write.get(&value) > Some(&Some(timestamp)) {
-                    versions.backdated.insert((store, value));
-                }
                 if matches!(observation.what, Observed::Hinted { .. }) {
                     versions.hinted.insert((store, value));
                 }
-                versions
-                    .copies
-                    .entry((store, value))
-                    .or_default()
-                    .push((observation.at, timestamp));
+                let copies = versions.copies.entry((store, value)).or_default();
+                if copies
+                    .iter()
+                    .map(|(_, earlier)| *earlier)
+                    .max()
+                    .is_some_and(|max| max < timestamp)
+                {
+                    versions.repeats.entry((store, key)).or_default().push(observation.at);
+                }
+                copies.push((observation.at, timestamp));
             }
         }
         versions
@@ -134,18 +127,41 @@ impl Derived for QuorumVersions {
 }
 
 impl QuorumVersions {
-    /// The reason why a write has a lower timestamp than a write that was acknowledged before it.
-    pub(in crate::evaluation) fn inversion_cause(&self, store: usize, value: u32) -> Mechanism {
-        if self.backdated.contains(&(store, value)) {
+    /// The reason why a store has lost an acknowledged write. A write that it had stored may be overwritten at any later time.
+    pub(in crate::evaluation) fn loss_cause(
+        &self,
+        facts: &Facts<'_>,
+        store: usize,
+        loss: &Loss,
+    ) -> Mechanism {
+        let request = loss.request().and_then(|id| facts.recording.operations.get(id as usize));
+        let from = request.map_or(loss.at, |request| request.arrived);
+        let is_stored = self.copies.contains_key(&(store, loss.value));
+        let to = if is_stored { facts.recording.end } else { loss.at };
+        self.inversion_cause(facts.plan, (store, loss.key), [from, to])
+    }
+
+    /// The reason why a write to a key that began at `from` has lost to an earlier write by `to`.
+    fn inversion_cause(
+        &self,
+        plan: &Plan,
+        (store, key): (usize, u32),
+        [from, to]: [Instant; 2],
+    ) -> Mechanism {
+        let repeats = self.repeats.get(&(store, key)).map_or(&[][..], Vec::as_slice);
+        if repeats.get(repeats.partition_point(|at| *at < from)).is_some_and(|at| *at <= to) {
+            Mechanism::DelayedWrite
+        } else if losses::has_clock_fault(plan, store, to) {
             Mechanism::OlderTimestamp
         } else {
-            Mechanism::DelayedWrite
+            Mechanism::Unknown
         }
     }
 
     /// The reason why `read` missed a write. A quorum read returns the highest version among the replicas that it reaches.
     fn miss_reason(
         &self,
+        plan: &Plan,
         quorums: QuorumSettings,
         read: &StoreCall,
         missed: &StoreCall,
@@ -157,8 +173,9 @@ impl QuorumVersions {
         };
         let is_overlapping = quorums.read + quorums.write > quorums.replicas
             && quorums.regions == Regions::default();
-        if timestamps(missed).min().is_some_and(|newer| timestamps(read).max() >= Some(newer)) {
-            self.inversion_cause(store, missed.value)
+        // A replica acknowledges a write without storing it if it has a higher version.
+        if timestamps(missed).min() <= timestamps(read).max() {
+            self.inversion_cause(plan, (store, read.key), [missed.invoked, read.completed])
         } else if quorums.spares > 0 && self.hinted.contains(&(store, missed.value)) {
             Mechanism::SloppyQuorum
         } else if is_overlapping {

@@ -133,7 +133,8 @@ impl Draft<'_> {
                 .is_some_and(|found| Some(found.cause.mechanism.name()) == self.study.taught_cause)
         });
         let key = taught.or(self.statements.iter().position(Statement::is_explained)).unwrap_or(0);
-        let mechanism = |index: usize| Some(self.statements[index].attribution()?.cause.mechanism);
+        let mechanism =
+            |index: usize| Some(self.statements[index].attribution()?.cause.mechanism.name());
         let has_companion = count > 1
             && self.statements[1].effect.is_better() == self.statements[0].effect.is_better();
         let is_repetitive = has_companion && (count > 2 || mechanism(0) == mechanism(1));
