@@ -137,6 +137,16 @@ fn a_torn_saga_names_its_step() {
 }
 
 #[test]
+fn a_step_without_a_compensation_is_followed_to_the_rollback() {
+    let steps = json!([{ "transaction": "pay", "at": "bank" }, { "call": "ship" }]);
+    let mut scenario = calling(&json!({ "kind": "orchestrator", "steps": steps }), &json!({}));
+    scenario["nodes"]["bank"] = database("0ms");
+    scenario["nodes"]["ship"] = service(&json!([{ "fail": { "400": "30%" } }]));
+    let expected = "ship rejects its step. The saga step at bank is never undone.";
+    assert_explains(&scenario, "all-or-compensated", expected);
+}
+
+#[test]
 fn a_follower_that_no_saga_waits_for_is_not_blamed() {
     let saga = json!({ "kind": "orchestrator", "timeout": "200ms", "steps": [{ "transaction": "pay", "at": "bank" }] });
     let mut scenario = calling(&saga, &json!({}));

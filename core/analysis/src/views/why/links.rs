@@ -77,6 +77,11 @@ impl TracedRun<'_> {
                 self.wait_chain(other, call, self.first_caller(route), at, depth)
                     .filter(|chain| !matches!(chain[..], [only] if is_ordinary(only)))
             }
+            (Mechanism::UncompensatedStep, _, Place::Call(route)) => {
+                let cause =
+                    self.rollback_cause(journey.request, journey, self.first_caller(route))?;
+                Some(self.chain(journey, cause, depth))
+            }
             _ if mechanism.follows_failed_attempt() => {
                 let routes = &self.plan.shape.routes;
                 let mut calls = journey.calls.iter();
@@ -244,6 +249,11 @@ impl TracedRun<'_> {
             && !shape.traits[usize::from(route.to)].is_led
             && self.plan.led_stores().all(|(store, _)| store.name != callee.name)
     }
+}
+
+/// True if the recording shows a mechanism, but only a trace shows the failure behind it.
+pub(super) fn has_traced_root(mechanism: Mechanism) -> bool {
+    mechanism.follows_failed_attempt() || mechanism == Mechanism::UncompensatedStep
 }
 
 /// True for time that every request spends.

@@ -12,7 +12,7 @@ use netsplit_model::internal::cause::{Cause, Delay, Factor, Harm, Mechanism, Wit
 use super::super::circumstances::outage_delay;
 use super::super::critical::TracedRun;
 use super::super::groups::stratified_sample;
-use super::super::links::is_ordinary;
+use super::super::links::{has_traced_root, is_ordinary};
 use super::super::{Place, words};
 use super::Attribution;
 use super::evidence::split_metric_id;
@@ -136,7 +136,7 @@ impl Profile {
         let MainCause { harm, part, mut witnesses, .. } = self.largest_part(id)?;
         let is_traced =
             |witness: &Witness| witness.request.is_some_and(|id| run.request_trace(id).is_some());
-        if part.cause.mechanism.follows_failed_attempt() {
+        if has_traced_root(part.cause.mechanism) {
             witnesses.retain(is_traced);
         }
         let sample = stratified_sample(&witnesses, MAX_FOLLOWED);

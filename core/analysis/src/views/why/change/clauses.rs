@@ -53,6 +53,12 @@ pub(super) fn representative_runs<'a>(
 fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
     let (harm, statement) =
         (*pair.bad.harm_by_verdict.get(effect.subject.id())?, describe_effect(effect) + ".");
+    // A step that is never undone is the same in both designs if only the rollbacks have changed.
+    if harm == Harm::TornSagas
+        && harms::growth_factor(pair, Harm::Compensations) >= harms::MIN_GROWTH_FACTOR
+    {
+        return None;
+    }
     if harms::growth_factor(pair, harm) >= harms::MIN_GROWTH_FACTOR
         && let Some(clause) = harms::change_clause(pair, harm, None, may_vanish)
     {

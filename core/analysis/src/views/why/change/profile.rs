@@ -21,6 +21,7 @@ use super::super::attribution::awaited_calls;
 use super::super::critical::{Segment, TracedRun};
 use super::super::groups::stratified_sample;
 use super::super::journey::Outage;
+use super::super::links::has_traced_root;
 use super::chain::Links;
 use super::evidence::split_metric_id;
 use super::mix::MeasuredRequest;
@@ -278,7 +279,7 @@ fn untraced_witnesses(parts: &[Part]) -> Vec<u32> {
         let wanted = parts.iter().filter(|part| is_wanted(part.cause.mechanism));
         wanted.filter_map(|part| part.witness.request).collect()
     };
-    let sequels = stratified_sample(&requests(Mechanism::follows_failed_attempt), MAX_SEQUELS);
+    let sequels = stratified_sample(&requests(has_traced_root), MAX_SEQUELS);
     [requests(|mechanism| mechanism == Mechanism::Unknown), sequels].concat()
 }
 
