@@ -354,7 +354,7 @@ fn a_second_large_effect_is_stated() {
             ("cqrs", "reads=14%", "p50"),
             ("hedged-requests", "leaves=5", "p50"),
             ("flash-sale", "acknowledge=sync", "reprice"),
-            ("cap", "third=east", "east-read"),
+            ("cap", "third=east", "ast-read"),
             ("multi-paxos", "rate=15/s", "But \u{201c}Messages"),
         ],
     );

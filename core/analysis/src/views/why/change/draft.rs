@@ -5,7 +5,7 @@ use super::evidence::Effect;
 use super::study::{ChangeStudy, RequiredRun};
 use super::{Attribution, Change, Clause};
 
-/// The number of characters above which an explanation is shortened.
+/// The number of characters from which an explanation is shortened.
 pub(super) const MAX_LENGTH: usize = 210;
 
 /// Every node label counts as this many characters, so that renaming a node changes only its name.
@@ -181,7 +181,7 @@ impl Draft<'_> {
     }
 
     fn fits(&self) -> bool {
-        nominal_length(&self.text(), &self.study.labels()) <= MAX_LENGTH
+        nominal_length(&self.text(), &self.study.labels()) < MAX_LENGTH
     }
 
     /// Reduces the detail of a statement if the text is too long.
