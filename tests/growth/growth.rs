@@ -231,7 +231,8 @@ fn diagnosis_scales_with_request_rate() {
     let orchestrated = |protocol: &str, rate: u32| {
         let mut scenario = service(rate, 1, 10);
         let steps = json!([{ "debit": "a" }, { "credit": "b" }]);
-        scenario["nodes"]["app"] = json!({ "kind": "orchestrator", "protocol": protocol, "steps": steps });
+        scenario["nodes"]["app"] =
+            json!({ "kind": "orchestrator", "protocol": protocol, "steps": steps });
         scenario["nodes"]["a"] = json!({ "kind": "participant" });
         scenario["nodes"]["b"] = json!({ "kind": "participant", "refuse": "20%" });
         scenario["workload"]["users"]["mix"] = json!({ "reads": "0%", "keys": 100 * rate });

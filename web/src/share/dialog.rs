@@ -190,7 +190,8 @@ fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> 
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
             let caveats = crate::store::finding::caveats(&state, state.runs.caveats());
-            let text = report_with_codes(&state.outline().title, state.seed(), summary, &caveats, "");
+            let text =
+                report_with_codes(&state.outline().title, state.seed(), summary, &caveats, "");
             let text = format!("{text}\n[Open this run]({link})\n");
             browser::save("report.md", "text/markdown", &text);
         }

@@ -90,7 +90,7 @@ fn failures_during_the_failover_of_an_orchestrator_name_the_election() {
             "calls: { users->app: { retry: { attempts: 3 } } }\nfaults: [{ fault: crash, target: leader:app, at: 5s }]\nslos: [availability >= 99.9%]",
             &["workload.users.rate=100/s"],
         );
-        assert!(cause.contains("app has no working leader"), "{cause}");
+        assert!(cause.contains("app has no leader until an election timeout"), "{cause}");
     }
 }
 

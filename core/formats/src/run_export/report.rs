@@ -32,7 +32,13 @@ fn split_notice<'a>(summary: &'a Summary, notice: &'a str) -> (Option<&'a str>, 
 }
 
 /// Like [`report`], with the code of each of the run's `caveats`, and the Markdown of its `diagnosis` below the SLOs.
-pub fn report_with_codes(title: &str, seed: u32, summary: &Summary, caveats: &[Caveat], diagnosis: &str) -> String {
+pub fn report_with_codes(
+    title: &str,
+    seed: u32,
+    summary: &Summary,
+    caveats: &[Caveat],
+    diagnosis: &str,
+) -> String {
     write_report(title, seed, summary, diagnosis, &|slo| {
         let applies =
             |caveat: &&Caveat| caveat.is_about(slo) && caveat.code != CaveatCode::Truncated;
