@@ -64,7 +64,10 @@ fn packet_loss_is_blamed_under_a_short_timeout() {
 fn a_store_without_progress_names_its_mechanism() {
     let slow_votes =
         cause("app: { kind: store, fsync: 350ms, replication: { mode: raft } }", "", &[]);
-    assert!(slow_votes.contains("votes take longer than the election timeout"), "{slow_votes}");
+    assert!(
+        slow_votes.contains("Votes at app take longer than the election timeout"),
+        "{slow_votes}"
+    );
     let yaml = "network: { links: { app->app: { latency: 40ms } } }\ncalls: { users->app: { timeout: 500ms, retry: { attempts: 3 } } }";
     let duel =
         cause(&store("paxos, proposers: 3, backoff: 0s"), yaml, &["workload.users.rate=30/s"]);
