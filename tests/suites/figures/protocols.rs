@@ -177,7 +177,7 @@ fn lost_writes_differ_from_the_new_writes_at_their_positions() {
     let lost_writes = run.summary.metric("writes_lost").unwrap().value.unwrap();
     assert_eq!(
         drawing.callout.text,
-        format!("{lost_writes} writes lost: the new leader's log is incomplete")
+        format!("{lost_writes} writes lost: the new leader of Database lacks the latest writes")
     );
 }
 
