@@ -16,12 +16,12 @@ export function filesIn(folder) {
 }
 
 /**
- * Runs a program; by default a native one, without the toolchain and flags of the page.
+ * Runs a program; by default a native one, without the toolchain of the page.
  * @param {string} program
  * @param {string[]} args
  * @param {NodeJS.ProcessEnv} env
  */
-export async function run(program, args, env = { ...process.env, RUSTUP_TOOLCHAIN: undefined, CARGO_ENCODED_RUSTFLAGS: undefined }) {
+export async function run(program, args, env = { ...process.env, RUSTUP_TOOLCHAIN: undefined }) {
   const [code] = await once(spawn(program, args, { env, stdio: ["ignore", "inherit", "inherit"], shell: process.platform === "win32" && program === "wasm-opt" }), "exit");
   if (code !== 0) throw new Error(`${path.basename(program)} failed`);
 }

@@ -1,7 +1,8 @@
 //! Builds the site: static files that work under any path.
 
-use crate::run::run_step;
+use crate::run::{run, run_step};
 use crate::{TaskResult, paths, setup, size, toolchain};
+use std::env;
 use std::path::Path;
 use std::process::Command;
 
@@ -17,15 +18,26 @@ pub(crate) enum OptimisationScope {
 }
 
 impl OptimisationScope {
-    /// Creates a command that uses the web page's toolchain. `web/tools.mjs` reads the Cargo profile from `NETSPLIT_PROFILE`.
-    pub(crate) fn command(self, program: &str) -> TaskResult<Command> {
-        let mut command = toolchain::page_command(program)?;
-        let profile = match self {
+    /// The Cargo profile. `web/tools.mjs` reads it from `NETSPLIT_PROFILE`.
+    fn profile(self) -> &'static str {
+        match self {
             Self::Nothing => "draft",
             Self::Engine => "serve",
             Self::Everything => "page",
-        };
-        command.env("NETSPLIT_PROFILE", profile);
+        }
+    }
+
+    fn install_tools(self) -> TaskResult {
+        if self == Self::Everything { setup::for_release() } else { setup::for_page() }
+    }
+
+    /// Creates a command that uses the web page's toolchain.
+    pub(crate) fn command(self, program: &str) -> TaskResult<Command> {
+        let mut command = toolchain::page_command(program)?;
+        command.env("NETSPLIT_PROFILE", self.profile());
+        if self == Self::Everything {
+            toolchain::prepare_for_publishing(&mut command);
+        }
         Ok(command)
     }
 }
@@ -59,13 +71,28 @@ pub(crate) fn trunk_command(
     optimised: OptimisationScope,
     site: &Path,
 ) -> TaskResult<Command> {
-    let (install, profile): (fn() -> TaskResult, _) = match optimised {
-        OptimisationScope::Nothing => (setup::for_page, "--cargo-profile=draft"),
-        OptimisationScope::Engine => (setup::for_page, "--cargo-profile=serve"),
-        OptimisationScope::Everything => (setup::for_release, "--release"),
-    };
-    install()?;
+    optimised.install_tools()?;
+    setup::for_trunk()?;
     let mut trunk = optimised.command("trunk")?;
-    trunk.args([subcommand, profile, "--dist"]).arg(site);
+    trunk.args([subcommand, "--cargo-profile", optimised.profile(), "--dist"]).arg(site);
+    trunk.args((optimised == OptimisationScope::Everything).then_some("--release"));
+    // By convention any value but the empty one turns colours off. Trunk refuses all but `true` and `false`.
+    trunk.env_remove("NO_COLOR");
+    trunk.envs(
+        env::var_os("NO_COLOR").filter(|value| !value.is_empty()).map(|_| ("NO_COLOR", "true")),
+    );
     Ok(trunk)
+}
+
+/// Serves a hook of a Trunk that the user has started: installs the missing tools, and runs `script` with them.
+pub(crate) fn run_trunk_hook(script: Option<&str>) -> TaskResult {
+    let is_release = env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    let optimised =
+        if is_release { OptimisationScope::Everything } else { OptimisationScope::Engine };
+    let Some(script) = script else {
+        setup::for_users_trunk()?;
+        return optimised.install_tools();
+    };
+    let mut node = toolchain::page_command("node")?;
+    run(node.arg(script).env("NETSPLIT_PROFILE", optimised.profile()), "See the message above.")
 }

@@ -53,12 +53,26 @@ pub(crate) fn cache() -> TaskResult<PathBuf> {
     if let Some(dir) = env::var_os("NETSPLIT_CACHE") {
         return Ok(PathBuf::from(dir));
     }
-    let base = env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
-    base.or_else(|| env::home_dir().map(|home| home.join(".cache")))
-        .map(|cache| cache.join("netsplit"))
-        .ok_or_else(|| {
-            "there is no home directory: set NETSPLIT_CACHE to a folder for tools".into()
-        })
+    xdg_cache().map(|cache| cache.join("netsplit")).ok_or_else(|| {
+        "there is no home directory: set NETSPLIT_CACHE to a folder for tools".into()
+    })
+}
+
+fn xdg_cache() -> Option<PathBuf> {
+    let folder = env::var_os("XDG_CACHE_HOME").map(PathBuf::from);
+    folder.or_else(|| env::home_dir().map(|home| home.join(".cache")))
+}
+
+/// The folder in which Trunk keeps the tools that it downloads.
+pub(crate) fn trunk_cache() -> TaskResult<PathBuf> {
+    let folder = match env::consts::OS {
+        "macos" => env::home_dir().map(|home| home.join("Library/Caches/dev.trunkrs.trunk")),
+        "windows" => {
+            env::var_os("LOCALAPPDATA").map(|data| Path::new(&data).join("trunkrs/trunk/cache"))
+        }
+        _ => xdg_cache().map(|cache| cache.join("trunk")),
+    };
+    folder.ok_or_else(|| "Trunk needs a home directory, but there is none".into())
 }
 
 /// Folder of one tool in the cache.

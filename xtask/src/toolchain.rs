@@ -3,7 +3,7 @@
 use crate::run::stdout_of;
 use crate::{TaskResult, paths, setup};
 use std::env;
-use std::ffi::{OsStr, OsString};
+use std::ffi::OsString;
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
@@ -82,36 +82,18 @@ pub(crate) fn page_command(program: &str) -> TaskResult<Command> {
         wasm_toolchain().ok_or("no Rust here compiles for WebAssembly: run `cargo xtask setup`")?;
     let mut command = toolchain.command(program);
     command.env("PATH", path_with_tools()?);
-    command.env("NETSPLIT_BUILD", build_id());
-    if let Some(flags) = page_flags() {
-        command.env("CARGO_ENCODED_RUSTFLAGS", flags);
-    }
     Ok(command)
 }
 
-/// LLVM options that limit code duplication in the crates that are optimised for speed. `docs/development.md` gives the trade-off.
-const COMPACT_CODE_OPTIONS: [&str; 5] = [
-    "-inlinedefault-threshold=50",
-    "-inlinehint-threshold=150",
-    "-unroll-runtime=false",
-    "-unroll-allow-partial=false",
-    "-unroll-allow-peeling=false",
-];
-
-/// Returns the compiler flags for the web page, or `None` if Cargo's home folder cannot be found. That folder appears in panic messages, so it is
-/// remapped to a fixed name to make builds reproducible. The v0 symbol mangling includes generic type names, which sorts similar code together and
-/// improves gzip compression.
-fn page_flags() -> Option<OsString> {
-    let cargo_home = paths::cargo()?;
-    let mut remap_flag = OsString::from("--remap-path-prefix=");
-    remap_flag.push(cargo_home);
-    remap_flag.push("=cargo");
-    let user_flags = env::var("RUSTFLAGS").unwrap_or_default();
-    let mut flags: Vec<OsString> = user_flags.split_whitespace().map(OsString::from).collect();
-    flags.extend([remap_flag, "-Csymbol-mangling-version=v0".into()]);
-    flags.extend(COMPACT_CODE_OPTIONS.map(|option| format!("-Cllvm-args={option}").into()));
-    // Cargo expects this separator between flags, as paths may contain spaces.
-    Some(flags.join(OsStr::new("\x1f")))
+/// Names a build after its commit, and makes it reproducible. Other builds go without, so that plain Trunk reuses them.
+pub(crate) fn prepare_for_publishing(command: &mut Command) {
+    command.env("NETSPLIT_BUILD", build_id());
+    // Cargo's home folder appears in panic messages. Cargo splits this variable at spaces, and adds it to the flags in `.cargo/config.toml`.
+    let cargo_home = paths::cargo().map(|folder| folder.display().to_string());
+    if let Some(folder) = cargo_home.filter(|folder| !folder.contains(char::is_whitespace)) {
+        let flag = format!("--remap-path-prefix={folder}=cargo");
+        command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flag);
+    }
 }
 
 fn path_with_tools() -> TaskResult<OsString> {

@@ -1,4 +1,4 @@
-// `cargo xtask serve`, from the moment that it announces the playground.
+// `cargo xtask serve`, from the moment that it announces the playground, and plain `trunk serve`.
 
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
@@ -17,11 +17,13 @@ case "$*" in *netsplit-tools*|*netsplit-site*) until [ -e "$(dirname "$0")/resum
 PATH="$NETSPLIT_TEST_PATH" exec cargo "$@"
 `;
 
-function startServer() {
+/** `commandLine` receives a temporary folder. */
+function startServer(commandLine, variables) {
   const folder = mkdtempSync(path.join(tmpdir(), "netsplit-serve-"));
   writeFileSync(path.join(folder, "cargo"), CARGO, { mode: 0o755 });
-  const env = { ...process.env, NETSPLIT_TEST_PATH: process.env.PATH, PATH: `${folder}:${process.env.PATH}` };
-  const server = spawn(process.env.CARGO, ["xtask", "serve", "--port", "18080"], { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
+  const env = { ...process.env, ...variables, NETSPLIT_TEST_PATH: process.env.PATH, PATH: `${folder}:${process.env.PATH}` };
+  const [program, ...args] = commandLine(folder);
+  const server = spawn(program, args, { env, detached: true, stdio: ["ignore", "pipe", "pipe"] });
   const exited = once(server, "exit");
   let output = "";
   for (const stream of [server.stdout, server.stderr]) stream.on("data", (chunk) => (output += chunk));
@@ -36,16 +38,15 @@ function startServer() {
     },
     resume: () => writeFileSync(path.join(folder, "resume"), ""),
     async close() {
-      if (server.exitCode === null) process.kill(-server.pid, "SIGKILL");
+      if (server.exitCode === null && !server.signalCode) process.kill(-server.pid, "SIGKILL");
       await exited;
-      rmSync(folder, { recursive: true });
+      rmSync(folder, { recursive: true, force: true });
     },
   };
 }
 
 async function worksAtOnce(world) {
-  if (RELEASE || process.platform === "win32") throw new Skipped("it needs the build of `serve`, and a Unix shell");
-  const server = startServer();
+  const server = startServer(() => [process.env.CARGO, "xtask", "serve", "--port", "18080"], { NO_COLOR: "1" });
   world.contexts.push(server);
   const [, address] = await server.printed(/The playground is ready at (\S+)\n/);
   Object.assign(world, { origin: new URL(address).origin, absent: /netsplit-tools-/ });
@@ -92,8 +93,29 @@ async function worksAtOnce(world) {
   await dialog(page).locator("netsplit-beginning button").first().waitFor();
   await server.printed(/The gallery and the manual are ready/);
   for (const name of ["", "labs/", "docs/", "check/"]) assert.doesNotMatch(await (await fetch(address + name)).text(), /data-building|is still building/);
+  await server.close();
+}
+
+async function plainTrunkWorks(world) {
+  const server = startServer((folder) => [process.env.NETSPLIT_TRUNK, "serve", "--port", "18180", "--dist", path.join(folder, "site")], { NO_COLOR: "true" });
+  world.contexts.push(server);
+  server.resume();
+  const [address] = await server.printed(/http:\/\/127\.0\.0\.1:18180\//);
+  world.origin = new URL(address).origin;
+  const page = await world.open(address);
+  const before = await metrics(page);
+  await dragToEnd(page, slider(page, "latency"));
+  assert.notDeepEqual(await metrics(page), before);
+}
+
+/** Both servers use Trunk's files in `target`, so they take turns. */
+async function bothServersWork(world) {
+  if (RELEASE || process.platform === "win32") throw new Skipped("it needs the build of `serve`, and a Unix shell");
+  await worksAtOnce(world);
+  await Promise.all(world.pages.map((page) => page.close()));
+  await plainTrunkWorks(world);
 }
 
 export const tests = {
-  "the home page works before the site generator has run": Object.assign(worksAtOnce, { minutes: 5 }),
+  "the home page works before the site generator has run, and under plain Trunk": Object.assign(bothServersWork, { minutes: 10 }),
 };

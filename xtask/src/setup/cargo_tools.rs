@@ -5,6 +5,7 @@ use super::conda;
 use super::prebuilt::Release;
 use crate::run::{command, run};
 use crate::{TaskResult, paths};
+use std::env::consts::EXE_SUFFIX;
 use std::fs;
 use std::path::PathBuf;
 
@@ -119,6 +120,25 @@ pub(crate) fn install_bindgen() -> TaskResult {
     BINDGEN_ONLY.compile()
 }
 
+/// Puts `wasm-bindgen` into Trunk's cache, because Trunk could only download it from GitHub. Other projects use that cache too, so it gets the
+/// published command.
+pub(super) fn copy_bindgen_to_trunk() -> TaskResult {
+    let CargoTool { name, version, program, .. } = WASM_BINDGEN;
+    let file = format!("{program}{EXE_SUFFIX}");
+    let folder = paths::trunk_cache()?.join(format!("{name}-{version}"));
+    if folder.join(&file).is_file() {
+        return Ok(());
+    }
+    WASM_BINDGEN.install()?;
+    let source = WASM_BINDGEN.bin_folder()?.join(&file);
+    // An interrupted copy must not look like the program.
+    let partial = folder.join("partial");
+    fs::create_dir_all(&folder)
+        .and_then(|()| fs::copy(source, &partial))
+        .and_then(|_| fs::rename(&partial, folder.join(file)))
+        .map_err(|cause| format!("cannot copy {program} to {}: {cause}", folder.display()))
+}
+
 /// The mutation testing tool.
 pub(crate) const CARGO_MUTANTS: CargoTool = CargoTool {
     name: "cargo-mutants",
@@ -220,7 +240,7 @@ mod tests {
     fn trunk_config_names_the_pinned_tool_versions() {
         let trunk_config = include_str!("../../../Trunk.toml");
         assert!(trunk_config.contains(&format!("wasm_bindgen = \"{}\"", WASM_BINDGEN.version)));
-        assert!(trunk_config.contains(&format!("trunk-version = \"={}\"", TRUNK.version)));
+        assert!(trunk_config.contains(&format!("trunk-version = \"^{}\"", TRUNK.version)));
     }
 
     #[test]

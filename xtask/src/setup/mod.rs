@@ -16,6 +16,7 @@ pub(crate) use browser::{Browser, FLAGS};
 pub(crate) use generators::for_generators;
 pub(crate) use venv::{for_python, interpreter_path};
 
+use crate::toolchain::Toolchain;
 use crate::{TaskResult, paths};
 use std::path::PathBuf;
 
@@ -25,19 +26,34 @@ pub(crate) fn install_all() -> TaskResult {
     for_end_to_end()?;
     for_browser_tests()?;
     for_page()?;
+    for_trunk()?;
     for_python()?;
     for_generators(false)?;
     println!("Ready: `cargo xtask serve` shows the page, `cargo xtask test` tests it.");
     Ok(())
 }
 
-/// Installs the tools for building the web page.
+/// Installs the tools for building the web page, except Trunk.
 pub(crate) fn for_page() -> TaskResult {
     prerequisites::check_for_page()?;
     wasm_std::install()?;
     npm::install_page_packages()?;
-    cargo_tools::install_bindgen()?;
-    cargo_tools::TRUNK.install()
+    cargo_tools::install_bindgen()
+}
+
+/// Installs the pinned Trunk, and returns its path.
+pub(crate) fn for_trunk() -> TaskResult<PathBuf> {
+    cargo_tools::TRUNK.ensure_installed()
+}
+
+/// Installs what a Trunk that the user has started needs. A hook can change neither its toolchain nor its search path.
+pub(crate) fn for_users_trunk() -> TaskResult {
+    prerequisites::check_for_page()?;
+    wasm_std::install()?;
+    if !Toolchain::Default.compiles_wasm() {
+        return Err("only Debian's Rust compiles for WebAssembly here: set RUSTUP_TOOLCHAIN=debian, or run `cargo xtask serve`".into());
+    }
+    cargo_tools::copy_bindgen_to_trunk()
 }
 
 /// Installs the tools for a release build of the web page.

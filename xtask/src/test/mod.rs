@@ -231,6 +231,7 @@ impl TestRun<'_> {
             .env_remove("FIREFOX")
             .env(variable, program)
             .env("NETSPLIT_TIER", tier)
+            .env("NETSPLIT_TRUNK", setup::for_trunk()?)
             .env("NETSPLIT_DIST", site);
         run_step(
             &mut node,
