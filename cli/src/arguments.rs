@@ -193,7 +193,7 @@ pub(crate) struct Run {
     /// Records one request in N, so that 100,000 requests per second fit in memory. A sampled run has no verdicts, because they need every request.
     #[arg(long, value_name = "N", value_parser = sample, allow_negative_numbers = true)]
     pub(crate) sample: Option<u32>,
-    /// Also prints every verdict, metric, node, route, default and notice.
+    /// Also prints every verdict, metric, node, route and notice.
     #[arg(long, short)]
     pub(crate) verbose: bool,
     /// Skips the diagnosis, which repeats the run up to 20 times to find the trigger and a fix of each failed SLO.

@@ -56,8 +56,7 @@ pub(super) fn run(run: &Run) -> Result<bool, Issues> {
     if run.json {
         output::print_json(&report::run_json(&report))?;
     } else {
-        let tables =
-            run.verbose.then(|| report::format_tables(&finished_run, &link.document, &scenario));
+        let tables = run.verbose.then(|| report::format_tables(&finished_run));
         output::print(&report::text_report(&report, tables.as_deref()))?;
     }
     if report.summary.truncated.is_some() && time_limit.is_none() && !run.json {

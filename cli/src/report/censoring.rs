@@ -5,15 +5,15 @@ use netsplit_core::internal::cause::Harm;
 use netsplit_core::observer::Facts;
 use netsplit_core::summary::Holds;
 
-use super::value;
-
 /// The ids of the metrics that are known to be lower bounds.
 pub(super) fn censored_ids(run: &Run) -> Vec<&'static str> {
-    let (summary, mut ids) = (&run.summary, Vec::new());
-    if value(summary, "first_leader") >= Some(summary.window.1 - summary.window.0 - 1e-9) {
+    let summary = &run.summary;
+    let value = |id: &str| summary.metric(id)?.value;
+    let mut ids = Vec::new();
+    if value("first_leader") >= Some(summary.window.1 - summary.window.0 - 1e-9) {
         ids.push("first_leader");
     }
-    if value(summary, "left_in_doubt") > Some(0.0)
+    if value("left_in_doubt") > Some(0.0)
         && Harm::InDoubt
             .parts(&Facts::new(&run.plan, &run.recording))
             .iter()
@@ -28,8 +28,7 @@ pub(super) fn censored_ids(run: &Run) -> Vec<&'static str> {
     if let Some(youngest) = requests.iter().rfind(|request| request.outcome.is_none()) {
         let age = youngest.latency_until(run.recording.end).as_secs();
         ids.extend(["mean", "p50", "p90", "p95", "p99", "p999"].into_iter().filter(|id| {
-            value(summary, id) >= Some(age)
-                || *id == "mean" && value(summary, "unfinished") > Some(0.0)
+            value(id) >= Some(age) || *id == "mean" && value("unfinished") > Some(0.0)
         }));
     }
     ids

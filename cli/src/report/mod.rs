@@ -5,9 +5,6 @@ mod json;
 mod judged;
 mod junit;
 mod outcomes;
-mod periods;
-mod replicas;
-mod settings;
 mod tables;
 mod text;
 
@@ -71,10 +68,6 @@ impl Report {
     fn answer_to(&self, slo: &str) -> Option<&Answer> {
         self.answers.iter().find(|answer| answer.slo.as_deref() == Some(slo))
     }
-}
-
-fn value(summary: &Summary, id: &str) -> Option<f64> {
-    summary.metric(id)?.value
 }
 
 /// The flags that apply a fix, quoted for a shell.

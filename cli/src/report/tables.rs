@@ -1,7 +1,6 @@
 //! The tables that `--verbose` adds to the report of a run.
 
 use netsplit_core::experiment::Run;
-use netsplit_core::scenario::{Document, Scenario};
 use netsplit_core::summary::{Evidence, Holds, Metric, RouteSummary, Summary, Verdict};
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
@@ -9,7 +8,6 @@ use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 use super::censoring::censored_ids;
 use super::outcomes::format_legend;
 use super::text::outcome_word;
-use super::{periods, replicas, settings};
 use crate::output::sanitize_line;
 use crate::table::Table;
 
@@ -19,8 +17,8 @@ const NO_VALUE: &str = "-";
 /// Indentation of an explanation below its line.
 const INDENT: &str = "      ";
 
-/// Formats every verdict and metric of a run, and its nodes, routes and defaults.
-pub(crate) fn format_tables(run: &Run, document: &Document, scenario: &Scenario) -> String {
+/// Formats every verdict and metric of a run, and its nodes and routes.
+pub(crate) fn format_tables(run: &Run) -> String {
     let summary = &run.summary;
     let mut verdicts: Vec<_> = summary.verdicts.iter().collect();
     verdicts.sort_by_key(|verdict| verdict.holds != Holds::No);
@@ -29,15 +27,9 @@ pub(crate) fn format_tables(run: &Run, document: &Document, scenario: &Scenario)
     let sections = [
         ("Verdicts", format_verdicts(summary, &verdicts)),
         (metrics_title.as_str(), format_metrics(&summary.metrics, &censored_ids(run))),
-        ("Requests by start time", periods::format_periods(run)),
         ("Incident", incident_cost_note(summary)),
         ("Nodes", format_nodes(summary)),
-        ("Uneven replicas (whole run)", replicas::format_uneven_replicas(run)),
         ("Routes", format_routes(&summary.routes)),
-        (
-            "Defaults in effect",
-            settings::Settings::new(document, scenario).format_defaults(&run.plan),
-        ),
     ];
     let non_empty_sections = sections.iter().filter(|(_, section)| !section.is_empty());
     let body: Vec<_> =

@@ -378,15 +378,6 @@ fn round_robin_retries_over_dead_replicas_match_arithmetic() {
 }
 
 #[test]
-fn the_tables_name_a_default_delay() {
-    let text = scenario_yaml("app: { kind: store, replication: { mode: raft } }", "warm_up: 2s");
-    assert!(run(&text, &["--verbose"]).stdout.contains("fsync: 1ms"));
-    assert!(
-        !run(&text, &["--verbose", "--set", "nodes.app.fsync=2ms"]).stdout.contains("fsync: 1ms")
-    );
-}
-
-#[test]
 fn designs_of_equal_cost_get_no_notice_about_prices() {
     let arguments = ["compare", "-", "--with=duration=4s", "--seeds=2", "--json"];
     let output = run_with_stdin(&arguments, scenario_yaml(SERVICE_NODES, "").as_bytes());

@@ -40,10 +40,6 @@ fn line_with<'a>(text: &'a str, phrase: &str) -> &'a str {
     text.lines().find(|line| line.contains(phrase)).expect(text)
 }
 
-fn numbers(line: &str) -> Vec<f64> {
-    line.split_whitespace().filter_map(|word| word.parse().ok()).collect()
-}
-
 fn fault(kind: &str, target: &str) -> String {
     format!("faults: [{{ fault: {kind}, target: {target}, at: 5s, duration: 5s }}]\n")
 }
@@ -65,24 +61,16 @@ fn a_vote_to_abort_is_no_timeout_of_the_other_participant() {
 }
 
 #[test]
-fn a_health_check_shows_its_detection_time_and_its_default_threshold() {
+fn a_slow_health_check_names_its_default_threshold() {
     let output = report(
         &format!("app: {{ kind: load-balancer, to: web }}, web: {SERVICE}"),
         &(fault("crash", "web/1") + "calls: { app->web: { health_check: { interval: 1s } } }"),
         &["nodes.web.replicas=2"],
     );
-    let periods = section(&output, "Requests by start time");
-    let rows: Vec<_> = periods.lines().skip(1).map(numbers).collect();
-    let request_count = 17.0 * number_after(&output, "\n  offered ");
-    assert!((rows.iter().map(|row| row[2]).sum::<f64>() - request_count).abs() < 1.0, "{output}");
-    // The third failed probe comes 2 to 3 s after the crash.
-    assert!((6.8..8.0).contains(&rows[1][7]) && rows[2][3] == 0.0, "{output}");
     assert!(
         output.contains("Add `fall: 1` to `calls.app->web.health_check`. With that line"),
         "{output}"
     );
-    let defaults = line_with(section(&output, "Defaults in effect"), "health_check");
-    assert!(defaults.contains("fall: 3") && !defaults.contains("interval"), "{output}");
 }
 
 #[test]
@@ -156,31 +144,6 @@ fn the_wait_for_a_leader_that_never_comes_is_a_lower_bound() {
 }
 
 #[test]
-fn stale_reads_are_placed_in_their_partition() {
-    let yaml = "slos: [stale_reads = 0]\nfaults: [{ fault: network-partition, from: [app/1], to: [app], at: 5s, duration: 5s }]";
-    let output = report(
-        &store("quorum, read: 1, write: 1"),
-        yaml,
-        &["workload.users.mix.reads=50%", "workload.users.mix.keys=5"],
-    );
-    let rows = section(&output, "Requests by start time").lines().skip(1);
-    let stale: Vec<_> = rows.map(|row| numbers(row)[4]).collect();
-    // Of about 50 reads, 4 in 9 are on the other side from the last write.
-    assert!(stale[0] == 0.0 && (12.0..35.0).contains(&stale[1]), "{output}");
-    assert!(line_with(&output, "Trigger:").contains("network partition"), "{output}");
-}
-
-#[test]
-fn a_harmless_short_slowdown_has_its_period_and_no_blame() {
-    let yaml = "calls: { users->app: { timeout: 200ms } }\nfaults: [{ fault: slow, factor: 3, target: app, at: 5s, duration: 2ms }, { fault: pause, target: app, at: 10s, duration: 2s }]";
-    let output = report("app: { kind: store, read: 100ms, write: 5ms }", yaml, &[]);
-    assert!(
-        output.contains("5.000 to 5.002 s") && !line_with(&output, "    Cause").contains("slow"),
-        "{output}"
-    );
-}
-
-#[test]
 fn a_missing_target_points_to_the_spares() {
     let nodes = "app: { kind: store, replication: { mode: quorum, spares: 2 } }";
     let yaml = "faults: [{ fault: network-partition, from: [app/1, app/4], at: 5s }]";
@@ -216,23 +179,4 @@ fn only_an_open_period_in_doubt_is_a_lower_bound() {
         assert!(number_after(&output, "\n  left_in_doubt ") > 0.0, "{output}");
         assert_eq!(output.contains("in doubt (at least)"), is_open, "{output}");
     }
-}
-
-#[test]
-fn failures_without_a_fault_are_split_by_time() {
-    let output = report("app: { kind: store, replication: { mode: raft } }", "", &["warm_up=0s"]);
-    let rows = section(&output, "Requests by start time").lines().skip(1);
-    assert_eq!(rows.map(|row| numbers(row)[3] > 0.0).collect::<Vec<_>>(), [true, false, false]);
-}
-
-#[test]
-fn uneven_replicas_cover_a_node_that_is_not_the_first() {
-    let output = report(
-        TWO_TIERS,
-        "calls: { app->db: { timeout: 1s } }\nfaults: [{ fault: slow, target: db/2, factor: 20, at: 2s, duration: 18s }]",
-        &["nodes.db.replicas=2", "nodes.app.concurrency=100"],
-    );
-    let rows = section(&output, "Uneven replicas (whole run)").lines().skip(1);
-    let names: Vec<_> = rows.filter_map(|row| row.split_whitespace().next()).collect();
-    assert_eq!(names, ["db/2", "db/1"]);
 }
