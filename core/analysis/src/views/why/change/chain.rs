@@ -145,6 +145,10 @@ impl Profile {
         };
         let mut before = follow(&|witness| run.roots_of(part.cause, witness));
         before.reverse();
+        // The failure that opens a breaker stands for earlier failures at any replica.
+        for (_, is_exact) in &mut before {
+            *is_exact &= part.cause.mechanism != Mechanism::Failed(Outcome::BreakerOpen);
+        }
         let after = follow(&|witness| harm.and_then(|_| run.policies_after(part.cause, witness)));
         let requests = sample
             .iter()
@@ -199,7 +203,8 @@ impl Profile {
             let victims = victims_phrase(self, (harm, kind), main.part.cause);
             let after = client_timeout.and_then(|(cause, _)| self.timeout_phrase(cause));
             sentences.push(capital(&format!("{victims} {fate}{}.", after.unwrap_or_default())));
-            let rest = 1.0 - main.totals.origin_total(mechanism) / main.totals.total();
+            let rest =
+                1.0 - main.totals.related_total(main.part.cause, shape) / main.totals.total();
             if rest > 1.0 - DOMINANT_RATIO {
                 sentences.push(format!("Other causes account for {:.0} %.", 100.0 * rest));
             }

@@ -120,6 +120,16 @@ impl CauseTotals {
             .sum()
     }
 
+    /// The amount of a cause's origin and of every other mechanism at its node, which usually has the same root.
+    pub(super) fn related_total(&self, cause: Cause, shape: &Shape) -> f64 {
+        let elsewhere = self.0.iter().filter(|((mechanism, _), _)| {
+            origin_mechanism(*mechanism) != origin_mechanism(cause.mechanism)
+        });
+        let amounts = elsewhere.flat_map(|(_, places)| places.iter());
+        let unrelated = amounts.filter(|(place, _)| place.node(shape) != cause.place.node(shape));
+        self.total() - unrelated.map(|(_, amount)| amount).sum::<f64>()
+    }
+
     /// The mechanism that has grown most since `low` within the origin that has grown most, at the place where it has grown most.
     pub(super) fn largest_growth_since(&self, low: &Self) -> Option<CauseGrowth> {
         let growths = self.0.iter().filter_map(|(key, places)| {
