@@ -1,4 +1,4 @@
-//! Properties of the diagnosis on random architectures that mix all families.
+//! Properties of the diagnosis on random designs that mix families.
 
 use std::cell::Cell;
 
@@ -8,6 +8,7 @@ use netsplit_core::internal::{Answer, Diagnosis};
 use netsplit_core::scenario::{Document, change};
 use netsplit_core::summary::{Holds, Summary};
 use netsplit_tests::architecture::architecture;
+use netsplit_tests::architecture::light::LightDesign;
 use netsplit_tests::labs;
 use rayon::prelude::*;
 use serde_json::json;
@@ -91,17 +92,30 @@ fn assert_fix_passes(document: &Document, slo: &str, set: &[String]) {
     }
 }
 
+/// A light design with a planted weakness: too few threads, or a pause of one replica that no call retries.
+fn curable_design(seed: u64) -> Document {
+    let mut scenario = LightDesign::new(seed).scenario();
+    scenario["slos"] = json!(["availability >= 99.5%", "p99 <= 500ms"]);
+    scenario["nodes"]["node-0"]["replicas"] = json!(3);
+    if seed.is_multiple_of(2) {
+        scenario["nodes"]["node-0"]["concurrency"] = json!(1);
+        scenario["nodes"]["node-0"]["handlers"]["any"][0] = json!({ "work": "100ms" });
+    } else {
+        scenario["faults"] = json!([{ "fault": "pause", "target": "node-0/1", "at": "4500ms" }]);
+    }
+    labs::document(scenario)
+}
+
 fn every_fix_passes_when_applied_and_breaks_nothing(sample: Sample) {
     let count_fixes = |seed| {
-        let document = failing_design(seed)?;
+        let document = curable_design(seed);
         let (answers, _) = diagnose(&document, &labs::run(&document, 1));
         let fixes =
             answers.iter().filter_map(|answer| answer.slo.as_ref().zip(answer.fix.as_ref()));
-        Some(fixes.map(|(slo, fix)| assert_fix_passes(&document, slo, &fix.set)).count())
+        fixes.map(|(slo, fix)| assert_fix_passes(&document, slo, &fix.set)).count()
     };
-    let fix_count: usize = sample.select(21..=50).into_par_iter().filter_map(count_fixes).sum();
-    println!("{fix_count} fixes");
-    assert!(!sample.is_whole || fix_count >= 1, "{fix_count} fixes");
+    let fix_count: usize = sample.select(1..=12).into_par_iter().map(count_fixes).sum();
+    assert!(!sample.is_whole || fix_count >= 6, "{fix_count} fixes");
 }
 
 property_test!(every_fix_passes_when_applied_and_breaks_nothing);

@@ -138,3 +138,44 @@ fn an_id_changes_nothing_and_a_flag_skips_the_diagnosis() {
     assert_eq!(plain.stdout, with_id.stdout);
     assert_eq!(first_answer(&text, &["--no-diagnosis"]), Value::Null);
 }
+
+#[test]
+fn a_mechanism_gets_its_own_cure_in_one_setting() {
+    let service = |keys: &str, work: &str| {
+        format!("{{ kind: service, {keys} handlers: {{ any: [{{ work: {work} }}] }} }}")
+    };
+    let caller = "app: { kind: service, threads: 100, handlers: { any: [{ call: back }] } }";
+    let retry_storm = (
+        format!("{caller}, back: {}", service("threads: 2,", "exp(45ms)")),
+        "calls: { app->back: { timeout: 400ms, retry: { attempts: 4 } } }\nslos: [availability >= 90%]\n\
+         faults: [{ fault: pause, target: back, at: 5s, duration: 1s }]",
+        "calls.app->back.cancel=true",
+    );
+    let open_breaker = (
+        format!("{caller}, back: {}", service("replicas: 2,", "10ms")),
+        "calls: { app->back: { timeout: 300ms, breaker: { failures: 3, open_duration: 10s } } }\nslos: [availability >= 95%]\n\
+         faults: [{ fault: errors, target: back, ratio: 100%, at: 4s, duration: 300ms }]",
+        "calls.app->back.breaker.open_duration=",
+    );
+    let lost_consumer = (
+        format!(
+            "app: {{ kind: service, handlers: {{ any: [{{ publish: jobs, to: bus }}] }} }}, back: {}, \
+             bus: {{ kind: broker, topics: {{ jobs: {{ to: [back], partitions: 6, consumer_group: {{ session: 8s }} }} }} }}",
+            service("replicas: 3, registers: { at: bus },", "30ms")
+        ),
+        "slos: [event_p99 <= 4s]\nfaults: [{ fault: crash, target: back/2, at: 4s }]",
+        "nodes.bus.topics.jobs.consumer_group.session=2s",
+    );
+    for (nodes, rest, cure) in [retry_storm, open_breaker, lost_consumer] {
+        let text = format!(
+            "v: 1\nduration: 20s\nnodes: {{ users: {{ kind: client }}, {nodes} }}\n\
+             workload: {{ users: {{ loop: open, to: app, rate: 28/s }} }}\n{rest}"
+        );
+        let answer = first_answer(&text, &[]);
+        let settings = answer["fix"]["set"].as_array().unwrap_or_else(|| panic!("{answer}"));
+        assert!(settings.len() == 1 && settings[0].as_str().unwrap().starts_with(cure), "{answer}");
+        // Both replicas return errors, and no part of the failures has a separate cause.
+        let cause = answer["cause"].as_str().unwrap();
+        assert!(!cause.contains("back/1") && !cause.contains("Other causes"), "{cause}");
+    }
+}

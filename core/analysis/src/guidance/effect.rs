@@ -89,7 +89,7 @@ pub(super) struct MeasuredEffect {
     pub(super) severity: RegressionSeverity,
     /// The regressions that count as harm.
     pub(super) harmful_regressions: Vec<String>,
-    /// The clear regressions of the main metrics, whether or not they count as harm.
+    /// A sentence on each clear regression of a main metric, whether or not it counts as harm.
     pub(super) costs: Vec<String>,
     /// Reasons why harm cannot be ruled out.
     pub(super) inconclusive_reasons: Vec<String>,
@@ -274,7 +274,8 @@ impl MeasuredEffect {
         } else if shift.gain < 0.0 && shift.exceeds_tolerance() {
             if shift.is_significant {
                 self.benefit_score += shift.weighted_gain();
-                self.costs.extend((shift.class != MetricClass::Detail).then(|| text.clone()));
+                self.costs
+                    .extend((shift.class != MetricClass::Detail).then(|| shift.sentence(name)));
                 self.add_regression(text, harm);
             } else if harm != RegressionSeverity::None {
                 self.inconclusive_reasons.push(format!("{text}, which may be random variation"));
@@ -399,6 +400,12 @@ impl MetricChange {
             MetricClass::Service | MetricClass::Anomaly | MetricClass::Latency => relative_gain,
             MetricClass::Resource | MetricClass::Detail => relative_gain / 4.0,
         }
+    }
+
+    fn sentence(&self, name: &str) -> String {
+        let [before, after] = [self.before, self.after].map(|value| self.unit.print(value));
+        let verb = if self.after > self.before { "raises" } else { "lowers" };
+        format!("It {verb} {name} from {before} to {after}.")
     }
 
     fn describe(&self, name: &str) -> String {

@@ -64,7 +64,7 @@ pub struct Answer {
 pub struct Fix {
     /// The change and its result, in sentences.
     pub text: String,
-    /// A sentence on the metrics that the change makes clearly worse.
+    /// A sentence on each metric whose mean over those seeds gets clearly worse.
     pub cost: Option<String>,
     /// The change as `PATH=VALUE` arguments of `--set`.
     pub set: Vec<String>,
@@ -237,8 +237,7 @@ impl Fix {
                 "{}. Then {result} passes on {FIX_SEEDS} of {FIX_SEEDS} seeds.",
                 candidate.change.description
             ),
-            cost: (!costs.is_empty())
-                .then(|| format!("Those seeds average {}.", costs.join(", and "))),
+            cost: (!costs.is_empty()).then(|| costs.join(" ")),
             set: settings.iter().map(|(path, value)| format!("{path}={value}")).collect(),
         })
     }

@@ -211,7 +211,7 @@ impl<'a> FixSearch<'a> {
         known_fixes: &[CandidateFix],
         max_harm: RegressionSeverity,
     ) -> (Vec<CandidateFix>, bool) {
-        let mut steps = Vec::new();
+        let mut steps: Vec<CandidateFix> = Vec::new();
         let Some(mut seed) = self.first_unmet_seed(self.baseline) else {
             return (steps, false);
         };
@@ -222,6 +222,9 @@ impl<'a> FixSearch<'a> {
             };
             let mut candidates = if steps.is_empty() { known_fixes.to_vec() } else { Vec::new() };
             candidates.extend(self.candidates(&system, &current_sample, steps.is_empty()));
+            if self.simulator.limits_runs() {
+                candidates.retain(|fix| !steps.iter().any(|step| fix.contradicts(step)));
+            }
             let fix_sequences: Vec<_> =
                 candidates.into_iter().map(|cure| cure.appended_to(&steps)).collect();
             let gap = self.gap_to_passing(&current_sample.runs[0]);

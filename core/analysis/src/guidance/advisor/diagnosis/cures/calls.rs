@@ -161,6 +161,11 @@ pub(super) fn second_attempt_fix(system: &System<'_>, call: &Call<'_>) -> Option
     without_duplicate_writes(system, call, fix).filter(|_| applies)
 }
 
+pub(super) fn cancellation_fix(call: &Call<'_>) -> CandidateFix {
+    let remedy = format!("Cancel the work of each attempt on {} that times out", call.name);
+    call_fix(call, "timeouts-and-deadlines", remedy, &[("cancel", json!(true))])
+}
+
 pub(super) fn untried_host_fix(call: &Call<'_>) -> CandidateFix {
     let remedy = format!("Send each retry of {} to a replica that it has not tried", call.name);
     call_fix(call, "retry-rules", remedy, &[("retry.host", json!("untried"))])
@@ -310,7 +315,7 @@ fn retry_outcome_fix(
     let current_outcomes = system.expanded_json["calls"][call.name]["retry"]["on"].as_array();
     let mut retry_on = current_outcomes.cloned().unwrap_or_default();
     retry_on.push(json!(outcome.word()));
-    let (attempts, mut fields) = backoff_settings(call, 2, "10ms");
+    let (attempts, mut fields) = backoff_settings(call, 4, "10ms");
     fields.push(("retry.on", retry_on.into()));
     let remedy = format!(
         "Retry {} after \"{}\": up to {attempts} attempts, with jittered backoff",

@@ -5,6 +5,7 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::Outcome;
 use netsplit_model::internal::cause::{Cause, Delay, Mechanism, Place, Vacancy};
+use netsplit_model::internal::standard_path;
 use serde_json::{Value, json};
 
 use super::{CandidateFix, bottleneck_fixes, calls, nodes};
@@ -171,6 +172,10 @@ impl Site {
                 let inbound = system.calls().filter(|call| call.to == node);
                 inbound.filter_map(|call| calls::second_attempt_fix(system, &call)).collect()
             }
+            (Mechanism::RetryLoad, _) => call.iter().map(calls::cancellation_fix).collect(),
+            (Mechanism::Failed(Outcome::BreakerOpen), _) => {
+                self.scaling(system, &["breaker.open"], 0.1)
+            }
             (Mechanism::RevisitedHost, _) => call.iter().map(calls::untried_host_fix).collect(),
             (_, Some(Delay::Leaderless(vacancy))) => self.election_fixes(system, node, vacancy),
             (Mechanism::ReplicaDown | Mechanism::Minority, _) | (_, Some(Delay::NoQuorum)) => {
@@ -241,7 +246,9 @@ impl Site {
     fn setting_fix(&self, settings: Vec<(String, Value)>) -> CandidateFix {
         let is_on_node = settings[0].0.starts_with("nodes.");
         let owner = self.call.as_ref().filter(|_| !is_on_node).unwrap_or(&self.node);
-        CandidateFix::new("", format!("{} at {owner}", describe_fix(&settings)), settings)
+        let labelled = settings.iter().map(|(path, value)| (standard_path(path), value.clone()));
+        let description = describe_fix(&labelled.collect::<Vec<_>>());
+        CandidateFix::new("", format!("{description} at {owner}"), settings)
     }
 }
 

@@ -69,6 +69,12 @@ impl CandidateFix {
         steps
     }
 
+    /// True if this fix overwrites only some settings of `earlier`, so that their descriptions would conflict.
+    pub(super) fn contradicts(&self, earlier: &Self) -> bool {
+        let is_overwritten = |path: &str| self.paths().any(|own_path| own_path == path);
+        earlier.paths().any(is_overwritten) && !earlier.paths().all(is_overwritten)
+    }
+
     /// Merges several fixes; `None` if `steps` is empty.
     pub(super) fn merge_all(steps: &[Self]) -> Option<Self> {
         let lab = steps.first()?.lab;
@@ -160,6 +166,7 @@ pub(super) fn candidate_fixes(
     fixes.extend(slow_calls().flat_map(|call| calls::latency_fixes(system, &call, limit)));
     fixes.extend(saturated_nodes().flat_map(|node| nodes::capacity_fixes(system, node)));
     fixes.extend(nodes::topic_partition_fixes(system));
+    fixes.extend(nodes::session_fixes(system));
     let switches = nodes::toggle_fixes(system, false);
     let general_fixes = advice.iter().map(fix_from_advice).chain(switches);
     // Load shedding drops requests and fallbacks degrade responses, so both follow the lossless fixes above.

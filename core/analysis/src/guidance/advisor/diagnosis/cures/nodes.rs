@@ -163,6 +163,22 @@ pub(super) fn topic_partition_fixes(system: &System<'_>) -> Vec<CandidateFix> {
     fixes
 }
 
+/// Candidate fixes that let each consumer group notice a lost consumer sooner.
+pub(super) fn session_fixes(system: &System<'_>) -> Vec<CandidateFix> {
+    let mut fixes = Vec::new();
+    for (index, node, kind) in system.nodes() {
+        fixes.extend(kind.topics().into_iter().filter_map(|topic| {
+            let old = &system.parameters(index)["topics"][topic]["group"]["session"];
+            let new =
+                parse_parameter::<Span>(Some(old).filter(|old| old.is_string())?)?.scaled(0.25);
+            let remedy = format!("Lower the session timeout of the consumers of {topic} to {new}");
+            let field = format!("topics.{topic}.group.session");
+            Some(node_field_fix(node, "", remedy, &field, json!(new.to_string())))
+        }));
+    }
+    fixes
+}
+
 /// True if the replicas of a node form a Raft group, whose leader does all the work.
 pub(super) fn has_replicated_log(parameters: &Value) -> bool {
     parameters["kind"] == "locks" || parameters["kind"] == "orchestrator"
