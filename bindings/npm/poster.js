@@ -15,9 +15,10 @@ try {
   const block = await text(process.stdin);
   let poster = JSON.parse(tools.drawPoster(block));
   if (poster.needs) {
-    const { lab, src } = poster.needs;
+    const { lab, src, revisions = [] } = poster.needs;
     const source = lab ? new URL(`labs/${lab}.json`, site) : path.resolve(path.dirname(document), src);
-    poster = JSON.parse(tools.drawPoster(block, tools.decodeFile(readFileSync(source))));
+    const earlier = revisions.map((/** @type {string} */ file) => readFileSync(new URL(`labs/${file}`, site), "utf8"));
+    poster = JSON.parse(tools.drawPoster(block, tools.decodeFile(readFileSync(source)), earlier));
   }
   mkdirSync(path.join(folder, "posters"), { recursive: true });
   for (const [ending, svg] of poster.files) writeFileSync(path.join(folder, "posters", poster.name + ending), svg);

@@ -55,8 +55,6 @@ export function authorsPicture(element) {
  */
 export async function preview({ url, src, source, steps }, setup) {
   const { engine, home, labs } = setup;
-  const isNeutral = (/** @type {string} */ name) => NEUTRAL.includes(name) || (name === "e" && url.searchParams.get(name) === engine);
-  const isUnchanged = !url.hash && !steps && [...url.searchParams.keys()].every(isNeutral);
   const file = src === undefined ? { text: source, url: undefined } : await readFile(src);
   // While the page is being parsed, an empty element may still get its block.
   const isEmpty = !url.hash && !src && document.readyState !== "loading";
@@ -68,7 +66,9 @@ export async function preview({ url, src, source, steps }, setup) {
   const story = hasStory && labHash && canFetch(setup) ? (await readFile(`${home}labs/${block.lab}.json`)).text : (scenario ?? file.text);
   const texts = hasStory ? stepTexts(story ?? "", ["story", "tries"]) : stepTexts(file.text ?? "", ["steps"]);
   const found = { title: block.title ?? labTitle ?? peek(scenario ?? "").title, layout: block.layout, steps: texts };
-  if (!isUnchanged) return found;
+  const isCurrentEngine = [url.searchParams.get("e"), block.e].every((version) => (version ?? engine) === engine);
+  const isNeutral = (/** @type {string} */ name) => NEUTRAL.includes(name) || (name === "e" && isCurrentEngine);
+  if (url.hash || steps || ![...url.searchParams.keys()].every(isNeutral)) return found;
   if (file.text !== undefined) {
     const name = posterName(engine, file.text, labHash ?? hash(scenario ?? ""));
     if ((await renderedNames(setup)).includes(name)) return { ...found, poster: picture(`${home}posters/${name}`) };

@@ -78,7 +78,7 @@ type Init = (options: { module_or_path: WebAssembly.Module }) => Promise<unknown
 
 /** The parts of a build that `web/runtime.mjs` bundles with the frame's script. */
 export interface Build {
-  engine: { file: BinaryFile; init: Init; openPage(): void; resolveBlock(text: string, source?: string, labIds?: string[]): string };
+  engine: { file: BinaryFile; init: Init; openPage(): void; resolveBlock(text: string, engine?: number, sources?: string[], labIds?: string[]): string };
   /** The ids of the labs. */
   labs: string[];
   /** The source code of a worker. */

@@ -21,6 +21,7 @@ pub(crate) struct LoadedDocuments {
 pub(crate) struct LoadedBlock {
     /// The file that contains the block's text.
     pub(crate) file: String,
+    pub(crate) parsed: Block,
     pub(crate) resolved: Resolved,
     pub(crate) poster_name: String,
 }
@@ -76,6 +77,7 @@ fn resolve_block(file: &str, text: &str) -> Result<LoadedBlock, Vec<BlockError>>
         file: file.to_owned(),
         resolved: block.resolve(&source)?,
         poster_name: poster_name(text, &source),
+        parsed: block,
     })
 }
 

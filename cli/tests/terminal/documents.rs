@@ -273,3 +273,24 @@ fn render_writes_a_poster_whose_name_changes_with_the_run() {
     assert_eq!(render(&["--seed", "2"]).exit_code, 2);
     assert_eq!(render(&["--max-events", "100"]).exit_code, 3);
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_failure_on_a_retuned_lab_says_how_to_pin_the_earlier_revision() {
+    let passes = "and this block passes on an earlier revision. To pin that revision, add `e: 4` to the block.";
+    let fails = "but this block does not pass on the earlier revision that `e: 4` pins, either.";
+    for (keys, exit_code, outcome) in [
+        ("expect: availability of b >= 99%", 1, Some(passes)),
+        ("expect: p50 <= 1us", 1, Some(fails)),
+        ("expect: availability of b >= 99%\ne: 4", 0, None),
+        ("expect: availability of b >= 99%\ne: 5", 1, None),
+        ("expect: availability of b >= 1%", 0, None),
+    ] {
+        let post = format!("```netsplit\nlab: bulkhead\nstep: 3\n{keys}\n```");
+        let output = run_claims("post-retuned", &post, &["--seeds", "1"]);
+        let note =
+            output.stderr.split_once("post-retuned.md:2: ").map(|(_, note)| note.trim().to_owned());
+        let expected = outcome.map(|outcome| format!("the lab bulkhead has changed, {outcome}"));
+        assert_eq!((output.exit_code, note), (exit_code, expected), "{keys}");
+    }
+}

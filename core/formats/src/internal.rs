@@ -6,6 +6,9 @@ pub mod yaml {
 }
 pub use crate::block::expectation::{page_truncation, run_case};
 pub use crate::block::poster::poster_name;
+pub use crate::block::revision::{
+    block_revisions, pinned_engine, resolve_with_revisions, with_engine,
+};
 pub use crate::block::write::block_text;
 pub use crate::input::refusal::ambiguous;
 pub use crate::run_export::report::report_with_codes;

@@ -2,4 +2,7 @@
 
 pub use crate::config_import::merge::merge;
 pub use crate::system_import::manifests::top::is_pod_usage;
-pub use netsplit_formats::internal::{page_truncation, poster_name, report_with_codes, run_case};
+pub use netsplit_formats::internal::{
+    block_revisions, page_truncation, pinned_engine, poster_name, report_with_codes,
+    resolve_with_revisions, run_case, with_engine,
+};

@@ -114,6 +114,21 @@ async function showsReleasedPoster(world) {
 }
 
 export const tests = {
+  "e pins a lab's revision, and a control without a target is hidden": async (world) => {
+    const retuned = "lab: bulkhead\nstep: 3";
+    const tracked = block("", 'link="?lab=start&utm_source=news"');
+    const body = block(retuned) + block(`${retuned}\ne: 4`) + block(retuned, 'e="4"') + block("lab: caching\nset: { faults: [] }") + tracked;
+    await onPost({ body }, async (page) => {
+      const results = [];
+      for (const index of [0, 1, 2, 3, 4]) results.push(await started(lab(page, index)));
+      const [current, byKey, byAttribute, withoutFaults, linked] = results;
+      assert.ok(byKey.metrics.availability.value > current.metrics.availability.value);
+      assert.deepEqual(byAttribute.metrics, byKey.metrics);
+      assert.deepEqual([byKey.problems, withoutFaults.problems, linked.problems], [[], [], []]);
+      assert.deepEqual(["ttl", "outage"].filter((name) => name in withoutFaults.controls), ["ttl"]);
+    })(world);
+  },
+
   "a race of release cab91dc shows its poster, and runs": showsReleasedPoster,
   "a block shows the poster of its own run, and keeps its height when the engine takes over": (world) => postersComeFirst(world, { viewport: { width: 732, height: 700 } }),
   "on a phone too, a block keeps its height when the engine takes over": (world) => postersComeFirst(world, PHONE),

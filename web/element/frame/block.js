@@ -9,7 +9,7 @@ const MAX_EXCERPT = 200;
 
 /** @param {string} name */
 async function labFile(name) {
-  const response = await fetch(`${home}labs/${encodeURIComponent(name)}.json`);
+  const response = await fetch(`${home}labs/${encodeURIComponent(name)}`);
   if (!response.ok) throw new Error(`Could not download ${response.url}: expected status 200, found ${response.status}.`);
   return response.text();
 }
@@ -17,17 +17,29 @@ async function labFile(name) {
 /**
  * @param {Build} build
  * @param {string} text
- * @param {string} [base] The address of the block's own file.
+ * @param {string | undefined} base The address of the block's own file.
+ * @param {number | undefined} version The element's attribute `e`.
  * @returns {Promise<Block>}
  */
-async function parse({ engine: { resolveBlock }, labs }, text, base) {
-  const { needs, ...block } = JSON.parse(resolveBlock(text));
+async function parse({ engine: { resolveBlock }, labs }, text, base, version) {
+  /** @type {(sources?: string[], labIds?: string[]) => any} */
+  const resolve = (sources, labIds) => JSON.parse(resolveBlock(text, version, sources, labIds));
+  const { needs, ...block } = resolve();
   if (!needs) return block;
-  if ("lab" in needs) return JSON.parse(labs.includes(needs.lab) ? resolveBlock(text, await labFile(needs.lab)) : resolveBlock(text, undefined, labs));
+  if ("lab" in needs) return labs.includes(needs.lab) ? resolve(await Promise.all([`${needs.lab}.json`, ...needs.revisions].map(labFile))) : resolve([], labs);
   const { text: source, failure } = await request("read", { src: needs.src, base });
-  const resolved = JSON.parse(resolveBlock(text, source, []));
+  const resolved = resolve(source === undefined ? [] : [source], []);
   if (failure) resolved.errors[0].message += `: ${failure}`;
   return resolved;
+}
+
+/**
+ * The element's attribute `e`. The block's link reports a value that is no version.
+ * @param {Config} config
+ */
+export function pinnedEngine({ query }) {
+  const value = new URLSearchParams(query).get("e") ?? "";
+  return /^\d{1,9}$/.test(value) ? Number(value) : undefined;
 }
 
 /**
@@ -35,12 +47,13 @@ async function parse({ engine: { resolveBlock }, labs }, text, base) {
  * @param {Config} config
  * @returns {Promise<Block>}
  */
-export async function readBlock(build, { source, src }) {
+export async function readBlock(build, config) {
+  const { source, src } = config;
   if ((source ?? src) === undefined) return {};
   if (source !== undefined && src !== undefined) return { errors: [{ message: "Expected either the attribute src or source, found both." }] };
   const { text, url, failure } = source === undefined ? await request("read", { src }) : { text: source };
   if (text === undefined) return { errors: [{ message: `Could not load ${src}: ${failure}.` }] };
-  const block = await parse(build, text, url);
+  const block = await parse(build, text, url, pinnedEngine(config));
   const lines = text.split("\n");
   for (const error of block.errors ?? []) {
     error.excerpt = lines[(error.line ?? 0) - 1]?.trim().slice(0, MAX_EXCERPT);

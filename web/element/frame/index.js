@@ -2,7 +2,7 @@
 
 import { raceRows, reservedHeight } from "../layout.js";
 import { compile, home, isRuntime } from "./binaries.js";
-import { readBlock } from "./block.js";
+import { pinnedEngine, readBlock } from "./block.js";
 import { openEmbed } from "./engine.js";
 import { listen, send } from "./parent.js";
 import { openStandalone } from "./standalone.js";
@@ -76,7 +76,7 @@ class Frame {
     if (this.#hasFailed) return send("restart");
     try {
       await this.#initialised;
-      const key = JSON.stringify([config.source, config.src]);
+      const key = JSON.stringify([config.source, config.src, pinnedEngine(config)]);
       if (this.#parsed?.key !== key) this.#parsed = { key, block: await readBlock(this.#build, config) };
       const { block } = this.#parsed;
       send("parsed", { title: block.title, errors: block.errors });

@@ -1,27 +1,38 @@
 //! Draws the poster of a block for the remark plugin.
 
 use netsplit_core::block::{Block, BlockError, Source};
-use netsplit_core::internal::poster_name;
+use netsplit_core::internal::{block_revisions, poster_name, resolve_with_revisions};
+use netsplit_core::presets::Revision;
 use netsplit_picture::internal::Poster;
 use serde_json::json;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Draws a block's poster, and returns `{ name, title, files }` as JSON, where `files` has pairs of a file name suffix and SVG text. If the block
-/// refers to a `lab` or a `src` file, returns `{ needs }` instead; call again with that scenario's text as `source`.
+/// refers to a `lab` or a `src` file, returns `{ needs }` instead; call again with that scenario's text as `source`, and with the texts of the
+/// `revisions` that it lists.
 ///
 /// # Errors
 /// The block's first error, or the reason why its run has no picture.
 #[wasm_bindgen(js_name = drawPoster, skip_typescript)]
-pub fn draw_poster(text: &str, source: Option<String>) -> Result<String, String> {
+pub fn draw_poster(
+    text: &str,
+    source: Option<String>,
+    revisions: Option<Vec<String>>,
+) -> Result<String, String> {
     let first_error =
         |errors: Vec<BlockError>| errors.first().map(ToString::to_string).unwrap_or_default();
     let block = Block::parse(text).map_err(first_error)?;
     let source = match (block.source(), source) {
-        (Source::Lab(id), None) => return Ok(json!({ "needs": { "lab": id } }).to_string()),
+        (Source::Lab(id), None) => {
+            let revisions: Vec<_> =
+                block_revisions(&block).iter().map(Revision::file_name).collect();
+            return Ok(json!({ "needs": { "lab": id, "revisions": revisions } }).to_string());
+        }
         (Source::File(path), None) => return Ok(json!({ "needs": { "src": path } }).to_string()),
         (_, source) => source.unwrap_or_default(),
     };
-    let block = block.resolve(&source).map_err(first_error)?;
+    let block = resolve_with_revisions(&block, &source, &revisions.unwrap_or_default())
+        .map_err(first_error)?;
     let poster = Poster::of(&block).map_err(|issues| issues.to_string())?;
     let files = poster.files().map_err(|issue| issue.to_string())?;
     Ok(json!({ "name": poster_name(text, &source), "title": block.title, "files": files })

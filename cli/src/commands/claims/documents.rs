@@ -1,7 +1,10 @@
 //! Runs the `netsplit` blocks of Markdown files and checks their expectations.
 
 use netsplit_core::block::{Case, Resolved};
-use netsplit_core::internal::{Caveats, default_caveats, page_truncation, run_case};
+use netsplit_core::internal::{
+    Caveats, block_revisions, default_caveats, page_truncation, pinned_engine, run_case,
+    with_engine,
+};
 use netsplit_core::params::{Issues, unknown};
 use netsplit_core::scenario::RunLimits;
 use netsplit_core::summary::{Holds, ObjectiveResult, Summary};
@@ -10,6 +13,7 @@ use serde::Serialize;
 
 use super::{ClaimCaveats, outcome_word};
 use crate::arguments::{Claims, run_limits};
+use crate::markdown::LoadedBlock;
 use crate::progress::Progress;
 use crate::report::counted;
 use crate::{markdown, output};
@@ -46,15 +50,20 @@ pub(super) fn check_documents(claims: &Claims) -> Result<bool, Issues> {
     let markdown::LoadedDocuments { blocks, unchecked_locations: unchecked } =
         &markdown::load_blocks(&claims.sources)?;
     let seeds = claims.seeds.unwrap_or(DEFAULT_SEEDS);
-    let cases = blocks.iter().flat_map(|block| {
-        block.resolved.cases.iter().map(move |case| (block.file.as_str(), &block.resolved, case))
+    let limits = run_limits();
+    let case_count = blocks.iter().map(|block| block.resolved.cases.len()).sum();
+    let progress = Progress::bar("claims", case_count, "designs");
+    let checked = blocks.par_iter().map(|block| {
+        let check = |case| {
+            progress.run_step(|| check_case(&block.file, &block.resolved, case, seeds, limits))
+        };
+        let reports: Vec<_> = block.resolved.cases.par_iter().flat_map_iter(check).collect();
+        let has_failed = reports.iter().any(|report| !report.holds);
+        (reports, revision_note(block, has_failed, seeds, limits))
     });
-    let cases: Vec<_> = cases.collect();
-    let (progress, limits) = (Progress::bar("claims", cases.len(), "designs"), run_limits());
-    let run_checks =
-        |&(file, block, case)| progress.run_step(|| check_case(file, block, case, seeds, limits));
-    let mut results: Vec<_> = cases.par_iter().flat_map_iter(run_checks).collect();
+    let (results, notes): (Vec<_>, Vec<_>) = checked.unzip();
     drop(progress);
+    let mut results: Vec<_> = results.into_iter().flatten().collect();
     results.extend(unchecked.iter().map(|(file, line)| unchecked_report(file, *line)));
     let passed_count = results.iter().filter(|report| report.holds).count();
     if claims.json {
@@ -64,7 +73,50 @@ pub(super) fn check_documents(claims: &Claims) -> Result<bool, Issues> {
         let (checks, blocks) = (counted(results.len(), "check"), counted(blocks.len(), "block"));
         output::print(&format!("{lines}{passed_count} of {checks} passed in {blocks}.\n"))?;
     }
+    for note in notes.iter().flatten() {
+        output::print_note(note);
+    }
     Ok(passed_count == results.len())
+}
+
+/// Says how to pin an earlier revision of the lab, if a block without `e` fails or applies only to that revision. A failed block is rerun on each.
+fn revision_note(
+    block: &LoadedBlock,
+    has_failed: bool,
+    seeds: u32,
+    limits: RunLimits,
+) -> Option<String> {
+    let revisions = block_revisions(&block.parsed);
+    let lab = revisions.first().filter(|_| pinned_engine(&block.parsed).is_none())?.lab;
+    let line = block.resolved.cases.first()?.line;
+    let note = |text: String| format!("{}:{line}: the lab {lab} has changed, {text}", block.file);
+    let advice = |outcome: &str, engine: u32| {
+        note(format!(
+            "and this block {outcome} an earlier revision. To pin that revision, add `e: {engine}` to the block."
+        ))
+    };
+    if let Some(engine) = block.resolved.link.revision() {
+        return Some(advice("applies only to", engine));
+    }
+    let mut failed_engine = None;
+    for revision in revisions.iter().filter(|_| has_failed) {
+        let Ok(earlier) = with_engine(&block.parsed, revision.engine).resolve("") else {
+            continue;
+        };
+        let mut reports = earlier
+            .cases
+            .iter()
+            .flat_map(|case| check_case(&block.file, &earlier, case, seeds, limits));
+        if reports.all(|report| report.holds) {
+            return Some(advice("passes on", revision.engine));
+        }
+        failed_engine.get_or_insert(revision.engine);
+    }
+    failed_engine.map(|engine| {
+        note(format!(
+            "but this block does not pass on the earlier revision that `e: {engine}` pins, either."
+        ))
+    })
 }
 
 fn unchecked_report(file: &str, line: usize) -> ExpectationReport<'_> {

@@ -18,6 +18,8 @@ declare! {
     pub(super) struct Keys {
         /// The id of a lab.
         lab: Option<String> = None;
+        /// The engine version that selects the lab's revision, as in a link.
+        e: Option<u32> = None;
         /// The path of a scenario file.
         src: Option<String> = None;
         /// Settings, keyed by control name or parameter path.

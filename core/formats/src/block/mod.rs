@@ -16,6 +16,7 @@ mod keys;
 pub(crate) mod poster;
 mod race;
 mod resolve;
+pub(crate) mod revision;
 #[cfg(test)]
 mod tests;
 mod text;
@@ -99,10 +100,12 @@ impl Block {
 
     /// Applies the block's settings to `source`, the scenario text loaded from [`Self::source`]. A block with an inline scenario ignores `source`.
     ///
+    /// As in a link, `e` may select an earlier revision of a lab in place of `source`. That needs the Cargo feature `presets`.
+    ///
     /// # Errors
     /// Everything that is wrong with the scenario, or with a setting, option, step or expectation.
     pub fn resolve(&self, source: &str) -> Result<Resolved, Vec<BlockError>> {
-        resolve::resolve(self, source).map_err(|issues| self.source_map.locate_issues(&issues))
+        revision::resolve_with_revisions(self, source, &[])
     }
 
     fn source_issue(&self, problem: String) -> Issues {

@@ -5,7 +5,7 @@ use netsplit_base::params::{Field, Issues, Path, unknown};
 use netsplit_base::time::Span;
 use netsplit_engine::plan::check_type;
 use netsplit_model::internal::cause::Harm;
-use netsplit_model::internal::path_control;
+use netsplit_model::internal::{Origin, path_control};
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_model::scenario::{Document, Scenario, Shown, Try, change, global_controls, located};
 use netsplit_model::{evaluation, figures, runner};
@@ -19,10 +19,20 @@ use crate::input;
 /// The parts of an embedded simulation that `hide` can remove.
 const HIDEABLE_PARTS: [&str; 4] = ["title", "timeline", "verdict", "sentence"];
 
-pub(super) fn resolve(block: &Block, source: &str) -> Result<Resolved, Issues> {
+/// `revision` is the engine version of `source`, if that is an earlier revision of the lab.
+pub(super) fn resolve(
+    block: &Block,
+    source: &str,
+    revision: Option<u32>,
+) -> Result<Resolved, Issues> {
     let (keys, root) = (&block.keys, Path::root());
     let listed_steps = keys.listed_steps()?;
-    let original = load_scenario(block, source)?;
+    let mut original = load_scenario(block, source)?;
+    Origin::of_mut(&mut original).revision = revision;
+    if let Some(engine) = keys.e {
+        // Refuses a newer engine.
+        Link::follow_with(&format!("?lab=&e={engine}"), |_| Ok(original.clone()))?;
+    }
     let mut document = with_settings(&original, &as_settings(&keys.set), &root.child("set"))?;
     if let Some(steps) = &listed_steps {
         document.set("story.tries", steps.iter().map(to_story_step).collect())?;
@@ -286,8 +296,10 @@ fn build_link(
 ) -> Result<Link, Issues> {
     // A step starts from the link's original scenario, which must then include the block's settings.
     let needs_full_scenario = (has_steps || keys.step.is_some()) && document != *original;
+    // A link that names a revision would warn every reader of the post, although the block shows what its author saw.
+    let is_current_lab = keys.lab.is_some() && Origin::of(original).revision.is_none();
     let mut link = Link::to(document);
-    if keys.lab.is_some() && !needs_full_scenario {
+    if is_current_lab && !needs_full_scenario {
         link.lab.clone_from(&keys.lab);
         link.original = original.clone();
     } else if !keys.set.is_empty() {

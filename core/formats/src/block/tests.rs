@@ -77,7 +77,8 @@ fn a_poster_name_ignores_only_layout() {
 fn a_written_block_runs_the_design_of_its_link() {
     let lab = Link::follow("?lab=start&attempts=2&rate=200/s&seed=7&controls=rate").unwrap();
     let text = write::block_text(&lab);
-    assert_eq!(text, "lab: start\nset:\n  rate: 200/s\n  attempts: 2\nseed: 7\ncontrols: [rate]\n");
+    let settings = "set:\n  rate: 200/s\n  attempts: 2\nseed: 7\ncontrols: [rate]\n";
+    assert_eq!(text, format!("lab: start\ne: {}\n{settings}", netsplit_engine::ENGINE));
     let mut link_with_crash = lab.clone();
     link_with_crash
         .document
@@ -128,4 +129,34 @@ workload: { users: { loop: open, to: db, rate: 10/s } }
 expect: [not linearizable]",
     );
     assert_eq!(block.link.document.scenario().unwrap().story.tiles, ["stale_reads"]);
+}
+
+#[test]
+fn a_block_opens_the_same_revision_as_a_link() {
+    let labs = presets::revisions().iter().map(|revision| revision.lab).chain(["start"]);
+    for (lab, engine) in labs.flat_map(|lab| [1, 4, 5].map(|engine| (lab, engine))) {
+        let link = Link::follow(&format!("?lab={lab}&e={engine}")).unwrap();
+        for text in [format!("lab: {lab}\ne: {engine}"), write::block_text(&link)] {
+            let block = Block::parse(&text).unwrap().resolve(presets::find(lab).unwrap().text);
+            let opened = Link::follow(&block.unwrap().link.address()).unwrap();
+            assert_eq!((opened.notices().len(), &opened.document), (0, &link.document), "{text}");
+        }
+    }
+}
+
+#[test]
+fn a_block_from_a_newer_engine_is_refused() {
+    let block = Block::parse("lab: start\ne: 999").unwrap();
+    let error = &block.resolve(presets::first().text).unwrap_err()[0];
+    assert!(error.line == 2 && error.message.contains("a newer Netsplit"), "{error}");
+}
+
+#[test]
+fn only_a_block_without_an_engine_falls_back_to_a_revision() {
+    // This stands for a current lab that has lost the block's control.
+    let resolve = |text| Block::parse(text).unwrap().resolve(presets::first().text);
+    assert_eq!(resolve("lab: bulkhead\nset: { slow: 2 }").unwrap().link.revision(), Some(4));
+    assert_eq!(resolve("lab: bulkhead").unwrap().link.revision(), None);
+    assert!(resolve("lab: bulkhead\ne: 5\nset: { slow: 2 }").is_err());
+    assert!(resolve("lab: bulkhead\nset: { slwo: 2 }").is_err());
 }

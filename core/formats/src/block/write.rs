@@ -1,5 +1,6 @@
 //! Writes a link as a block.
 
+use netsplit_engine::ENGINE;
 use netsplit_model::link::{DEFAULT_SEED, Link};
 use netsplit_model::scenario::Document;
 use serde_json::{Map, Value, json};
@@ -20,7 +21,10 @@ pub fn block_text(link: &Link) -> String {
     let baseline_diff = same_seed_baseline.and_then(|(document, _)| settings_diff(base, document));
     let is_comparison = baseline_diff.is_some();
     let (mut text, mut block_settings) = match &lab_and_diff {
-        Some((id, set)) => (yaml_entry("lab", id.as_str()), set.clone()),
+        Some((id, set)) => {
+            let engine = link.revision().map_or_else(|| parse_scalar(ENGINE), Value::from);
+            (yaml_entry("lab", id.as_str()) + &yaml_entry("e", engine), set.clone())
+        }
         None => (scenario_yaml(link, !is_comparison), Map::new()),
     };
     if let Some(pinned) = baseline_diff {

@@ -1,17 +1,24 @@
 //! Resolves the `netsplit` blocks of a document for the `<netsplit-lab>` element.
 
 use netsplit_formats::block::{Block, BlockError, Source, Variant};
-use netsplit_model::presets;
+use netsplit_formats::internal::{block_revisions, resolve_with_revisions, with_engine};
+use netsplit_model::presets::{self, Revision};
 use serde_json::{Value, json};
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Resolves a block to JSON: a `Block` of `web/element/protocol.d.ts`, `{ errors }` or `{ needs }`.
 ///
-/// `needs` names a `lab` or a `src` file. Call again with its text as `source`, or with `lab_ids` if it could not be loaded.
+/// `needs` names a `src` file, or a `lab` and its `revisions`. Call again with their texts as `sources`, or with `lab_ids` if they could not be loaded.
+/// `engine` is the element's attribute `e`.
 #[wasm_bindgen(js_name = resolveBlock, skip_typescript)]
-pub fn resolve_block(text: &str, source: Option<String>, lab_ids: Option<Vec<String>>) -> String {
+pub fn resolve_block(
+    text: &str,
+    engine: Option<u32>,
+    sources: Option<Vec<String>>,
+    lab_ids: Option<Vec<String>>,
+) -> String {
     let error_to_json = |error: &BlockError| json!({ "line": error.line, "column": error.column, "message": error.message });
-    resolve(text, source, lab_ids)
+    resolve(text, engine, &sources.unwrap_or_default(), lab_ids)
         .unwrap_or_else(
             |errors| json!({ "errors": errors.iter().map(error_to_json).collect::<Value>() }),
         )
@@ -20,12 +27,20 @@ pub fn resolve_block(text: &str, source: Option<String>, lab_ids: Option<Vec<Str
 
 fn resolve(
     text: &str,
-    source: Option<String>,
+    engine: Option<u32>,
+    sources: &[String],
     lab_ids: Option<Vec<String>>,
 ) -> Result<Value, Vec<BlockError>> {
-    let block = Block::parse(text)?;
-    let resolved = match (block.source(), source, lab_ids) {
-        (Source::Lab(id), None, None) => return Ok(json!({ "needs": { "lab": id } })),
+    let mut block = Block::parse(text)?;
+    if let Some(engine) = engine {
+        block = with_engine(&block, engine);
+    }
+    let resolved = match (block.source(), sources.split_first(), lab_ids) {
+        (Source::Lab(id), None, None) => {
+            let revisions: Value =
+                block_revisions(&block).iter().map(Revision::file_name).collect();
+            return Ok(json!({ "needs": { "lab": id, "revisions": revisions } }));
+        }
         (Source::File(path), None, None) => return Ok(json!({ "needs": { "src": path } })),
         (Source::Lab(id), None, Some(ids)) if !ids.is_empty() && !ids.contains(id) => {
             return Err(block.source_error(presets::unknown(id, ids.iter().map(String::as_str))));
@@ -33,7 +48,8 @@ fn resolve(
         (Source::Lab(name) | Source::File(name), None, Some(_)) => {
             return Err(block.source_error(format!("could not load \"{name}\"")));
         }
-        (_, source, _) => block.resolve(&source.unwrap_or_default())?,
+        (_, Some((source, revisions)), _) => resolve_with_revisions(&block, source, revisions)?,
+        (_, None, _) => block.resolve("")?,
     };
     let variant_to_json =
         |variant: &Variant| json!([variant.name, variant.settings, variant.fixed]);
@@ -54,15 +70,23 @@ mod tests {
 
     #[test]
     fn a_block_asks_for_its_source_then_resolves() {
-        assert_eq!(resolve_block("lab: start", None, None), r#"{"needs":{"lab":"start"}}"#);
-        let lab = presets::first().text.to_owned();
-        assert!(resolve_block("lab: start", Some(lab), None).contains(r#""link":"?lab=start&e="#));
+        let needs = |engine| resolve_block("lab: double-spend", engine, None, None);
+        assert_eq!(
+            needs(Some(4)),
+            r#"{"needs":{"lab":"double-spend","revisions":["double-spend.e4.json"]}}"#
+        );
+        assert_eq!(needs(Some(5)), r#"{"needs":{"lab":"double-spend","revisions":[]}}"#);
+        let lab = vec![presets::first().text.to_owned()];
+        assert!(
+            resolve_block("lab: start", None, Some(lab), None).contains(r#""link":"?lab=start&e="#)
+        );
     }
 
     #[test]
     fn an_unknown_lab_differs_from_a_failed_download() {
-        let error =
-            |text| resolve(text, None, Some(vec!["start".to_owned()])).unwrap_err()[0].to_string();
+        let error = |text| {
+            resolve(text, None, &[], Some(vec!["start".to_owned()])).unwrap_err()[0].to_string()
+        };
         assert!(error("lab: strat").ends_with("did you mean `start`?"));
         assert_eq!(error("\nlab: start"), "line 2: lab: could not load \"start\"");
     }

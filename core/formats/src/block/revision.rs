@@ -1,0 +1,49 @@
+//! Chooses the revision of a block's lab, by the rules for links (`netsplit_model::link`).
+
+use netsplit_model::link::Link;
+use netsplit_model::presets::Revision;
+
+use super::resolve::resolve;
+use super::{Block, BlockError, Resolved};
+
+/// The block's `e`.
+pub fn pinned_engine(block: &Block) -> Option<u32> {
+    block.keys.e
+}
+
+/// A copy of the block with this `e`.
+pub fn with_engine(block: &Block, engine: u32) -> Block {
+    let mut pinned = block.clone();
+    pinned.keys.e = Some(engine);
+    pinned
+}
+
+/// The earlier revisions of its lab that a block may open, in the order in which they are tried.
+pub fn block_revisions(block: &Block) -> Vec<Revision> {
+    // Any block may depend on the lab's design, like a link with a setting.
+    let parameter = block.keys.e.map_or_else(|| "set".to_owned(), |engine| format!("e={engine}"));
+    let revisions_of = |lab| Link::revisions_of(&format!("lab={lab}&{parameter}"), "");
+    block.keys.lab.as_ref().map(revisions_of).unwrap_or_default()
+}
+
+/// Like [`Block::resolve`]. `texts` has the scenario of each of the [`block_revisions`] that is not built in.
+///
+/// # Errors
+/// Those of the revision that `e` selects. Without `e`, those of the current lab, if the block applies to no revision.
+pub fn resolve_with_revisions(
+    block: &Block,
+    source: &str,
+    texts: &[String],
+) -> Result<Resolved, Vec<BlockError>> {
+    let mut earlier = block_revisions(block).into_iter().enumerate().map(|(index, revision)| {
+        let text = revision.text.or(texts.get(index).map(String::as_str));
+        let missing = || block.source_issue(format!("could not load {}", revision.file_name()));
+        resolve(block, text.ok_or_else(missing)?, Some(revision.engine))
+    });
+    let current = || resolve(block, source, None);
+    let resolved = match block.keys.e {
+        Some(_) => earlier.next().unwrap_or_else(current),
+        None => current().or_else(|issues| earlier.find_map(Result::ok).ok_or(issues)),
+    };
+    resolved.map_err(|issues| block.source_map.locate_issues(&issues))
+}
