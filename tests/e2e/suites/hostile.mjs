@@ -109,24 +109,12 @@ async function runs(world, change) {
 
 const strange = Object.entries(STRANGE).map(([name, change]) => [`a file: ${name}`, (world) => runs(world, change)]);
 
-/** A page whose workers have a clock that runs at `rate` times the real speed. */
-async function withClockRate(world, rate) {
-  const clock = `{ const real = performance.now.bind(performance); performance.now = () => real() * ${rate}; }\n`;
-  const page = await world.fresh();
-  await page.route("**/worker-boot.js*", async (route) => {
-    const response = await route.fetch();
-    await route.fulfill({ response, body: clock + (await response.text()) });
-  });
-  return page;
-}
-
 export const tests = {
   ...Object.fromEntries(files),
   ...Object.fromEntries(strange),
 
-  // With a slow clock, the time limit cannot come before the memory limit on a busy machine.
   "a loop that never waits ends where its memory does, and says so": async (world) => {
-    const page = await withClockRate(world, 0.001);
+    const page = await world.fresh();
     await page.goto(world.address("?"));
     await settled(page);
     const endless = (it) => {
@@ -137,15 +125,5 @@ export const tests = {
     await afterRun(page, () => open(page, scenario(endless)));
     await page.getByText(/^The run was truncated at 0.000 s because it reached the limit of 64 MB of memory/).waitFor();
     assert.equal(await state(page), "ready");
-  },
-
-  // Five seconds of work pass in five milliseconds by this clock: on no machine is the run done before.
-  "a run that takes too long is cut short by the worker's clock, and says so": async (world) => {
-    const page = await withClockRate(world, 1000);
-    const link = "?lab=layered-architecture&rate=600/s";
-    await page.goto(world.address(link));
-    await page.waitForFunction(() => document.documentElement.dataset.state === "ready");
-    await page.getByText(/^The run was truncated at .* because simulating the rest would take too long/).waitFor();
-    assert.ok(Object.values(await metrics(page)).some(Boolean), "what there is is shown");
   },
 };

@@ -1,8 +1,8 @@
-// The page's time limits stop a worker that hangs, and tolerate a browser that was suspended.
+// The page's time limits stop a worker that hangs, and tolerate a browser that is slow or was suspended.
 
 import assert from "node:assert/strict";
 import { firefoxCannot } from "../harness.mjs";
-import { LAB, afterRun, alert, button, settled, state } from "../page.mjs";
+import { LAB, afterRun, alert, button, metrics, settled, state } from "../page.mjs";
 
 /** Holds back all messages to workers until `release()` is called. */
 function holdMessages() {
@@ -23,6 +23,30 @@ function jumpClock(readings) {
   performance.now = () => now() + (readings-- > 0 ? 0 : 60_000);
 }
 
+/** Runs in a worker. Its clock runs 1,000 times too fast, as on a slow device. With `halts`, the worker halts at its first progress report. */
+function slowDevice(halts) {
+  const now = performance.now.bind(performance);
+  const post = self.postMessage;
+  performance.now = () => now() * 1000;
+  self.postMessage = (...message) => {
+    post(...message);
+    if (!halts || typeof message[0].progress !== "number") return;
+    performance.now = () => 0;
+    MessagePort.prototype.postMessage = () => {};
+  };
+}
+
+async function onSlowDevice(world, halts) {
+  const page = await world.fresh();
+  await page.route("**/worker-boot.js*", async (route) => {
+    const response = await route.fetch();
+    await route.fulfill({ response, body: `(${slowDevice})(${halts});\n${await response.text()}` });
+  });
+  return page;
+}
+
+const LONG_RUN = "?lab=start&rate=300/s&tab=charts";
+
 async function withUnansweredRun(world) {
   const page = await world.open(`?lab=${LAB}`);
   await page.evaluate(holdMessages);
@@ -32,6 +56,28 @@ async function withUnansweredRun(world) {
 }
 
 export const tests = {
+  "a slow device gets the same results": async (world) => {
+    const expected = await metrics(await world.open(LONG_RUN));
+    const page = await onSlowDevice(world, false);
+    await page.goto(world.address(LONG_RUN));
+    await settled(page);
+    assert.ok(Object.values(expected).some(Boolean));
+    assert.deepEqual(await metrics(page), expected);
+    assert.equal(await button(page, "Stop").count(), 0);
+  },
+
+  "a long run shows its progress, and can be stopped and run again": async (world) => {
+    const page = await onSlowDevice(world, true);
+    await page.goto(world.address(LONG_RUN));
+    await page.locator(".long-run").getByRole("progressbar").waitFor();
+    await page.unrouteAll({ behavior: "wait" });
+    await button(page, "Stop").click();
+    await alert(page).getByText(/^The simulation was stopped/).waitFor();
+    assert.deepEqual(await metrics(page), {});
+    await afterRun(page, () => button(page, "Run again").click());
+    assert.equal(await page.getByText(/^The (simulation was stopped|run was truncated)/).count(), 0);
+  },
+
   "a silent worker is replaced": async (world) => {
     const page = await withUnansweredRun(world);
     await alert(page).getByText(/did not respond for 10 seconds/).waitFor();

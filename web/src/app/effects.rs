@@ -155,9 +155,12 @@ fn execute_shortcut(command: Command, state: &StateHandle, client: &SessionClien
 
 /// Exposes the page's status to style sheets and tests as attributes of the root element.
 #[hook]
-pub(crate) fn use_root(state: &StateHandle, is_drawn: bool) {
+pub(crate) fn use_root(state: &StateHandle, is_drawn: bool, has_long_run: bool) {
     let status = if state.runs.is_broken() || state.is_stale() {
         "error"
+    } else if has_long_run {
+        // This also uncovers the page during its first run, which shows the progress.
+        "running"
     } else if state.stage().drawn_run() == 0
         || !is_drawn
         || state.race.variants().iter().any(|variant| variant.result.is_none())

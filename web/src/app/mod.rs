@@ -46,7 +46,7 @@ use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::visibility::use_is_on_screen;
-use crate::workers::session::SessionClient;
+use crate::workers::session::{SessionClient, long_runs};
 use crate::workspace::guidance::Guidance;
 use crate::workspace::import::System;
 use crate::workspace::{self, designs};
@@ -72,7 +72,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_address(&state);
     designs::use_resume(&state, !is_embed);
     effects::use_keys(&state, &client);
-    effects::use_root(&state, is_drawn);
+    let progress = long_runs::use_progress();
+    effects::use_root(&state, is_drawn, progress.is_some());
     use_drop(&state, !is_embed);
     let glossary = use_glossary(is_drawn && !is_simple);
     use_embed(&state, height);
@@ -81,10 +82,9 @@ pub(crate) fn App(props: &AppProps) -> Html {
     use_path_controls(&state);
     story::use_progress(&state);
     let is_outdated = pending::use_outdated(&state);
-    let (outdated_class, label) = (
-        (is_outdated || state.is_stale()).then_some("outdated"),
-        pending::outdated_label(is_outdated),
-    );
+    let is_unfinished = state.runs.is_broken() && !state.runs.is_current();
+    let outdated_class = (is_outdated || is_unfinished || state.is_stale()).then_some("outdated");
+    let label = pending::outdated_label(is_outdated, progress);
     let on_write = {
         let (state, client) = (state.clone(), client.clone());
         Callback::from(move |format| effects::request_export(&state, &client, format))

@@ -15,7 +15,7 @@ const VISIBLE_NOTICES: usize = 3;
 pub(crate) fn first_run_placeholder(state: &State) -> Html {
     if state.runs.issues().0.is_empty() {
         let message = if state.runs.is_broken() {
-            "The simulation could not run in this browser."
+            "The simulation has no results."
         } else {
             "Starting the simulation\u{2026}"
         };

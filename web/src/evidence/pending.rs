@@ -6,6 +6,7 @@ use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
 use crate::store::StateHandle;
+use crate::workers::session::long_runs;
 
 /// The delay, in milliseconds, before results are marked as out of date. Cached results arrive sooner, so dragging a slider over cached values does
 /// not flicker.
@@ -30,10 +31,16 @@ pub(crate) fn use_outdated(state: &StateHandle) -> bool {
     is_overdue || state.stage().has_early_frame()
 }
 
-/// The text that explains the dimmed results.
-pub(crate) fn outdated_label(is_outdated: bool) -> Html {
+/// The progress of a long run, or else the text that explains the dimmed results.
+pub(crate) fn outdated_label(is_outdated: bool, progress: Option<f64>) -> Html {
     html! {
-        if is_outdated {
+        if let Some(fraction) = progress {
+            <p class="updating long-run">
+                <label>{ "Simulating" }<progress value={fraction.to_string()} /></label>
+                <span aria-hidden="true">{ format!("{} %", (fraction * 100.0) as u32) }</span>
+                <button type="button" onclick={|_| long_runs::stop()}>{ "Stop" }</button>
+            </p>
+        } else if is_outdated {
             <p class="updating">{ "Updating: dimmed results are out of date" }</p>
         }
     }

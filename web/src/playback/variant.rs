@@ -42,12 +42,13 @@ struct WorkerState {
     figures: Option<Vec<FigureName>>,
 }
 
-/// Reruns the variant whenever the `shared` design or seed changes. `wanted_picture` is the time and figure id to draw.
+/// Reruns the variant whenever the `shared` design, its seed or `attempt` changes. `wanted_picture` is the time and figure id to draw.
 #[hook]
 pub(crate) fn use_variant(
     index: usize,
     variant: &Variant,
     shared: &(Shared<Design>, u32),
+    attempt: u32,
     wanted_picture: Option<(f64, Option<String>)>,
     finding: Option<FindingKey>,
     dispatch: &Dispatch,
@@ -74,6 +75,7 @@ pub(crate) fn use_variant(
         };
         SessionClient::start(None, Callback::from(on_report))
     });
+    use_memo(attempt, |_| worker.borrow_mut().finished_job = None);
     let request = worker.borrow_mut().next_request(variant, shared);
     if let Some(request) = request {
         client.request(request);

@@ -89,10 +89,12 @@ struct PaneProps {
 #[component]
 fn Pane(props: &PaneProps) -> Html {
     let wanted_picture = props.chart.is_none().then(|| (props.cursor, props.figure.clone()));
+    let attempt = use_state(|| 0);
     let picture = use_variant(
         props.index,
         &props.variant,
         &props.shared,
+        *attempt,
         wanted_picture,
         props.finding.clone(),
         &props.dispatch,
@@ -102,7 +104,9 @@ fn Pane(props: &PaneProps) -> Html {
         &props.chart,
         picture,
     ) {
-        (Some(Err(problem)), ..) => html! { <p class="c-errors" role="alert">{ problem }</p> },
+        (Some(Err(problem)), ..) => html! {
+            <p class="c-errors" role="alert">{ problem }{ " " }<button type="button" class="link" onclick={move |_| attempt.set(*attempt + 1)}>{ "Run again" }</button></p>
+        },
         (Some(Ok(run)), Some(chart_id), _) => {
             let cursor = quantize_cursor(props.cursor, run.summary.duration);
             html! { <FittedChart summary={run.summary.clone()} baseline={None} {cursor} wanted={chart_id.clone()} /> }

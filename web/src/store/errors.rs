@@ -39,7 +39,7 @@ pub(crate) struct Errors {
 pub(super) enum ErrorsMessage {
     /// Shows an error, unless it is shown already.
     Report(String),
-    Retract(&'static str),
+    Retract(String),
     /// Offers to retry a download. The current lab stays open.
     LoadFailed(LoadError),
     Dismiss,
@@ -55,7 +55,7 @@ impl Errors {
             ErrorsMessage::Report(problem) if self.problems.contains(&problem) => {}
             ErrorsMessage::Report(problem) => self.problems.change().push(problem),
             ErrorsMessage::Retract(problem) => {
-                self.problems.change().retain(|existing| existing != problem);
+                self.problems.change().retain(|existing| *existing != problem);
             }
             ErrorsMessage::LoadFailed(error) => {
                 self.load_error = Some(error);

@@ -47,8 +47,8 @@ pub(crate) struct Runs {
     frame: Option<Shared<Frame>>,
     /// Validation errors of the current settings.
     issues: Shared<Issues>,
-    /// True if the simulation worker has failed.
-    is_broken: bool,
+    /// The message of the simulation worker's failure, until the next run starts.
+    failure: Option<String>,
 }
 
 /// An [`EarlyFrame`] whose parts the views can share.
@@ -89,13 +89,15 @@ impl Runs {
             RunsMessage::CompletePreview if !self.is_preview() => {}
             RunsMessage::Start | RunsMessage::CompletePreview => {
                 self.newest_id += 1;
-                self.is_broken = false;
                 if settings.is_dragging()
                     && !settings.is_typing()
                     && self.preview_ratio(settings).is_some()
                 {
                     self.preview_id = self.newest_id;
                 }
+                return Vec::from_iter(
+                    self.failure.take().map(|reason| ErrorsMessage::Retract(reason).into()),
+                );
             }
             RunsMessage::ScenarioReplaced => self.first_id = self.newest_id,
             RunsMessage::EarlyFrame(early) => {
@@ -115,7 +117,7 @@ impl Runs {
                 return effects![PlaybackMessage::RunRefused];
             }
             RunsMessage::WorkerFailed(reason) => {
-                self.is_broken = true;
+                self.failure = Some(reason.clone());
                 return effects![PlaybackMessage::Stop, ErrorsMessage::Report(reason)];
             }
             RunsMessage::ShowFrame(frame) => self.frame = Some(frame),
@@ -182,7 +184,7 @@ impl Runs {
     }
 
     pub(crate) fn is_broken(&self) -> bool {
-        self.is_broken
+        self.failure.is_some()
     }
 
     /// True if the displayed results belong to the current settings.

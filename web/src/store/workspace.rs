@@ -61,7 +61,7 @@ impl Workspace {
             WorkspaceMessage::Typed { is_valid } => {
                 self.shows_text = true;
                 if is_valid {
-                    return effects![ErrorsMessage::Retract(INVALID_DRAFT_MESSAGE)];
+                    return effects![ErrorsMessage::Retract(INVALID_DRAFT_MESSAGE.to_owned())];
                 }
             }
             WorkspaceMessage::DraftBlocksChange => {

@@ -44,6 +44,8 @@ pub(crate) enum Failure {
     NotLoaded,
     Crashed,
     TimedOut,
+    /// The user has stopped it.
+    Stopped,
     Reported(String),
 }
 
@@ -55,6 +57,7 @@ impl Failure {
             Self::NotLoaded => "its code could not be loaded".to_owned(),
             Self::Crashed => "its worker crashed".to_owned(),
             Self::TimedOut => format!("its worker did not respond for {TIMEOUT_SECONDS} seconds"),
+            Self::Stopped => "you pressed Stop".to_owned(),
             Self::Reported(message) => message.clone(),
         }
     }
@@ -98,6 +101,7 @@ impl<S: Service> Client<S> {
             boot_message: S::program(),
             backlog: RefCell::new(Some(Vec::new())),
             silent_ticks: Cell::default(),
+            timeout_ticks: Cell::new(TIMEOUT_SECONDS),
             has_retried: Cell::default(),
             notify,
         });
@@ -117,6 +121,11 @@ impl<S: Service> Client<S> {
 
     pub(crate) fn is_ready(&self) -> bool {
         self.connection.backlog.borrow().is_none()
+    }
+
+    /// Allows another second of silence. The evaluation of a run sends no message, and takes longer the longer the run took.
+    pub(crate) fn extend_timeout(&self) {
+        self.connection.timeout_ticks.set(self.connection.timeout_ticks.get() + 1);
     }
 
     /// Sets whether a response is expected. If so, a silent worker times out.
@@ -141,6 +150,8 @@ struct Connection {
     /// The number of watchdog ticks since the last message, or `None` if no response is expected. Unlike a clock, ticks stop while the browser is
     /// suspended.
     silent_ticks: Cell<Option<u32>>,
+    /// The number of silent ticks after which the worker fails.
+    timeout_ticks: Cell<u32>,
     has_retried: Cell<bool>,
     notify: Box<dyn Fn(Event<JsValue>)>,
 }
@@ -200,7 +211,7 @@ impl Connection {
             return (self.notify)(Event::Unneeded);
         }
         self.silent_ticks.set(self.silent_ticks.get().map(|ticks| ticks + 1));
-        if self.silent_ticks.get() <= Some(TIMEOUT_SECONDS) {
+        if self.silent_ticks.get() <= Some(self.timeout_ticks.get()) {
             return;
         }
         if self.backlog.borrow().is_none() || self.has_retried.replace(true) {

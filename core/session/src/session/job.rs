@@ -112,6 +112,11 @@ impl SimulationJob {
         None
     }
 
+    /// The simulated fraction of the run's duration.
+    pub(super) fn progress(&self) -> f64 {
+        self.simulation.as_ref().map_or(1.0, |simulation| simulation.progress())
+    }
+
     pub(super) fn stop_early(&mut self) {
         if let Some(simulation) = &mut self.simulation {
             simulation.cut_short();

@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::cache::MatchMode;
 use super::curves::Point;
 use super::explainer::{FindingKey, FindingRequest};
-use super::job::RunKey;
+use super::job::{RunKey, SimulationJob};
 use super::recordings::is_reproducible;
 use super::{Amended, Design, Hint, Intention, PendingRestore, Reading, Response, Session};
 use crate::finding::Finding;
@@ -87,6 +87,8 @@ pub trait PageSession {
     /// Sends the held edit response if the slider's run has exceeded its timeout, so that the page can make its next move. `elapsed` is the run's
     /// duration so far, in milliseconds.
     fn pace(&mut self, elapsed: f64);
+    /// The simulated fraction of the run that the page waits for, if there is one.
+    fn progress(&self) -> Option<f64>;
     /// Like [`Session::hint`]. Each change also yields an [`Update::Point`] that names this run.
     fn hint_curves(&mut self, hint: Hint, run: u32);
     /// Starts to compute a finding.
@@ -142,6 +144,12 @@ impl PageSession for Session {
         {
             self.ready_replies.extend(running.deferred_response.take().map(Into::into));
         }
+    }
+
+    fn progress(&self) -> Option<f64> {
+        let restoring = self.pending_restore.as_ref().filter(|_| self.awaits_recording());
+        let running = self.active_run.as_ref().map(|running| &running.job);
+        running.or_else(|| restoring?.job.as_ref()).map(SimulationJob::progress)
     }
 
     fn hint_curves(&mut self, hint: Hint, run: u32) {

@@ -25,6 +25,8 @@ pub(super) enum Input<'a> {
 /// A message from the worker.
 pub(super) enum Output {
     Reports(Vec<Report>),
+    /// The worker has been busy for long. Holds the simulated fraction of its run; `None` after the run, or during other work.
+    Progress(Option<f64>),
     /// A packed checkpoint, which only workers read.
     Checkpoint(JsValue),
 }
@@ -57,6 +59,9 @@ impl Service for Simulator {
     }
 
     fn decode(message: &JsValue) -> Option<Output> {
+        if message.is_null() || message.as_f64().is_some() {
+            return Some(Output::Progress(message.as_f64()));
+        }
         let Some(batch) = message.dyn_ref::<Array>() else {
             return Some(Output::Checkpoint(message.clone()));
         };

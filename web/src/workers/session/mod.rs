@@ -5,6 +5,7 @@
 
 mod codec;
 mod lane;
+pub(crate) mod long_runs;
 pub mod server;
 
 use std::cell::{Cell, RefCell};
@@ -50,6 +51,8 @@ struct SessionState {
     awaits_checkpoint: Cell<bool>,
     /// The checkpoint of the worker that was released.
     checkpoint: Option<JsValue>,
+    /// The simulated fraction of the worker's run, if that is a long run.
+    progress: Option<f64>,
     on_report: Callback<Report>,
 }
 
@@ -70,8 +73,10 @@ impl SessionClient {
             last_completed_run: None,
             awaits_checkpoint: Cell::default(),
             checkpoint: None,
+            progress: None,
             on_report,
         })));
+        long_runs::register(&client);
         client.connect(worker);
         client
     }
@@ -103,6 +108,11 @@ impl SessionClient {
     fn receive(&self, event: Event<Output>) {
         match event {
             Event::Ready | Event::Progress(Output::Checkpoint(_)) => {}
+            Event::Progress(Output::Progress(fraction))
+            | Event::Response(Output::Progress(fraction)) => {
+                self.0.borrow().client.as_ref().inspect(|client| client.extend_timeout());
+                long_runs::set_progress(self, fraction);
+            }
             Event::Unneeded => self.0.borrow().send(&Input::Checkpoint),
             Event::Response(Output::Checkpoint(checkpoint)) => {
                 let mut state = self.0.borrow_mut();
@@ -125,6 +135,7 @@ impl SessionClient {
     }
 
     fn recover(&self, failure: &Failure) {
+        long_runs::set_progress(self, None);
         let mut state = self.0.borrow_mut();
         let had_started = state.client.take().is_some_and(|client| client.is_ready());
         let (pending_lanes, on_report) =

@@ -24,8 +24,11 @@ const BACKGROUND_SLICE_MS: f64 = 2.0;
 /// which may be busy rendering. A timer alone would be slower in other browsers, which delay repeated timers by 4 ms or more.
 const FALLBACK_TIMER_MS: u32 = 1;
 
-/// Milliseconds of work after which a run is truncated. This is well below the client's watchdog timeout.
-const RUN_TIME_LIMIT_MS: f64 = 5000.0;
+/// Milliseconds of work on a request after which the worker reports its progress.
+const LONG_RUN_MS: f64 = 2000.0;
+
+/// Milliseconds of work between two reports. They also tell the client's watchdog that the worker is alive.
+const REPORT_INTERVAL_MS: f64 = 250.0;
 
 const EVENTS_PER_CLOCK_CHECK: u32 = 1000;
 
@@ -42,12 +45,13 @@ struct Server {
     run_time: RunTime,
 }
 
-/// The wall-clock time spent on the current run, in milliseconds.
+/// The wall-clock time spent on the work that the page waits for, in milliseconds. It never affects a result.
 #[derive(Default)]
 struct RunTime {
     run: Option<u32>,
     total_ms: f64,
-    longest_slice: f64,
+    /// The value of `total_ms` at the last progress report.
+    reported_at: Option<f64>,
 }
 
 /// The entry point of the worker.
@@ -95,6 +99,7 @@ impl Server {
         {
             server::post("response", &protocol::pack(&checkpoint), &Array::new());
         }
+        self.record_work(0.0);
         // Send a cached result immediately.
         self.send_batch(None);
         self.schedule_slice();
@@ -137,7 +142,7 @@ impl Server {
         {
             reply = self.session.work(EVENTS_PER_CLOCK_CHECK);
         }
-        self.enforce_time_limit(now() - start_ms);
+        self.record_work(now() - start_ms);
         self.send_batch(reply);
         self.schedule_slice();
     }
@@ -146,18 +151,24 @@ impl Server {
         if self.session.is_awaited() { SLICE_MS } else { background_ms }
     }
 
-    /// Records a slice's duration, and truncates a run that exceeds the time limit. The longest slice is excluded, because the
-    /// browser may have been suspended during it.
-    fn enforce_time_limit(&mut self, elapsed_ms: f64) {
+    /// Records a slice's duration, and reports the progress of a long run and its end.
+    fn record_work(&mut self, elapsed_ms: f64) {
         let run = self.session.running();
-        if run != self.run_time.run {
+        if run != self.run_time.run || !self.session.is_awaited() {
+            if self.run_time.reported_at.is_some() {
+                post_progress(None);
+            }
             self.run_time = RunTime { run, ..RunTime::default() };
         }
-        self.run_time.total_ms += elapsed_ms;
-        self.run_time.longest_slice = self.run_time.longest_slice.max(elapsed_ms);
-        self.session.pace(self.run_time.total_ms);
-        if self.run_time.total_ms - self.run_time.longest_slice > RUN_TIME_LIMIT_MS {
-            self.session.cut_short();
+        if !self.session.is_awaited() {
+            return;
+        }
+        let time = &mut self.run_time;
+        time.total_ms += elapsed_ms;
+        self.session.pace(time.total_ms);
+        if time.total_ms >= time.reported_at.map_or(LONG_RUN_MS, |at| at + REPORT_INTERVAL_MS) {
+            time.reported_at = Some(time.total_ms);
+            post_progress(self.session.progress());
         }
     }
 
@@ -175,6 +186,10 @@ impl Server {
             codec::encode_batch(self.session.take_caveats().as_ref(), &replies, &updates);
         server::post(kind, &batch, &buffers);
     }
+}
+
+fn post_progress(fraction: Option<f64>) {
+    server::post("progress", &fraction.map_or(JsValue::NULL, JsValue::from), &Array::new());
 }
 
 /// Milliseconds since the worker started.
