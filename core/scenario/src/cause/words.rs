@@ -235,7 +235,7 @@ fn delay_state(delay: Delay) -> &'static str {
         Delay::LeaseExpiry => "another holder's lease at @ has|had yet to expire",
         Delay::Network => "the network between ^ is|was too slow",
         Delay::Retransmission => "the network loses|lost packets between ^",
-        Delay::Partition => "a network partition separates|separated ^",
+        Delay::Partition => "a network partition blocks|blocked messages between ^",
         Delay::Admission => "a call policy holds|held back calls to @",
         Delay::Connection => "calls wait|waited for a connection to @",
         Delay::Backoff => "retries of calls to @ wait|waited in backoff",
