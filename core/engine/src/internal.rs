@@ -1,6 +1,5 @@
 //! Items that only other Netsplit crates need. They are not public API, and any release may change them.
 
-pub use crate::driver::replicated_log::ELECTION_TIMEOUT;
 pub use crate::plan::assumptions::Assumptions;
 pub use crate::plan::options::{PlanOptions, RouteOptions, Timetable, settings_at};
 pub use crate::protocols::quorum::QuorumStore;

@@ -5,8 +5,6 @@ pub use netsplit_replay::internal::{
 };
 pub use netsplit_scenario::internal::*;
 
-pub use netsplit_engine::internal::ELECTION_TIMEOUT;
-
 pub use crate::link::baseline::{CHANGED_FROM, reference_run};
 pub use crate::link::focus::{ACTED, FOLLOW, read_acted, read_follow, write_acted, write_follow};
 pub use crate::link::stem::take_baseline;

@@ -4,11 +4,9 @@ pub use crate::challenge::Locks;
 pub use crate::editing::{apply, change, changed};
 pub use crate::evaluation::accounting::is_accounting;
 pub use crate::evaluation::confidence::binomial_test_rejects;
-pub use crate::evaluation::defaults::{default_notices, first_election_end, symptom_ids};
+pub use crate::evaluation::defaults::{default_notices, symptom_ids};
 pub use crate::evaluation::fault_free::skip_fault_free_run;
-pub use crate::evaluation::incident::{
-    Incident, has_timed_fault, is_incident_metric, may_cost_more,
-};
+pub use crate::evaluation::incident::{Incident, is_incident_metric, may_cost_more};
 pub use crate::evaluation::warnings::{Caveats, RunCaveats, pooled_warnings};
 pub use crate::node_kinds::broker::transactional::is_transactional_consumer;
 pub use crate::planner::fault_label::{MESSAGE_LOSS, NOT_STARTED};

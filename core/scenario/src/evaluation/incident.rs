@@ -59,7 +59,7 @@ fn applies(plan: &Plan) -> bool {
 }
 
 /// True if a fault starts or ends inside the measurement window, so that a longer run is a different experiment.
-pub fn has_timed_fault(plan: &Plan) -> bool {
+pub(super) fn has_timed_fault(plan: &Plan) -> bool {
     let is_inside = |time| plan.window.0 < time && time < plan.window.1;
     plan.faults
         .iter()

@@ -24,7 +24,7 @@ impl Derived for LeaderlessPeriods {
 }
 
 /// The time by which every store has its first leader, if that takes an election and precedes the end of the measurement.
-pub fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
+pub(crate) fn first_election_end(facts: &Facts<'_>) -> Option<Instant> {
     let extend = |end, period: &VacantPeriod| if period.from == end { period.to } else { end };
     let vacancies = facts.get::<LeaderlessPeriods>();
     let ends = vacancies.0.iter().map(|(_, periods)| periods.iter().fold(Instant::ZERO, extend));

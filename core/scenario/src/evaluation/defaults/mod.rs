@@ -24,7 +24,7 @@ use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::value_at;
 use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Scenario};
-pub use elections::first_election_end;
+pub(crate) use elections::first_election_end;
 use symptom::{MetricFamily, Symptom};
 
 /// The main cause of a metric or verdict by its id, with its contributing factor and the clause that states both.
