@@ -106,26 +106,39 @@ impl<'a> CriticalPathBuilder<'a> {
             if is_lock {
                 cause.0 = Delay::Lock;
             } else if cause.0 == Delay::Timer {
-                let (is_local, middle) = (cause.1 == here, since + (to - since).scaled(0.5));
-                let known = is_local.then(|| self.protocol_timer(process, &activity, middle));
-                cause.0 = known.flatten().unwrap_or_else(|| {
-                    self.classify_timer(process, is_shipped || !is_local, activity.to == end)
-                });
+                let timer = (cause.1 == here).then_some(&activity);
+                cause.0 =
+                    self.timer_delay(process, timer, since..to, is_shipped, activity.to == end);
             }
             next_delay = cause.0;
-            if matches!(
-                next_delay,
-                Delay::Replication | Delay::Heartbeat | Delay::Timer | Delay::Unknown
-            ) {
-                cause = lag.unwrap_or(cause);
-            }
-            self.add_wait(process, cause, since, to);
+            self.add_wait(
+                process,
+                lag.filter(|_| may_be_lag(next_delay)).unwrap_or(cause),
+                since,
+                to,
+            );
             to = since;
             if to == from {
                 return;
             }
         }
         self.add_remaining_wait(process, (from, to), end, lag);
+    }
+
+    /// Classifies a wait for a timer. `local_timer` is `None` if the timer runs at another process.
+    fn timer_delay(
+        &self,
+        process: u32,
+        local_timer: Option<&Activity>,
+        wait: std::ops::Range<Instant>,
+        is_shipped: bool,
+        is_last: bool,
+    ) -> Delay {
+        let middle = wait.start + (wait.end - wait.start).scaled(0.5);
+        let known = local_timer.and_then(|timer| self.protocol_timer(process, timer, middle));
+        known.unwrap_or_else(|| {
+            self.classify_timer(process, is_shipped || local_timer.is_none(), is_last)
+        })
     }
 
     /// True if an activity before an fsync is the previous fsync of a log that commits in groups.
@@ -340,4 +353,9 @@ impl<'a> CriticalPathBuilder<'a> {
 /// True for a message to a peer, or for a timer that precedes such a message.
 fn is_replication_step(delay: Delay) -> bool {
     matches!(delay, Delay::Replication | Delay::FollowerLag | Delay::Heartbeat)
+}
+
+/// True for a wait that a lagging follower accounts for, if there is one.
+fn may_be_lag(delay: Delay) -> bool {
+    matches!(delay, Delay::Replication | Delay::Heartbeat | Delay::Timer | Delay::Unknown)
 }
