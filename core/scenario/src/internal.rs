@@ -29,7 +29,8 @@ pub use crate::scenario::typed::input_text;
 /// The measured causes of harms.
 pub mod cause {
     pub use crate::cause::{
-        Cause, Delay, Factor, Harm, Mechanism, Part, Place, Vacancy, Witness, is_latency, words,
+        Cause, Delay, Factor, Family, Harm, Mechanism, Part, Place, Vacancy, Witness, is_latency,
+        words,
     };
     pub use crate::evaluation::stores::stale_causes::stale_reads;
     pub use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};

@@ -7,6 +7,7 @@ use netsplit_base::summary::{Better, Holds, Metric};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Goal, Plan};
 use netsplit_model::assumptions::{Assumptions, is_cost};
+use netsplit_model::internal::cause::Family;
 use netsplit_model::scenario::Provenance;
 
 use super::simulator::Sample;
@@ -99,20 +100,6 @@ pub(super) struct MeasuredEffect {
     helps_objective: bool,
 }
 
-/// True for a metric that counts data anomalies.
-pub(super) fn is_anomaly(id: &str) -> bool {
-    let mut metrics = COMPARED_METRICS.iter();
-    id != "fallbacks"
-        && metrics.any(|(metric_id, _, class)| *metric_id == id && *class == MetricClass::Anomaly)
-}
-
-/// True for a metric of request latency, of all requests or of one type.
-pub(super) fn is_latency(id: &str) -> bool {
-    let name = id.split([' ', '.']).next().unwrap_or(id).trim_end_matches("_success");
-    let percentile = name.strip_prefix('p');
-    ["mean", "max"].contains(&name) || percentile.is_some_and(|rank| rank.parse::<u32>().is_ok())
-}
-
 impl MeasuredEffect {
     /// Compares two samples that ran on the same seeds. `key_metrics` are reported first.
     pub(super) fn from_samples(before: &Sample, after: &Sample, key_metrics: &[&str]) -> Self {
@@ -151,7 +138,7 @@ impl MeasuredEffect {
             let goal = goals.iter().find(|(want, _)| want == name);
             // A latency SLO that passes because requests fail fast is no improvement.
             let is_fail_fast_pass = fails_more
-                && matches!(goal, Some((_, Goal::Metric { id, .. })) if is_latency(id))
+                && matches!(goal, Some((_, Goal::Metric { id, .. })) if Family::of(id) == Family::Latency)
                 && pass_count(after, name) > pass_count(before, name);
             if !is_fail_fast_pass {
                 effect.add_check(name, plan, before, after);

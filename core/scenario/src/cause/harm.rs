@@ -1,10 +1,5 @@
 //! The harms, such as lost writes or failed requests, that can be attributed to measured causes.
 
-/// True if a metric, without its request type, is a latency of client requests.
-pub fn is_latency(metric: &str) -> bool {
-    ["mean", "p50", "p90", "p95", "p99", "p999"].contains(&metric.trim_end_matches("_success"))
-}
-
 /// An undesirable outcome whose metric can be broken down by cause. Data integrity harms are listed before [`Self::Failures`].
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
 pub enum Harm {

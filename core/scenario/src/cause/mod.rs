@@ -2,12 +2,14 @@
 //!
 //! Each pattern splits its metrics into [`Part`]s beside the code that measures them, so the parts add up to the metric.
 
+mod family;
 mod harm;
 mod name;
 mod settings;
 pub mod words;
 
-pub use harm::{Harm, is_latency};
+pub use family::{Family, is_latency};
+pub use harm::Harm;
 
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::settings_at;

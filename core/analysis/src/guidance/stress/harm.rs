@@ -4,10 +4,10 @@ use netsplit_base::params::counted;
 use netsplit_base::summary::{Holds, RouteSummary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Goal, Plan};
+use netsplit_model::internal::cause::Family;
 use netsplit_model::scenario::Document;
 
 use crate::guidance::advisor::hidden_harm::retain_data_loss_routes;
-use crate::guidance::effect::is_latency;
 use crate::guidance::measurements::{EndpointStats, PeriodStats, QUANTILES};
 use crate::guidance::simulator::{Run, Sample};
 
@@ -23,9 +23,6 @@ const MIN_SLOWDOWN: f64 = 2.0;
 
 /// The maximum number of endpoints or calls listed in the evidence.
 const MAX_LISTED: usize = 3;
-
-/// Metrics that count lost data.
-const DATA_LOSS_METRICS: [&str; 3] = ["writes_lost", "events_lost", "dead_letters"];
 
 /// How a run is compared with the baseline.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
@@ -116,7 +113,9 @@ impl Degradation {
             };
             degradation.evidence.push(format!("{period_text}, {backlog}."));
         }
-        for metric in DATA_LOSS_METRICS.iter().filter_map(|id| after.metric(id)) {
+        for metric in
+            after.metrics.iter().filter(|metric| Family::of(&metric.id) == Family::DataLoss)
+        {
             let value = metric.value.unwrap_or(0.0);
             // Skip load experiments, in which a rare loss can appear simply because there are more requests.
             if comparison != ComparisonMode::Load && value > 2.0 * before.metric_or_zero(&metric.id)
@@ -237,7 +236,7 @@ fn significant_slowdown(
 /// The highest acceptable latency, in seconds: the loosest latency SLO, or twice the baseline's p99 if there is no such SLO.
 fn acceptable_latency(plan: &Plan, baseline: &Run) -> f64 {
     let bounds = plan.goals.iter().filter_map(|(_, goal)| match goal {
-        Goal::Metric { id, bound, .. } if is_latency(id) => Some(*bound),
+        Goal::Metric { id, bound, .. } if Family::of(id) == Family::Latency => Some(*bound),
         Goal::Metric { .. } | Goal::Verdict(_) => None,
     });
     bounds.reduce(f64::max).unwrap_or(MIN_SLOWDOWN * baseline.metric_or_zero("p99"))

@@ -2,9 +2,9 @@
 
 use netsplit_base::time::Span;
 
-use super::symptom::{MetricFamily, Symptom};
+use super::symptom::Symptom;
 use super::{Context, Finding, settings};
-use crate::cause::{Cause, Delay, Factor, Mechanism, Place};
+use crate::cause::{Cause, Delay, Factor, Family, Mechanism, Place};
 
 /// The timeout to suggest if no caller's timeout bounds it.
 const FALLBACK_TIMEOUT: Span = Span::from_millis(1_000);
@@ -70,7 +70,7 @@ pub(super) fn hedge_budget(
     cause
         .mechanism
         .delay()
-        .filter(|_| matches!(symptom.family, MetricFamily::Failures | MetricFamily::Latency))?;
+        .filter(|_| matches!(symptom.family, Family::Failures | Family::Latency))?;
     let calls = plan.settings[0].routes.iter().zip(&plan.shape.topology.routes);
     let (hedge, route) = calls
         .filter_map(|(call, route)| Some((call.hedge?, route)))

@@ -2,8 +2,9 @@
 
 use netsplit_base::unit::Unit;
 
-use super::symptom::{MetricFamily, Symptom};
+use super::symptom::Symptom;
 use super::{Context, Finding};
+use crate::cause::Family;
 use crate::node_kinds::{self, longest_wait};
 
 /// The partitions of a log are unevenly loaded, so a subscription is saturated from this ratio of its limit.
@@ -14,7 +15,7 @@ pub(super) fn low_topic_parallelism(
     context: &Context<'_>,
     symptom: &Symptom<'_>,
 ) -> Option<Finding> {
-    if symptom.family != MetricFamily::Backlog {
+    if symptom.family != Family::Backlog {
         return None;
     }
     let (plan, wait) = (context.facts.plan, longest_wait(context.facts)?);

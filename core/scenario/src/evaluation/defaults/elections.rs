@@ -5,9 +5,9 @@ use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::{Derived, Facts};
 
-use super::symptom::{MetricFamily, Symptom};
+use super::symptom::Symptom;
 use super::{Context, Finding};
-use crate::cause::Vacancy;
+use crate::cause::{Family, Vacancy};
 use crate::stores::leadership::vacancies::{VacantPeriod, vacancies};
 
 /// The fraction of leaderless time above which repeated elections are reported. It is low because the initial election timeout always takes a large
@@ -53,13 +53,13 @@ pub(super) fn first_election_finding(
         return None;
     }
     let (ratio, harm) = match symptom.family {
-        MetricFamily::Failures => {
+        Family::Failures => {
             (symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?, "failed requests")
         }
-        MetricFamily::Latency => {
+        Family::Latency => {
             (symptom.majority_ratio_during(&[(Instant::ZERO, elected_at)])?, "slow requests")
         }
-        MetricFamily::Leaderless => {
+        Family::Leaderless => {
             let vacancies = facts.get::<LeaderlessPeriods>();
             let max_leaderless_seconds = vacancies
                 .0
@@ -72,7 +72,7 @@ pub(super) fn first_election_finding(
                 "time without a leader",
             )
         }
-        MetricFamily::Backlog | MetricFamily::Other => return None,
+        _ => return None,
     };
     Some(Finding {
         evidence: format!(
@@ -89,7 +89,7 @@ pub(super) fn first_election_finding(
 pub(super) fn timer_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let vacancies = context.facts.get::<LeaderlessPeriods>();
     vacancies.0.iter().find_map(|(store, periods)| {
-        if symptom.family != MetricFamily::Leaderless {
+        if symptom.family != Family::Leaderless {
             let ranges: Vec<_> = periods.iter().map(|period| (period.from, period.to)).collect();
             symptom.majority_ratio_during(&ranges)?;
         }

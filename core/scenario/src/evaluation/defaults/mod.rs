@@ -19,13 +19,13 @@ use netsplit_engine::plan::{Distance, Plan, PlannedFault};
 use serde_json::Value;
 
 use crate::assumptions::document_of;
-use crate::cause::{Cause, Delay, Factor};
+use crate::cause::{Cause, Delay, Factor, Family};
 use crate::scenario::aliases::standard::standard_path;
 use crate::scenario::document::value_at;
 use crate::scenario::typed::input_text;
 use crate::scenario::{Document, Scenario};
 pub(crate) use elections::first_election_end;
-use symptom::{MetricFamily, Symptom};
+use symptom::Symptom;
 
 /// The main cause of a metric or verdict by its id, with its contributing factor and the clause that states both.
 type MainCauseLookup<'a> = &'a dyn Fn(&str) -> Option<(Cause, Option<Factor>, String)>;
@@ -150,7 +150,7 @@ pub fn symptom_ids(facts: &Facts<'_>, summary: &Summary) -> Vec<String> {
         .into_iter()
         .filter(|symptom| {
             symptom.is_violation
-                || symptom.family != MetricFamily::Latency
+                || symptom.family != Family::Latency
                 || !has_plain_latency(facts, summary)
         })
         .map(|symptom| symptom.id)

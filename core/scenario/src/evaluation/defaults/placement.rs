@@ -4,9 +4,9 @@ use netsplit_base::params::{listed, shorten};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Distance, PlannedFault, RoutePlan};
 
-use super::symptom::{MetricFamily, Symptom};
+use super::symptom::Symptom;
 use super::{Context, Finding};
-use crate::cause::{Delay, Mechanism};
+use crate::cause::{Delay, Family, Mechanism};
 use crate::node_kinds::{self, shared::DEFAULT_ZONE};
 
 /// A route that crosses regions, as seen from one calling process.
@@ -209,7 +209,7 @@ fn remote_instances_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Opt
 fn region_latency_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let network = &context.scenario.network;
     if !(symptom.is_violation
-        && symptom.family == MetricFamily::Latency
+        && symptom.family == Family::Latency
         && network.regions.is_empty()
         && network.links.is_empty())
     {

@@ -1,8 +1,8 @@
 //! The settings that each mechanism rests on, at the place of its cause.
 
-use super::symptom::{MetricFamily, Symptom};
+use super::symptom::Symptom;
 use super::{Context, Finding, capacity};
-use crate::cause::{Cause, Delay, Place};
+use crate::cause::{Cause, Delay, Family, Place};
 
 /// The first setting of a symptom's main cause, if the document writes none of them.
 pub(super) fn of_cause(
@@ -25,7 +25,7 @@ pub(super) fn of_cause(
     } else if cause.mechanism.delay() == Some(Delay::Connection) {
         matches!(cause.place, Place::Call(route) if capacity::lacks_connections(context, route) == Some(true))
     } else {
-        symptom.is_violation || symptom.family == MetricFamily::Failures
+        symptom.is_violation || symptom.family == Family::Failures
     };
     if !is_decisive {
         return None;

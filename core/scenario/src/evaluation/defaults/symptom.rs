@@ -7,38 +7,14 @@ use netsplit_engine::plan::Goal;
 use netsplit_engine::recording::ClientRequest;
 use netsplit_engine::vocabulary::Outcome;
 
-use crate::cause::{Harm, is_latency};
+use crate::cause::Family;
 
-/// A family of metrics.
-#[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum MetricFamily {
-    Failures,
-    Latency,
-    Leaderless,
-    Backlog,
-    /// Any other metric, or a verdict.
-    Other,
-}
-
-impl MetricFamily {
-    fn of(id: &str) -> Self {
-        let base = id.split(' ').next().unwrap_or(id);
-        match Harm::of(base).as_ref().or(Harm::behind(base).first()) {
-            Some(Harm::Failures) => Self::Failures,
-            Some(Harm::Leaderless) => Self::Leaderless,
-            Some(Harm::Backlog) => Self::Backlog,
-            _ if is_latency(base) => Self::Latency,
-            _ => Self::Other,
-        }
-    }
-
-    /// The metric whose measured parts explain the metric `id` of this family.
-    fn explaining_metric(self, id: &str) -> &str {
-        match self {
-            Self::Failures if id.split(' ').next() != Some("availability") => "availability",
-            Self::Backlog => "backlog",
-            _ => id,
-        }
+/// The metric whose measured parts explain the metric `id`.
+fn explaining_metric(id: &str) -> &str {
+    match Family::of(id) {
+        Family::Failures if id.split(' ').next() != Some("availability") => "availability",
+        Family::Backlog => "backlog",
+        _ => id,
     }
 }
 
@@ -56,7 +32,7 @@ const MIN_DELAY_RATIO: f64 = 0.3;
 pub(super) struct Symptom<'a> {
     /// The metric or verdict to explain.
     pub(super) id: String,
-    pub(super) family: MetricFamily,
+    pub(super) family: Family,
     /// True if an SLO failed.
     pub(super) is_violation: bool,
     /// The measured requests that failed, or that were as slow as the metric.
@@ -80,39 +56,33 @@ impl<'a> Symptom<'a> {
         };
         for ((_, goal), result) in facts.plan.goals.iter().zip(&summary.objectives) {
             let (Goal::Metric { id, .. } | Goal::Verdict(id)) = goal;
-            let family = MetricFamily::of(id);
+            let family = Family::of(id);
             if result.holds == Holds::No {
-                add(family, family.explaining_metric(id), true);
+                add(family, explaining_metric(id), true);
             }
             covered.extend((result.holds != Holds::Undecided).then_some(family));
         }
         for verdict in summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No) {
-            add(MetricFamily::Other, &verdict.id, false);
+            add(Family::Other, &verdict.id, false);
         }
         for (id, (min, max)) in MAIN_METRICS {
-            let family = MetricFamily::of(id);
+            let family = Family::of(id);
             if !covered.contains(&family)
                 && value(id).is_some_and(|value| !(min..=max).contains(&value))
             {
-                add(family, family.explaining_metric(id), false);
+                add(family, explaining_metric(id), false);
             }
         }
         symptoms
     }
 
-    fn new(
-        facts: &Facts<'a>,
-        family: MetricFamily,
-        id: &str,
-        value: f64,
-        is_violation: bool,
-    ) -> Self {
+    fn new(facts: &Facts<'a>, family: Family, id: &str, value: f64, is_violation: bool) -> Self {
         let seconds =
             |request: &ClientRequest| request.latency_until(facts.recording.end).as_secs();
         let is_harmed = |request: &&ClientRequest| match family {
-            MetricFamily::Failures => !request.is_success(),
-            MetricFamily::Latency => seconds(request) >= value,
-            MetricFamily::Leaderless | MetricFamily::Backlog | MetricFamily::Other => false,
+            Family::Failures => !request.is_success(),
+            Family::Latency => seconds(request) >= value,
+            _ => false,
         };
         let requests: Vec<_> = facts.measured().iter().filter(is_harmed).collect();
         let timeouts = requests
@@ -121,7 +91,7 @@ impl<'a> Symptom<'a> {
         let (count, sum) =
             timeouts.fold((0, 0.0), |(count, sum), request| (count + 1, sum + seconds(request)));
         let latency = match family {
-            MetricFamily::Latency => Some(value),
+            Family::Latency => Some(value),
             _ => (2 * count > requests.len()).then(|| sum / count as f64),
         };
         Self { id: id.to_owned(), family, is_violation, harmed_requests: requests, latency }
@@ -131,7 +101,7 @@ impl<'a> Symptom<'a> {
     pub(super) fn is_explained_by(&self, delay: f64) -> bool {
         self.latency.is_some_and(|latency| {
             delay >= MIN_DELAY_RATIO * latency
-                && (delay <= 2.0 * latency || self.family == MetricFamily::Failures)
+                && (delay <= 2.0 * latency || self.family == Family::Failures)
         })
     }
 

@@ -9,8 +9,9 @@ use netsplit_engine::observer::Facts;
 use netsplit_engine::recording::Level;
 use netsplit_engine::simulation::Simulation;
 
-use super::symptom::{MetricFamily, Symptom};
+use super::symptom::Symptom;
 use super::{Context, Finding};
+use crate::cause::Family;
 use crate::evaluation::{check_only, measure_only};
 
 /// A run with more events than this is not repeated, and so gets no advice on call policies.
@@ -38,7 +39,7 @@ pub(super) fn improvement(
     }
     let facts = Facts::new(&plan, &recording);
     // A line that only makes requests fail sooner lowers the latency, but fixes nothing.
-    let has_failures = symptoms.iter().any(|symptom| symptom.family == MetricFamily::Failures);
+    let has_failures = symptoms.iter().any(|symptom| symptom.family == Family::Failures);
     let mut ids = vec!["availability"];
     ids.extend(symptoms.iter().map(|symptom| symptom.id.as_str()));
     let metrics = measure_only(&facts, Some(&ids));
@@ -50,7 +51,7 @@ pub(super) fn improvement(
     symptoms
         .iter()
         .filter(|symptom| {
-            symptom.family != MetricFamily::Latency
+            symptom.family != Family::Latency
                 || (!adds_failures && (!has_failures || symptom.is_violation))
         })
         .find_map(|symptom| match compare(&symptom.id) {

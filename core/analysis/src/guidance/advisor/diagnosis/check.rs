@@ -3,13 +3,10 @@
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{Comparison, Goal, Plan};
+use netsplit_model::internal::cause::Family;
 
 use super::Failure;
-use crate::guidance::effect::is_anomaly;
 use crate::guidance::simulator::{Sample, check_results};
-
-/// The verdicts about serving requests. All other verdicts are about data correctness.
-const SERVICE_VERDICTS: [&str; 3] = ["recovers", "contained", "no-crash-loop"];
 
 /// The distance from passing that is assigned to a run without a value to compare with the threshold.
 const UNMEASURED_GAP: f64 = f64::MAX;
@@ -75,8 +72,10 @@ impl Check {
     /// True if the check concerns data correctness rather than serving requests.
     pub(super) fn is_about_data(&self) -> bool {
         match &self.goal {
-            Goal::Metric { id, .. } => is_anomaly(id),
-            Goal::Verdict(id) => !SERVICE_VERDICTS.contains(&id.as_str()),
+            Goal::Metric { id, .. } => {
+                matches!(Family::of(id), Family::DataLoss | Family::WrongData)
+            }
+            Goal::Verdict(id) => Family::of(id) != Family::Resilience,
         }
     }
 

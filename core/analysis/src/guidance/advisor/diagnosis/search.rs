@@ -7,6 +7,7 @@ use std::fmt;
 
 use netsplit_base::internal::SortedSet;
 use netsplit_engine::vocabulary::Outcome;
+use netsplit_model::internal::cause::Family;
 use netsplit_model::node_kinds;
 use netsplit_model::scenario::Document;
 
@@ -14,7 +15,7 @@ use super::Incident;
 use super::check::Check;
 use super::cures::{self, CandidateFix, Leads};
 use crate::guidance::advisor::system::System;
-use crate::guidance::effect::{MeasuredEffect, RegressionSeverity, is_latency};
+use crate::guidance::effect::{MeasuredEffect, RegressionSeverity};
 use crate::guidance::simulator::{Run, Sample, Simulator};
 
 /// The maximum number of changes to combine.
@@ -326,7 +327,7 @@ impl<'a> FixSearch<'a> {
     fn passes_by_refusing(&self, before: &Sample, after: &Sample) -> bool {
         let (old, new) = (&before.runs[0], &after.runs[0]);
         let [old_ratio, new_ratio] = [old, new].map(|run| run.metric_or_zero("availability"));
-        let is_for_latency = is_latency(self.check.id());
+        let is_for_latency = Family::of(self.check.id()) == Family::Latency;
         if (is_for_latency || self.incident.is_some())
             && new_ratio < old_ratio - MAX_AVAILABILITY_LOSS
         {

@@ -5,6 +5,7 @@ mod leads;
 mod nodes;
 mod placement;
 
+use netsplit_model::assumptions::is_cost;
 use netsplit_model::internal::standard_path;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
@@ -144,7 +145,7 @@ pub(super) fn candidate_fixes(
     if check.is_about_data() {
         fixes = data_fixes(system, run, &symptoms, &advice);
     }
-    if check.id().starts_with("cost") {
+    if is_cost(check.id()) {
         fixes.extend(nodes::scale_in_fixes(system));
     }
     fixes.extend(placement::redundancy_fix(system, &faulted_nodes));
