@@ -27,7 +27,8 @@ def test_a_lab_has_its_recorded_digest() -> None:
 
 
 def test_run_takes_a_path_a_link_or_a_dict(service: Path) -> None:
-    expected = json.loads(cli("run", service, "--set=nodes.app.replicas=3", "--seed=7", "--json").stdout)
+    flags = ["--set=nodes.app.replicas=3", "--seed=7", "--no-diagnosis", "--json"]
+    expected = json.loads(cli("run", service, *flags).stdout)
     sources: list[netsplit.Source] = [service, str(service), cli("link", service).stdout.strip(), SERVICE]
     for source in sources:
         result = netsplit.run(source, set={"nodes.app.replicas": 3}, seed=7)
@@ -39,6 +40,15 @@ def test_a_failed_slo_is_a_result() -> None:
     result = netsplit.run(SERVICE, set={"global.errors": "50%"})
     assert not result.passed
     assert not pickle.loads(pickle.dumps(result)).passed
+
+
+def test_a_run_is_diagnosed_on_request() -> None:
+    assert netsplit.run("start")["diagnosis"] == []
+    result = netsplit.run("start", seed=3, diagnosis=True)
+    assert result == json.loads(cli("run", "start", "--seed=3", "--json").stdout)
+    answer = result["diagnosis"][0]
+    assert answer["triggers"] == ["faults.crash"]
+    assert netsplit.run("start", seed=3, set=dict(setting.split("=", 1) for setting in answer["fix"]["set"])).passed
 
 
 def test_compare_takes_two_dicts(service: Path) -> None:
@@ -188,7 +198,7 @@ def test_every_keyword_is_accepted(tmp_path: Path) -> None:
     over = {"nodes.app.replicas": "1,2"}
     history = {"model": "cas-register", "consistency": "linearizable", "initial": 0, "nil": "unknown", "keys": "field"}
     calls: dict[str, tuple[list[Any], dict[str, Any]]] = {
-        "run": ([SERVICE], {"sample": 2, "max_seconds": 60}),
+        "run": ([SERVICE], {"sample": 2, "diagnosis": True, "max_seconds": 60}),
         "compare": ([SERVICE], {"with_": {"nodes.app.replicas": 3}}),
         "optimize": ([SERVICE, over], {"confirm": 2, "pass_rate": "90%", "minimize": "cost", "latency": "p99"}),
         "report": ([SERVICE], {"fixes": 0, "fail_on_harm": ["zone"], "base": "https://example.org/"}),

@@ -15,11 +15,15 @@ def run(
     set: Settings | None = None,
     seed: int | None = None,
     sample: int | None = None,
+    diagnosis: bool = False,
     max_seconds: int | None = None,
     max_memory: str | None = None,
     max_events: int | None = None,
 ) -> Run:
-    """Simulate a scenario once. A failed SLO is not an exception: see `passed`."""
+    """Simulate a scenario once. A failed SLO is not an exception: see `passed`.
+
+    With `diagnosis`, further runs fill `result["diagnosis"]` with the trigger, cause and fix of each failed SLO.
+    """
     captured = invoke(
         "run",
         [scenario],
@@ -27,6 +31,7 @@ def run(
         set=settings(set),
         seed=seed,
         sample=sample,
+        no_diagnosis=None if diagnosis else True,
         max_seconds=max_seconds,
         max_memory=max_memory,
         max_events=max_events,
