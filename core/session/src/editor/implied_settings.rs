@@ -1,12 +1,50 @@
-//! Adjusts the settings whose defaults would give misleading results after a node is added.
+//! Adjusts the settings whose defaults would give misleading results after a node or a call is added.
 
+use netsplit_analysis::experiment;
 use netsplit_base::params::Issues;
+use netsplit_base::time::Span;
 use netsplit_model::node_kinds;
+use netsplit_model::scenario::Locks;
 use serde_json::Value;
 
 use super::DraftDesign;
 
+/// The timeout of a new call whose caller is not called with a timeout.
+const DEFAULT_TIMEOUT: Span = Span::from_millis(1000);
+
 impl DraftDesign {
+    /// Completes the calls that an edit has added.
+    pub(super) fn add_implied_settings(self) -> Result<Self, Issues> {
+        // A challenge may lock timeouts, or ask the reader to choose them.
+        let design = if Locks::of(&self.original).is_some() { self } else { self.add_timeouts()? };
+        design.switch_clients_to_writes()
+    }
+
+    /// Gives each new call the longest timeout with which its caller is called, so that it fails no request that could succeed. A redirected call
+    /// keeps its policies, and no request waits for a broker's deliveries or a projection's polls.
+    fn add_timeouts(mut self) -> Result<Self, Issues> {
+        let old_routes = Self::of(&self.original)?.routes()?;
+        let routes = self.routes()?;
+        let calls = self.document()?.scenario()?.calls.clone();
+        for (from, to) in routes.iter().filter(|route| !old_routes.contains(route)) {
+            let is_redirected =
+                old_routes.iter().any(|old| old.0 == *from && !routes.contains(old));
+            if is_redirected || matches!(self.node_kind(from)?, "broker" | "projection") {
+                continue;
+            }
+            let inbound = calls.iter().filter(|(name, _)| name.ends_with(&format!("->{from}")));
+            let timeout = inbound.filter_map(|(_, call)| call.timeout.or(call.deadline)).max();
+            let mut design = self.clone();
+            design.value["calls"][format!("{from}->{to}")]["timeout"] =
+                timeout.unwrap_or(DEFAULT_TIMEOUT).to_string().into();
+            // Some calls take no policies, such as those from a saga to its participants.
+            if let Ok(plan) = experiment::plan(&*design.document()?) {
+                self = Self { plan: Some(plan.into()), ..design };
+            }
+        }
+        Ok(self)
+    }
+
     /// Moves newly added nodes to the selected node's zone, if no existing node is in their default region.
     pub(super) fn place_new_nodes(mut self, selected: Option<&str>) -> Result<Self, Issues> {
         let (before, after) = (self.original.scenario()?, self.document()?.scenario()?);
@@ -28,7 +66,7 @@ impl DraftDesign {
     }
 
     /// Switches a client that has no request mix to writes when it first reaches an orchestrator, because only writes start a transaction.
-    pub(super) fn switch_clients_to_writes(mut self) -> Result<Self, Issues> {
+    fn switch_clients_to_writes(mut self) -> Result<Self, Issues> {
         let mut callers = self.transaction_callers()?;
         let has_default_mix = |workload: &Value| {
             workload.is_object() && workload["mix"].is_null() && workload["journey"].is_null()

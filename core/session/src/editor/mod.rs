@@ -3,7 +3,7 @@
 //! An edit is a patch to the document that the planner validates. The editor has no rules of its own, and reports the planner's errors.
 //! Removing a node also removes the faults, controls and objectives that refer to it, and the result lists them.
 
-mod controls;
+pub(crate) mod controls;
 mod implied_settings;
 mod leftovers;
 pub(crate) mod naming;
@@ -97,7 +97,7 @@ pub(crate) fn edit_and_plan(
     let design = DraftDesign::of(document)?;
     let (design, new) = match edit {
         Edit::Add { kind, at } => design.add_node(kind, at.as_deref())?,
-        Edit::Connect { from, to } => (design.connect(from, to)?.switch_clients_to_writes()?, None),
+        Edit::Connect { from, to } => (design.connect(from, to)?.add_implied_settings()?, None),
         Edit::Control(path) => (design.toggle_control(path)?, None),
         Edit::Duplicate(name) => design.duplicate_node(name)?,
         Edit::Remove(part) => (design.remove_node_or_call(part)?, None),
@@ -240,7 +240,7 @@ impl DraftDesign {
                 })
             }
         };
-        Ok((design?.place_new_nodes(at)?.switch_clients_to_writes()?, Some(name)))
+        Ok((design?.place_new_nodes(at)?.add_implied_settings()?, Some(name)))
     }
 
     /// The call to insert a node into: the selected call, or the call of a selected node that can have only one callee.

@@ -42,6 +42,30 @@ fn every_kind_can_be_added_to_a_service() {
 }
 
 #[test]
+fn a_drawn_call_gets_the_timeout_of_its_caller() {
+    for kind in Kind::WORDS {
+        let edited = add_node(&blank_document(), kind, Some("service"));
+        assert_eq!(edited.dropped, [""; 0], "{kind}");
+        for call in call_names(&edited.document).iter().filter(|call| call.starts_with("service->"))
+        {
+            assert_eq!(edited.document.value()["calls"][call]["timeout"], "1s", "{kind}");
+        }
+    }
+    let mut document = add_node(&blank_document(), "store", None).document;
+    document.set("calls.users->service.timeout", json!("5s")).unwrap();
+    let connected = connect(&document, "service", "store").unwrap();
+    assert_eq!(connected.value()["calls"]["service->store"]["timeout"], "5s");
+    let mut document = connected;
+    document.set("calls.service->store", Value::Null).unwrap();
+    let extended = add_node(&document, "service", Some("service")).document;
+    assert_eq!(
+        extended.get("calls.service->store.timeout"),
+        None,
+        "an existing call stays as it is"
+    );
+}
+
+#[test]
 fn edits_build_a_complete_architecture() {
     let two_services = add_node(&blank_document(), "service", Some("service"));
     let three_services = add_node(&two_services.document, "service", Some("service"));
@@ -353,7 +377,9 @@ fn only_the_first_label_renames_a_node_key() {
     assert_eq!(renamed_document.get("faults.0.target"), Some(&json!("chat-api/1")));
     assert_eq!(
         renamed_document.get("calls"),
-        Some(&json!({ "users->chat-api": { "timeout": "1s" } }))
+        Some(
+            &json!({ "users->chat-api": { "timeout": "1s" }, "chat-api->store": { "timeout": "1s" } })
+        )
     );
     for label in ["Store", "\u{65e5}\u{672c}", "7"] {
         document.set("nodes.service.label", label.into()).unwrap();
