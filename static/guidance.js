@@ -71,12 +71,13 @@ class Advice extends Guidance {
     }
   }
 
-  #failure(scenario, { path, problem, causes, noCure, change }) {
+  #failure(scenario, { path, problem, trigger, causes, noCure, change }) {
+    const remarks = [...(trigger ? [`Trigger: ${trigger}.`] : []), ...causes.map((cause) => `Cause: ${cause}.`)];
     return element(
       "li",
       {},
       element("p", {}, element("code", { textContent: path }), ` ${problem}.`),
-      element("ul", { className: "remarks" }, ...causes.map((cause) => element("li", { textContent: `Cause: ${cause}.` }))),
+      element("ul", { className: "remarks" }, ...remarks.map((textContent) => element("li", { textContent }))),
       ...(noCure ? [element("p", { textContent: `${noCure}.${change ? " The most effective change was:" : ""}` })] : []),
       ...(change ? this.#change(scenario, change) : []),
       ...(change?.lab ? [element("p", { className: "source" }, lab(change.lab))] : []),
@@ -104,6 +105,39 @@ class Advice extends Guidance {
       ...(warning ? [caution] : []),
       ...(trials.length ? [element("ul", { className: "remarks worth" }, ...trials.map(said))] : []),
     ];
+  }
+}
+
+/** Searches for a fix of each failed SLO of the attributes `scenario` and `seed`. It passes the fixed scenario to the page. */
+class Fixes extends Guidance {
+  #worker = new ToolsWorker("the search for a fix");
+
+  disconnectedCallback() {
+    this.#worker.cancel();
+  }
+
+  async show() {
+    this.firstChild.textContent = "Testing changes to the design…";
+    const values = [this.getAttribute("scenario"), Number(this.getAttribute("seed"))];
+    const answers = await this.#worker.request({ method: "call", name: "findFixes", values });
+    this.replaceChildren(element("div", { role: "status" }, ...answers.map((answer) => this.#answer(answer))));
+    this.querySelector("button")?.focus();
+  }
+
+  /** @param {{ slos: string[], parts: [string, string][], stoppedEarly: boolean, fixed: string | null }} answer */
+  #answer({ slos, parts, stoppedEarly, fixed }) {
+    const noFix = stoppedEarly
+      ? "No fix was found before the search reached its limit. The command netsplit lint searches further."
+      : "No fix was found. None of the changes that Netsplit knows makes this pass without harming another check.";
+    const rows = [...parts, ...(fixed ? [] : [["Fix", noFix]])];
+    const apply = element("button", { type: "button", className: "primary", textContent: "Apply the fix", onclick: () => this.choose(fixed) });
+    return element(
+      "section",
+      { className: "diagnosis" },
+      element("h3", { textContent: `Failed: ${slos.join(", ")}` }),
+      element("dl", {}, ...rows.flatMap(([label, text]) => [element("dt", {}, label), element("dd", {}, text)])),
+      ...(fixed ? [apply] : []),
+    );
   }
 }
 
@@ -167,4 +201,5 @@ class Beginning extends Guidance {
 }
 
 customElements.define("netsplit-advice", Advice);
+customElements.define("netsplit-fix", Fixes);
 customElements.define("netsplit-beginning", Beginning);

@@ -17,6 +17,30 @@
 export function run(scenario: ScenarioInput | string, options?: Options): Promise<Summary> & Summary;
 
 /**
+ * Runs a scenario, and finds the trigger, the cause and a tested fix of each failed SLO. If no SLO fails, the result has the cause of
+ * the worst symptom, or is empty. It equals the `diagnosis` of `netsplit run --json`.
+ *
+ * The arguments and errors are those of {@link run}. The analysis tools load on first use, and up to 20 reruns block the calling thread.
+ */
+export function diagnose(scenario: ScenarioInput | string, options?: Options): Promise<Diagnosis[]>;
+
+/** Why one result is bad, and what fixes it. An unknown part is `null`. */
+export interface Diagnosis {
+  /** The failed SLO as written; `null` for the worst symptom of a run that fails no SLO. */
+  slo: string | null;
+  /** The paths of the faults and load changes without which the SLO is clearly better. */
+  triggers: string[];
+  /** The triggers, in sentences. */
+  trigger: string | null;
+  /** The measured cause, from its root to the user. */
+  cause: string | null;
+  /** A change that passes on three seeds. `set` has its settings as `PATH=VALUE`, and `cost` the metrics that get clearly worse. */
+  fix: { text: string; cost: string | null; set: string[] } | null;
+  /** True if the budget ended the search while a part was unknown. */
+  stopped_early: boolean;
+}
+
+/**
  * Parses a link, with or without the address of the page.
  *
  * As with {@link run}, `await` is optional. The promise rejects with a {@link ScenarioError} if any part of the link is invalid.

@@ -1,7 +1,7 @@
-// Netsplit for other pages and for workers: import { run, parse, References } from ".../netsplit.js". netsplit.d.ts has the types.
+// Netsplit for other pages and for workers: import { run, diagnose, parse, References } from ".../netsplit.js". netsplit.d.ts has the types.
 // publish.mjs writes the name of the program, which changes with each build.
 // Every file is loaded by a call of `fetch` in this module: the npm package replaces that name in Node.
-import load, { References, isYaml, parse as read, run as start } from "./PROGRAM.js";
+import load, { References, isYaml, parse as read, resolveRun, run as start } from "./PROGRAM.js";
 
 /** Every lab and lab revision. With these loaded at import, `run` and `parse` need no I/O. */
 async function loadLabs() {
@@ -44,17 +44,20 @@ function withDeprecatedFields(summary) {
 
 let loadingTools;
 
-/**
- * Converts a scenario from YAML in the tools binary, which loads on first use.
- * @param {string} yaml
- */
-async function yamlToJson(yaml) {
+/** The tools binary, which loads on first use. */
+async function loadTools() {
   const tools = await import("./TOOLS.js");
   loadingTools ??= tools.default({ module_or_path: fetch(new URL("./TOOLS_bg.wasm", import.meta.url)) }).catch((error) => {
     loadingTools = undefined;
     throw error;
   });
   await loadingTools;
+  return tools;
+}
+
+/** @param {string} yaml */
+async function yamlToJson(yaml) {
+  const tools = await loadTools();
   try {
     return tools.convertScenario(new TextEncoder().encode(yaml));
   } catch (problem) {
@@ -67,5 +70,11 @@ export const run = (scenario, options) =>
   typeof scenario === "string" && isYaml(scenario)
     ? yamlToJson(scenario).then((json) => run(json, options))
     : promiseWithFields(() => withDeprecatedFields(start(scenario, options, labs, revisions)));
+/** @type {typeof import("./netsplit").diagnose} */
+export const diagnose = async (scenario, options) => {
+  const source = typeof scenario === "string" && isYaml(scenario) ? await yamlToJson(scenario) : scenario;
+  const resolved = resolveRun(source, options, labs, revisions);
+  return JSON.parse((await loadTools()).diagnose(...resolved));
+};
 export const parse = (link) => promiseWithFields(() => read(link, labs, revisions));
 export { References };

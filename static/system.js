@@ -15,7 +15,7 @@
 
 /**
  * @typedef {{ remedy: string, passes: boolean, warning?: string, effects: string[], design?: string, experiment?: string }} Fix
- * @typedef {{ label: string, title: string, sentences: string[], scenario: string, fix?: Fix | null }} Finding
+ * @typedef {{ label: string, title: string, sentences: string[], scenario: string, cause?: string | null, fix?: Fix | null }} Finding
  * @typedef {{ headline: string, findings: Finding[], top: number[], survived: string[], untested: string[], assumptions: string[], notes: string[] }} StressReport
  */
 
@@ -310,7 +310,7 @@ class StressTest extends Analysis {
     let runs = 0;
     /** @type {Finding[] | undefined} */
     let findings;
-    this.start({ method: "stressTest", scenario }, ({ ran, found, report, rank, fix }) => {
+    this.start({ method: "stressTest", scenario }, ({ ran, found, report, rank, cause, fix }) => {
       if (report) {
         findings = report.findings;
         lastTest = { scenario, report };
@@ -322,7 +322,7 @@ class StressTest extends Analysis {
       } else if (!findings) {
         this.stage.textContent = `Running the experiments: ${counted(++runs, "run")} done…`;
       } else if (!ran) {
-        findings[rank].fix = fix;
+        Object.assign(findings[rank], { cause, fix });
         this.#fixes[rank].replaceChildren(...this.#fix(scenario, findings[rank]));
         this.bar.value += 1;
       }
@@ -354,14 +354,16 @@ class StressTest extends Analysis {
   }
 
   /** @type {(scenario: string, finding: Finding) => HTMLElement[]} */
-  #fix(scenario, { fix, scenario: broken }) {
+  #fix(scenario, { cause, fix, scenario: broken }) {
     if (fix === undefined) return [element("p", { className: "hint pending" }, "Searching for a fix…")];
-    if (fix === null) return [hint("No fix was found.")];
+    const causes = cause ? [element("p", {}, element("b", {}, "Cause: "), cause)] : [];
+    if (fix === null) return [...causes, hint("No fix was found.")];
     const { remedy, passes, warning, effects, design, experiment } = fix;
     const buttons = element("div", { className: "buttons" });
     if (design) buttons.append(button("Apply the fix", () => this.choose(scenario, design)));
     if (experiment) buttons.append(button("Compare in this run", () => this.choose(broken, experiment)));
     return [
+      ...causes,
       element("p", {}, element("b", {}, passes ? "Fix: " : "Best partial fix: "), `${remedy}.`),
       ...(warning ? [element("p", { className: "caution" }, `Caution: ${warning}.`)] : []),
       list(effects),

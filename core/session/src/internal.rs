@@ -1,9 +1,11 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
+pub use crate::editor::controls::apply_fix;
 pub use crate::editor::naming::NAMED;
 pub use crate::editor::operations::{OperationChoice, operation_choices};
 pub use crate::editor::zones::fault_domains;
 pub use crate::finding::clip::Clip;
+pub use crate::finding::opening::trigger_and_cause;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
 pub use crate::finding::{Brief, Finder, Finding, step_comparison};
 pub use crate::session::checks::{Check, checks, outcome_word};

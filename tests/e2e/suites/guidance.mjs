@@ -35,7 +35,8 @@ export const tests = {
     await analyse(page, "Advice");
     const failure = dialog(page).locator(".failures > li").first();
     await failure.getByText(/"availability >= 95%" failed/).waitFor();
-    await failure.getByText(/^Cause: the fault faults\.crash/).waitFor();
+    await failure.getByText(/^Trigger: .* Without that, availability is/).waitFor();
+    await failure.getByText(/^Cause: /).waitFor();
     await afterRun(page, () => failure.getByRole("button", { name: /^Retry lb->app/ }).click());
     await page.locator(".between b").first().waitFor();
   },

@@ -155,6 +155,7 @@ export const tests = {
     const finding = dialog(page).locator(".findings > li", { hasText: "Single point of failure" }).first();
     await finding.getByText("Breaks the SLO availability >= 90%").waitFor();
     await dialog(page).getByRole("progressbar").waitFor({ state: "hidden", timeout: 120_000 });
+    await finding.getByText(/^Cause: .* is down/).waitFor();
     assert.deepEqual(await violations(page), []);
     await afterRun(page, () => finding.getByRole("button", { name: "Open this run" }).click());
     await page.locator(".between").waitFor();

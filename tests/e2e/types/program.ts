@@ -1,4 +1,4 @@
-import { parse, run, type Scenario, type ScenarioInput, type StepInput } from "netsplit";
+import { diagnose, parse, run, type Scenario, type ScenarioInput, type StepInput } from "netsplit";
 
 type Design = Scenario;
 const tune = (design: Scenario): Design => ({ ...design, duration: "10s" });
@@ -45,3 +45,5 @@ tune(input);
 scenario = input;
 // @ts-expect-error The `any` in `Scenario` does not reach its fields.
 tune(scenario).duration = true;
+
+export const settings: string[] = (await diagnose(input, { seed: 2 })).flatMap(({ fix }) => fix?.set ?? []);

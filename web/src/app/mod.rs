@@ -93,7 +93,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, is_drawn && !is_simple);
     if is_embed {
-        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::header_and_step(&state), paint_stage, &on_step) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::header_and_step(&state), paint_stage, &on_step) }{ active_dialog(&state, on_write) }</div> };
     }
     if is_simple {
         return html! {
@@ -222,6 +222,9 @@ fn active_dialog(state: &StateHandle, on_write: Callback<Format>) -> Html {
         Some(Dialog::Help) => html! { <Help {dispatch} /> },
         Some(Dialog::Advice) => {
             html! { <Guidance design={state.design().clone()} {dispatch} /> }
+        }
+        Some(Dialog::Fix) => {
+            html! { <Guidance design={state.design().clone()} fix_seed={state.seed()} {dispatch} /> }
         }
         Some(Dialog::NewDesign) => html! { <Guidance {dispatch} /> },
         Some(Dialog::Import) => html! { <System key="import" {dispatch} /> },

@@ -27,7 +27,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
         && state.panel.tab() == Tab::Charts
         && state.view.options().tried.is_none();
     html! {
-        <section class="c-results" aria-label="Results">
+        <section class={classes!("c-results", state.findings.opened_with_symptoms(&state.settings).then_some("has-symptoms"))} aria-label="Results">
             { metric_tiles(state, summary) }
             { change::draw(state, initial_prompt(state)) }
             { check_summary(state, summary, state.runs.caveats(), baseline, is_open) }

@@ -51,6 +51,8 @@ pub enum Action {
     },
     /// Sets several parameters, given as paths and values, in one undo step.
     Change(Vec<(String, String)>),
+    /// Replaces the design with its fixed version, given as JSON, in one undo step.
+    ApplyFix(String),
     /// Ends a drag or a text edit.
     EndGesture,
     /// A slider is hovered, focused or moved.
@@ -97,6 +99,8 @@ pub enum Action {
     Received(Box<Response>),
     /// Delivers a point of a curve, or an explanation.
     Updated(Update),
+    /// Delivers the labelled trigger and cause of the run with this number.
+    Diagnosed(u32, Vec<(String, String)>),
     /// Delivers the curves of the lab with this id.
     Curves(String, DefaultCurves),
     /// Delivers the controls of parameters, with their values in this design.

@@ -23,10 +23,13 @@ pub(crate) struct Findings {
     displayed: Option<KeyedFinding>,
     /// The step's first finding. Its metrics, figure and slider stay after the reader fixes the failure.
     first_of_step: Option<KeyedFinding>,
+    /// The number of the last diagnosed run, with its labelled trigger and cause.
+    diagnosis: Shared<(u32, Vec<(String, String)>)>,
 }
 
 pub(super) enum FindingsMessage {
     Received(KeyedFinding),
+    Diagnosed(u32, Vec<(String, String)>),
     /// Puts the latest finding on screen.
     Adopt {
         moves_cursor: bool,
@@ -39,6 +42,7 @@ impl Findings {
     pub(super) fn update(&mut self, message: FindingsMessage, settings: &Settings) -> Effects {
         match message {
             FindingsMessage::Received(answer) => self.latest = Some(answer),
+            FindingsMessage::Diagnosed(run, parts) => self.diagnosis = Shared::new((run, parts)),
             FindingsMessage::Forget => (self.displayed, self.first_of_step) = (None, None),
             FindingsMessage::Adopt { moves_cursor } => {
                 self.displayed.clone_from(&self.latest);
@@ -75,6 +79,17 @@ impl Findings {
             .filter(|_| settings.design().controls.is_empty())
     }
 
+    /// True if the design opened with a diagnosis. It stays true after a fix, so that the layout does not change.
+    pub(crate) fn opened_with_symptoms(&self, settings: &Settings) -> bool {
+        settings.lab().is_none()
+            && self.first_of_step(settings).is_some_and(|answer| answer.1.has_symptoms)
+    }
+
+    /// The labelled trigger and cause of this run, once they have arrived.
+    pub(crate) fn diagnosis_of(&self, run: u32) -> Option<&[(String, String)]> {
+        (self.diagnosis.0 == run).then_some(&self.diagnosis.1)
+    }
+
     /// True once a finding for this run has arrived.
     pub(crate) fn has_finding_for(&self, run: u32) -> bool {
         self.latest.as_ref().is_some_and(|answer| answer.0.run == run)
@@ -108,10 +123,31 @@ pub(crate) fn caveats(state: &State, evaluated: &[Caveat]) -> Vec<Caveat> {
     caveats
 }
 
-/// True if a custom design misses an SLO, which a parameter left at its default may explain.
-fn may_have_caveats(state: &State) -> bool {
+/// True if a custom design misses an SLO.
+pub(crate) fn misses_own_slo(state: &State) -> bool {
     let summary = state.runs.summary().filter(|_| state.settings.lab().is_none());
     summary.is_some_and(|summary| summary.objectives.iter().any(|slo| slo.holds == Holds::No))
+}
+
+/// True if the sentence is the diagnosis of the run on screen: when a custom design opens, and after an edit of its diagram or text that leaves an SLO
+/// failing. A control, a pinned run and a challenge get the explanation of their change instead.
+pub(crate) fn shows_diagnosis(state: &State) -> bool {
+    let State { comparison, findings, runs, settings, .. } = state;
+    let has_symptoms = findings.latest.as_deref().is_some_and(|(key, finding)| {
+        key.run == runs.shown_id()
+            && key.variant.is_none()
+            && key.brief.check.is_none()
+            && finding.has_symptoms
+    });
+    let is_drawing =
+        state.workspace.is_open() && misses_own_slo(state) && state.sliders.last_moved().is_none();
+    has_symptoms
+        && settings.lab().is_none()
+        && !settings.is_challenge()
+        && runs.is_current()
+        && !state.edits.is_busy()
+        && comparison.baseline().is_none()
+        && (comparison_run(state).is_none() || is_drawing)
 }
 
 /// The run to compare with, unless it is the run on screen or a race is active.
@@ -172,7 +208,8 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
         settings.lesson_position().step.step_index().is_some() && !state.workspace.is_open();
     let is_needed =
         reference.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
-    if !is_final || !(is_needed || may_have_caveats(state)) {
+    let is_own_draft = settings.lab().is_none() && state.workspace.is_open();
+    if !is_final || !(is_needed || is_own_draft || misses_own_slo(state)) {
         return None;
     }
     let (mut run, mut variant) = (runs.shown_id(), None);

@@ -135,12 +135,10 @@ impl State {
     pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
         let step_controls = self.settings.step_controls(2, &self.view);
         let (options, is_lab) = (self.view.options(), self.settings.lab().is_some());
-        let controls = options.shown_controls(
-            self.design(),
-            step_controls.iter().collect(),
-            self.sliders.by_path(),
-            is_lab,
-        );
+        let by_path =
+            if self.extra_parameter_paths().is_empty() { &[] } else { self.sliders.by_path() };
+        let controls =
+            options.shown_controls(self.design(), step_controls.iter().collect(), by_path, is_lab);
         controls
             .into_iter()
             .filter(|control| !self.race.overrides_control(control))

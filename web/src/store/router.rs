@@ -121,6 +121,7 @@ impl State {
                 enqueue(PendingChange::set(name, text, dragging))
             }
             Action::Change(settings) => amend(Intention::Change(settings)),
+            Action::ApplyFix(design) => amend(Intention::Write(design)),
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
@@ -144,6 +145,7 @@ impl State {
             Action::Redo => enqueue(PendingChange::Redo),
             Action::Received(response) => self.messages_for_response(*response),
             Action::Updated(update) => effects![update],
+            Action::Diagnosed(run, parts) => effects![FindingsMessage::Diagnosed(run, parts)],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
             Action::PathControls(design, controls) => {
                 effects![SlidersMessage::Paths(design, controls)]

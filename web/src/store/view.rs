@@ -23,6 +23,8 @@ pub enum Dialog {
     Help,
     /// Design advice.
     Advice,
+    /// Searches for a fix of the failed SLOs.
+    Fix,
     /// Starting points for a new design.
     NewDesign,
     /// Builds a model from traces and manifests.

@@ -1,4 +1,4 @@
-//! The "Design advice" and "New design" dialogs. Their custom elements load on first use.
+//! The "Design advice", "Find a fix" and "New design" dialogs. Their custom elements load on first use.
 
 use netsplit_session::editor::palette;
 use netsplit_session::session::Design;
@@ -16,6 +16,9 @@ pub(crate) struct GuidanceProps {
     /// The scenario to advise on; `None` to start a new design.
     #[prop_or_default]
     pub design: Option<Shared<Design>>,
+    /// The seed on which to search for a fix of `design`, instead of advising on it.
+    #[prop_or_default]
+    pub fix_seed: Option<u32>,
     pub dispatch: Dispatch,
 }
 
@@ -35,10 +38,22 @@ pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
             &dispatch,
         );
     };
+    let dispatch = props.dispatch.clone();
+    let apply_fix = move |event: Event| {
+        dispatch.dispatch(Action::ApplyFix(scripts::texts_of(&event, "scenarios").concat()));
+        dispatch.dispatch(Action::ShowDialog(None));
+    };
+    let title = match (&props.design, props.fix_seed) {
+        (None, _) => "New design",
+        (_, None) => "Design advice",
+        _ => "Find a fix",
+    };
     html! {
-        <Modal title={if props.design.is_some() { "Design advice" } else { "New design" }} on_close={close}>
+        <Modal {title} on_close={close}>
             if has_failed {
                 <LoadFailure feature="This dialog" />
+            } else if let Some((design, seed)) = props.design.as_ref().zip(props.fix_seed) {
+                <netsplit-fix scenario={design.text().to_owned()} seed={seed.to_string()} onchange={apply_fix} />
             } else if let Some(design) = &props.design {
                 <netsplit-advice scenario={design.text().to_owned()} onchange={choose} />
             } else {

@@ -1,4 +1,4 @@
-//! Design advice and the new-design guide, for `static/guidance.js`. Advice runs simulations, so it has a dedicated worker.
+//! Diagnoses, design advice and the new-design guide, for `static/guidance.js`. Advice runs simulations, so it has a dedicated worker.
 //!
 //! Arguments and results are JSON.
 
@@ -8,6 +8,7 @@ use netsplit_core::guidance::guide::{self, Answers};
 use netsplit_core::guidance::{
     self, Assessment, Difference, Failure, Job, Rating, Simulator, Trial,
 };
+use netsplit_core::internal::{Answer, Diagnosis, apply_fix};
 use netsplit_core::params::{Field, Issue, Issues};
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
@@ -31,6 +32,51 @@ fn with_simulator(
         measure(&document, &Simulator::new(seeds, SEARCH_EVENT_BUDGET, &run_jobs))
     };
     to_json_result(try_measure())
+}
+
+fn answers(document: &Document, seed: u32, sample: Option<u32>) -> Result<Vec<Answer>, Issues> {
+    let run = experiment::run_sampled(document, seed, sample)?;
+    let mut diagnosis = Diagnosis::of(&run, seed);
+    let run_jobs = |jobs: &[Job]| jobs.iter().map(Job::run).collect();
+    diagnosis.experiment(document, (&run, seed), &run_jobs, &|| false);
+    Ok(diagnosis.answers)
+}
+
+/// The `diagnosis` of `netsplit run --json`.
+///
+/// # Errors
+/// If the scenario is invalid.
+#[wasm_bindgen(skip_typescript)]
+pub fn diagnose(scenario: &str, seed: u32, sample: Option<u32>) -> Result<String, String> {
+    let answers = Document::parse(scenario).and_then(|document| answers(&document, seed, sample));
+    to_json_result(answers.map(|answers| json!(answers)))
+}
+
+/// Like [`diagnose`], for the page. SLOs that fail for one reason share an answer, and `fixed` is the scenario with the fix.
+///
+/// # Errors
+/// If the scenario is invalid.
+#[wasm_bindgen(js_name = findFixes, skip_typescript)]
+pub fn find_fixes(scenario: &str, seed: u32) -> Result<String, String> {
+    to_json_result(Document::parse(scenario).and_then(|document| {
+        let mut remaining = answers(&document, seed, None)?;
+        let mut groups = Vec::new();
+        while let Some(answer) = remaining.first().cloned() {
+            let slos: Vec<_> = remaining
+                .extract_if(.., |other| answer.covers(other))
+                .map(|other| other.slo)
+                .collect();
+            let fixed =
+                answer.fix.as_ref().map(|fix| apply_fix(&document, &fix.set)).transpose()?;
+            groups.push(json!({
+                "slos": slos,
+                "parts": answer.parts(),
+                "stoppedEarly": answer.stopped_early,
+                "fixed": fixed.map(|design| design.text()),
+            }));
+        }
+        Ok(groups.into())
+    }))
 }
 
 /// A scenario's failed checks with their causes and fixes, and its advice without measurements.
@@ -75,6 +121,7 @@ fn failure_json(document: &Document, failure: Failure) -> Value {
     json!({
         "path": failure.path,
         "problem": failure.problem,
+        "trigger": failure.trigger,
         "causes": failure.causes,
         "noCure": failure.no_cure,
         "change": change.map(|change| assessment_json(document, change)),

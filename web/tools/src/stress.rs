@@ -4,6 +4,7 @@ use js_sys::Function;
 use netsplit_core::experiment;
 use netsplit_core::guidance::advisor::Advice;
 use netsplit_core::guidance::{self, Assessment, Finding, Job, Rating, Simulator};
+use netsplit_core::internal::finding_cause;
 use netsplit_core::params::Issues;
 use netsplit_core::scenario::Document;
 use serde_json::{Value, json};
@@ -11,7 +12,7 @@ use wasm_bindgen::JsValue;
 use wasm_bindgen::prelude::wasm_bindgen;
 
 /// Stress tests a scenario. `post` gets JSON messages: `{ran}` after each run, `{found}` for each finding as it arrives, `{report}`
-/// once, then `{rank, fix}` for each of the worst findings.
+/// once, then `{rank, cause, fix}` for each of the worst findings.
 ///
 /// # Errors
 /// If the scenario is invalid.
@@ -44,7 +45,7 @@ fn run(scenario: &str, post: &dyn Fn(Value)) -> Result<(), Issues> {
         let finding = &report.findings[rank];
         let fix = finding.fix(&simulator);
         let fix = fix.map(|(fix, passes)| fix_json(&document, finding, &fix, passes));
-        post(json!({ "rank": rank, "fix": fix }));
+        post(json!({ "rank": rank, "cause": finding_cause(finding), "fix": fix }));
     }
     Ok(())
 }

@@ -2,15 +2,55 @@
 
 use netsplit_base::params::{Issues, is_name, shorten};
 use netsplit_model::link::is_reserved;
-use netsplit_model::scenario::{Editor, parameters};
+use netsplit_model::scenario::{Document, Editor, canonical_path, parameters};
 use serde_json::{Map, Value, json};
 
 use super::{DraftDesign, edit_error};
+use crate::session::Intention;
 
 /// A new slider runs from the current value divided by this factor to the value multiplied by it, within the parameter's range.
 const SLIDER_RANGE_FACTOR: f64 = 10.0;
 
+/// Applies the `PATH=VALUE` settings of a fix. The first setting that can have a control becomes the first control.
+///
+/// # Errors
+/// If the document is invalid, or refuses a setting.
+pub fn apply_fix(document: &Document, set: &[String]) -> Result<Document, Issues> {
+    let pairs = set.iter().filter_map(|setting| setting.split_once('='));
+    let settings: Vec<_> = pairs.map(|(path, text)| (path.to_owned(), text.to_owned())).collect();
+    let fixed = Intention::Change(settings.clone()).apply_to(document)?;
+    let design = DraftDesign::of(&fixed)?;
+    let with_control = settings.iter().find_map(|(path, _)| {
+        let mut path = canonical_path(fixed.value(), path);
+        // A group of settings, such as a retry policy, is represented by its first parameter.
+        if let Some(first) =
+            parameters(&fixed, &fixed, &path).into_iter().find(|part| part.editor != Editor::Part)
+        {
+            path = first.name;
+        }
+        design.with_first_control(&path).ok()
+    });
+    Ok(with_control.unwrap_or(fixed))
+}
+
 impl DraftDesign {
+    /// The document whose controls start with that of the parameter at `path`.
+    fn with_first_control(&self, path: &str) -> Result<Document, Issues> {
+        let has_path = |control: &Value| control["path"] == path;
+        let exists = self.value["controls"].as_array().is_some_and(|all| all.iter().any(has_path));
+        let mut design = if exists { self.clone() } else { self.toggle_control(path)? };
+        let controls =
+            design.value["controls"].as_array_mut().map_or(&mut [][..], Vec::as_mut_slice);
+        let index = controls.iter().position(has_path).ok_or_else(Issues::default)?;
+        controls[..=index].rotate_right(1);
+        let name = controls[0]["name"].clone();
+        if let Some(Value::Array(names)) = design.value.pointer_mut("/story/embed_controls") {
+            names.retain(|other| *other != name);
+            names.insert(0, name);
+        }
+        Ok(Document::clone(&*design.document()?))
+    }
+
     /// Adds a control for the parameter at `path`, or removes the existing control.
     pub(super) fn toggle_control(&self, path: &str) -> Result<Self, Issues> {
         let mut design = self.clone();

@@ -9,9 +9,11 @@
 //! | `mechanisms` | maps a cause to its figure and its setting |
 //! | `witness` | picks the occurrence that the figure shows best |
 //! | `clip` | turns it into a loop with a speed |
+//! | `opening` | diagnoses a custom design, as `netsplit run` does |
 
 pub(crate) mod clip;
 mod mechanisms;
+pub(crate) mod opening;
 mod search;
 pub(crate) mod subjects;
 mod witness;
@@ -90,6 +92,8 @@ pub struct Finding {
     pub setting: Option<String>,
     /// Notices about default settings that the document omits and on which the run's causes depend.
     pub defaults: Vec<Caveat>,
+    /// True if a design without a lesson fails an SLO or has another symptom, so that its diagnosis takes the place of `says`.
+    pub has_symptoms: bool,
     /// The playback loop.
     pub clip: Clip,
 }

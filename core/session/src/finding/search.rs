@@ -4,10 +4,11 @@ use netsplit_analysis::internal::{Attribution, Change, Profile, unset_defaults};
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Summary};
 use netsplit_base::time::Instant;
+use netsplit_engine::observer::Facts;
 use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::cause::{Delay, Harm, Mechanism, Witness};
 use netsplit_model::internal::drawing::Style;
-use netsplit_model::internal::{Focus, Lesson};
+use netsplit_model::internal::{Focus, Lesson, symptom_ids};
 use netsplit_model::replay::Replay;
 
 use super::clip::{Clip, ClipTiming};
@@ -110,6 +111,7 @@ impl<'a> FindingSearch<'a> {
             defaults: self
                 .shown_profile
                 .map_or_else(Vec::new, |profile| unset_defaults(profile, self.replay.recording())),
+            has_symptoms: self.has_symptoms(),
             is_better: change.is_better,
             cause: selected
                 .map(|(attribution, _)| attribution.cause.mechanism)
@@ -120,6 +122,14 @@ impl<'a> FindingSearch<'a> {
             figure,
             clip,
         }
+    }
+
+    fn has_symptoms(&self) -> bool {
+        let profile = self.shown_profile.filter(|_| self.inputs.design.outline.tries.is_empty());
+        profile.is_some_and(|profile| {
+            let facts = Facts::new(profile.plan(), self.replay.recording());
+            !symptom_ids(&facts, profile.summary()).is_empty()
+        })
     }
 
     /// The loop that the reader or the step asks for: the counterexample of a failed check, or a followed request.

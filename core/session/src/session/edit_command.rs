@@ -125,7 +125,7 @@ impl Intention {
     }
 
     /// Returns the scenario after a command that changes settings or faults, as a slider does. Other commands leave the scenario unchanged.
-    pub(super) fn apply_to(&self, before: &Document) -> Result<Document, Issues> {
+    pub(crate) fn apply_to(&self, before: &Document) -> Result<Document, Issues> {
         edited_copy(before, |document| match self {
             Self::Set(name, text) => {
                 settings::apply_setting(document, name, text)?;

@@ -1,4 +1,5 @@
 mod caching;
+mod diagnosis;
 mod editing;
 mod moves;
 

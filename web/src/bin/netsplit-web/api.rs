@@ -36,6 +36,24 @@ pub fn run(
     Ok(summary_to_js(&summary.map_err(|issues| scenario_error(&issues))?))
 }
 
+/// Turns the arguments of [`run`] into those of the tools' `diagnose`: a scenario as JSON, a seed and a sampling interval.
+///
+/// # Errors
+/// As for [`run`].
+#[wasm_bindgen(js_name = resolveRun, skip_typescript)]
+pub fn resolve_run(
+    scenario: &JsValue,
+    options: &JsValue,
+    labs: &Map,
+    revisions: &Map,
+) -> Result<Array, JsValue> {
+    let resolved = apply_options(scenario, options, Catalog { labs, revisions })
+        .and_then(|resolved| experiment::plan(&resolved.0.document).map(|_| resolved));
+    let (link, sample) =
+        resolved.map_err(|issues| scenario_error(&with_positions(scenario, issues)))?;
+    Ok(Array::of3(&link.document.text().into(), &link.seed.into(), &sample.into()))
+}
+
 /// True if a string for [`run`] is a scenario in YAML, which `netsplit.js` converts first.
 #[wasm_bindgen(js_name = isYaml, skip_typescript)]
 pub fn is_yaml(text: &str) -> bool {
@@ -103,12 +121,12 @@ fn link_to_js(link: Link) -> Result<JsValue, JsValue> {
     Ok(link_object.into())
 }
 
-/// Runs a scenario and returns its summary. Notices about the link come before those about the run.
-fn run_scenario(
+/// The link of a scenario with the options applied, and the sampling interval.
+fn apply_options(
     scenario: &JsValue,
     options: &JsValue,
     catalog: Catalog<'_>,
-) -> Result<Summary, Issues> {
+) -> Result<(Link, Option<u32>), Issues> {
     let mut link = resolve_scenario(scenario, catalog)?;
     let mut sample_interval = None;
     if let Some(options) = parse_options(options)? {
@@ -120,6 +138,16 @@ fn run_scenario(
         }
         scenario::change(&mut link.document, &parse_settings(&options)?)?;
     }
+    Ok((link, sample_interval))
+}
+
+/// Runs a scenario and returns its summary. Notices about the link come before those about the run.
+fn run_scenario(
+    scenario: &JsValue,
+    options: &JsValue,
+    catalog: Catalog<'_>,
+) -> Result<Summary, Issues> {
+    let (link, sample_interval) = apply_options(scenario, options, catalog)?;
     let run = experiment::run_sampled(&link.document, link.seed, sample_interval)?;
     let caveats = default_caveats(&run, link.seed);
     let mut summary = run.summary;

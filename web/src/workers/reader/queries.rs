@@ -5,7 +5,9 @@ use netsplit_base::params::{Field, Issues, capital};
 use netsplit_model::internal::{inactive_parameters, path_control};
 use netsplit_model::scenario::{ControlState, Document, apply, differences, parameters};
 use netsplit_session::editor::{Edit, Zones, edit, provenance};
-use netsplit_session::internal::{OperationChoice, fault_domains, operation_choices};
+use netsplit_session::internal::{
+    OperationChoice, fault_domains, operation_choices, trigger_and_cause,
+};
 use netsplit_session::session::{Documents, WantedLink};
 use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
@@ -15,7 +17,7 @@ use super::primary;
 use super::variables::Variables;
 use crate::workers::protocol::Packed;
 
-/// A read-only query that needs no simulation.
+/// A read-only query.
 pub trait Query: Clone + PartialEq + Into<AnyQuery> + 'static {
     /// The result type. An invalid scenario yields the default; the rejected run reports its errors.
     type Answer: Default + Serialize + DeserializeOwned;
@@ -54,6 +56,7 @@ macro_rules! queries {
 queries!(
     Parameters,
     PathControls,
+    TriggerAndCause,
     FaultOptions,
     Policies,
     NodeZones,
@@ -83,6 +86,18 @@ impl Query for PathControls {
         let (current, original) =
             (documents.read(&self.scenario)?, documents.read(&self.original)?);
         Ok(self.paths.iter().filter_map(|path| path_control(&current, &original, path)).collect())
+    }
+}
+
+/// Requests the diagnosis of a scenario on a seed. It simulates, so it must go to a worker of its own.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct TriggerAndCause(pub String, pub u32);
+
+impl Query for TriggerAndCause {
+    type Answer = Vec<(String, String)>;
+
+    fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
+        trigger_and_cause(&*documents.read(&self.0)?, self.1)
     }
 }
 

@@ -1,0 +1,101 @@
+// A custom design opens with its trigger and cause, and "Find a fix" repairs it.
+
+import assert from "node:assert/strict";
+import { deflateRawSync } from "node:zlib";
+import { PREFIX } from "../harness.mjs";
+import { BUTTON, afterRun, button, dialog, settled, shows, violations } from "../page.mjs";
+import { text, write } from "../workspace.mjs";
+
+const OUTAGE = {
+  v: 1,
+  duration: "8s",
+  nodes: { users: { kind: "client" }, lb: { kind: "balancer" }, app: { kind: "service", replicas: 2, handlers: { any: [{ work: "5ms" }] } } },
+  calls: { "users->lb": { timeout: "1s" }, "lb->app": { timeout: "200ms" } },
+  workload: { users: { loop: "open", to: "lb", rate: "40/s" } },
+  faults: [{ name: "outage", fault: "crash", target: "app/1", at: "2s", duration: "4s" }],
+  slos: ["availability >= 97%"],
+};
+
+/** @param {object} scenario */
+const fragment = (scenario) => `#s1=${deflateRawSync(JSON.stringify(scenario)).toString("base64url")}`;
+
+/** @typedef {import("playwright-core").Page} Page */
+/** @typedef {import("../harness.mjs").World} World */
+
+/** @param {Page} page */
+const sentence = (page) => page.locator(".because");
+
+/** @param {Page} page */
+const firstControl = (page) => page.locator(".c-controls [data-control]").first().getAttribute("data-control");
+
+/** @type {(page: Page, scenario: unknown, options?: object) => Promise<import("../../../static/netsplit").Diagnosis[]>} */
+const diagnose = (page, scenario, options) =>
+  page.evaluate(async ([path, ...values]) => (await import(`${path}netsplit.js`)).diagnose(...values), [PREFIX, scenario, options]);
+
+/** @param {Page} page */
+async function applyFix(page) {
+  await button(page, "Find a fix").click();
+  await afterRun(page, () => button(dialog(page), "Apply the fix").click());
+}
+
+/** @type {(query: string) => (world: World) => Promise<void>} */
+const repairs = (query) => async (world) => {
+  world.explores = false;
+  const page = await world.open(`?seed=5${query}${fragment(OUTAGE)}`);
+  await shows(sentence(page), /Trigger:.*Cause:/);
+  const requests = await page.evaluate(() => performance.getEntriesByType("resource").map(({ name }) => name));
+  assert.doesNotMatch(requests.join(), /guidance|tools-worker|netsplit-tools-\w+(\.js|_bg)/);
+  const [{ trigger, triggers, cause, fix }] = await diagnose(page, OUTAGE, { seed: 5 });
+  assert.deepEqual(triggers, ["faults.outage"]);
+  assert.deepEqual(await sentence(page).locator(".why-part").allTextContents(), [`Trigger: ${trigger} `, `Cause: ${cause} `]);
+  const control = await firstControl(page);
+
+  await button(page, "Find a fix").click();
+  await dialog(page).getByText(fix.text).waitFor();
+  assert.deepEqual(await violations(page), []);
+  await page.keyboard.press("Escape");
+  await applyFix(page);
+  assert.match(await page.locator("[data-metric=availability] b").innerText(), /\d.*→.*100/s);
+  assert.equal(await page.locator(".c-failed, .find-fix").count(), 0);
+  assert.ok(fix.set[0].split("=")[0].endsWith(await firstControl(page)), fix.set[0]);
+
+  await afterRun(page, () => button(page, BUTTON.undo).click());
+  await button(page, "Find a fix").waitFor();
+  await settled(page);
+  assert.equal(await firstControl(page), control);
+};
+
+/** @type {Record<string, (world: World) => Promise<void>>} */
+export const tests = {
+  "a linked design opens with the API's answer, and its fix can be applied and undone": repairs(""),
+  "an embed does the same": repairs("&embed=1"),
+
+  "a design in the workspace is diagnosed after an edit, and its fix keeps the comments": async (world) => {
+    const entries = Object.entries(OUTAGE).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`);
+    const page = await write(await world.open(fragment({ ...OUTAGE, faults: [] })), `# As deployed.\n${entries.join("")}`);
+    await shows(sentence(page), /Trigger:.*Cause:/);
+    await applyFix(page);
+    assert.match(await text(page), /^# As deployed\.[^]*controls:/);
+    assert.equal(await page.locator(".find-fix").count(), 0);
+  },
+
+  "a design without a fix says so, and one without an SLO gets only a cause": async (world) => {
+    world.explores = false;
+    const page = await world.open(fragment({ ...OUTAGE, faults: [], slos: ["p50 <= 1ms"] }));
+    await button(page, "Find a fix").click();
+    await dialog(page).getByText(/^No fix was found/).waitFor();
+    assert.equal(await button(page, "Apply the fix").count(), 0);
+    const unchecked = await world.open(fragment({ ...OUTAGE, slos: [] }));
+    await shows(sentence(unchecked), /^Cause:/);
+    assert.equal(await unchecked.locator(".find-fix").count(), 0);
+  },
+
+  "the API diagnoses YAML with settings, and refuses invalid input": async (world) => {
+    const page = await world.open();
+    const yaml = Object.entries(OUTAGE).map(([key, value]) => `${key}: ${JSON.stringify(value)}\n`).join("");
+    const [answer] = await diagnose(page, yaml);
+    assert.deepEqual(Object.keys(answer).sort(), ["cause", "fix", "slo", "stopped_early", "trigger", "triggers"]);
+    assert.deepEqual(await diagnose(page, yaml, { set: { "faults.outage.enabled": false } }), []);
+    await assert.rejects(diagnose(page, "start", { seed: -1 }), /options\.seed/);
+  },
+};
