@@ -30,7 +30,7 @@ pub(super) fn apply(value: &mut Value, delta: &Value) {
     for (key, delta) in members {
         match value {
             Value::Array(items) => {
-                apply(&mut items[key.parse::<usize>().expect("an index")], delta)
+                apply(&mut items[key.parse::<usize>().expect("an index")], delta);
             }
             Value::Object(map) if *delta == json!([]) => drop(map.remove(key)),
             _ => apply(&mut value[key], delta),

@@ -257,7 +257,7 @@ impl<'a> Audit<'a> {
         for observed in self.node_observations(name) {
             match observed {
                 Observed::Saga { saga, change: SagaChange::Step { change, .. } } => {
-                    self.record_change(saga as u32, name, change.into())
+                    self.record_change(saga as u32, name, change.into());
                 }
                 Observed::Commitment {
                     transaction,

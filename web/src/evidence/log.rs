@@ -29,7 +29,7 @@ pub(crate) struct LogProps {
 pub(crate) fn Log(props: &LogProps) -> Html {
     let list_ref = use_node_ref();
     use_effect_with((list_ref.clone(), props.lines.clone(), props.cursor), |(list_ref, ..)| {
-        scroll_to_current(list_ref)
+        scroll_to_current(list_ref);
     });
     // The current line is the last one at or before the cursor.
     let current = props.lines.iter().rposition(|line| line.at <= props.cursor + 1e-9);

@@ -86,7 +86,7 @@ pub(crate) fn Export(props: &ExportProps) -> Html {
         let onclick = Callback::from(move |_: MouseEvent| match &page_picture {
             Some(picture) => picture.save(job.theme, format),
             None => {
-                animation.set(Some((animation.as_ref().map_or(0, |last| last.0 + 1), job.clone())))
+                animation.set(Some((animation.as_ref().map_or(0, |last| last.0 + 1), job.clone())));
             }
         });
         html! { <button type="button" disabled={!enabled} {onclick}>{ label }</button> }

@@ -56,7 +56,7 @@ impl Sliders {
             SlidersMessage::Enter(slider) => self.active = Some(Shared::new(slider)),
             SlidersMessage::Leave(name) => drop(self.active.take_if(|slider| slider.name == name)),
             SlidersMessage::Outdate { moved, is_new_gesture } => {
-                self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture)
+                self.invalidate_curves(runs.newest_id(), moved.as_deref(), is_new_gesture);
             }
             SlidersMessage::Paths(design, controls) => {
                 if design == *settings.design() {

@@ -136,7 +136,7 @@ impl State {
             }
             What::Received { link, request, kind, attempt }
             | What::Lost { link, request, kind, attempt } => {
-                self.remove_in_flight((link, request, kind, attempt))
+                self.remove_in_flight((link, request, kind, attempt));
             }
             What::Load { process, busy, queued } => {
                 let process = &mut self.processes[process as usize];
@@ -147,7 +147,7 @@ impl State {
                 self.processes[process as usize].reports[name as usize] = Some(value);
             }
             What::Breaker { process, route, state } => {
-                self.breakers[plan.shape.load_balancer(process, route)] = state
+                self.breakers[plan.shape.load_balancer(process, route)] = state;
             }
             What::Fault { fault, begins } => self.active[fault as usize] = begins,
             _ => {}

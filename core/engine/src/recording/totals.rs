@@ -148,7 +148,7 @@ impl RequestTotals {
         match self.seconds.last_mut() {
             Some(second) if at < second.end => second.requests += 1,
             Some(_) | None => {
-                self.seconds.push(Second { end: at + Span(SECOND), requests: 1, successes: 0 })
+                self.seconds.push(Second { end: at + Span(SECOND), requests: 1, successes: 0 });
             }
         }
     }

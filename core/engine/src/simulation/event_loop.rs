@@ -211,7 +211,7 @@ impl Simulation {
         match event {
             Event::Arrival { client, ordinal } => self.on_open_loop_arrival(client, ordinal),
             Event::Thought { client, user, ordinal } => {
-                self.send_client_request(client, user, ordinal)
+                self.send_client_request(client, user, ordinal);
             }
             Event::Resend(packet) => self.send(packet),
             Event::Deliver(packet) => self.deliver(packet),
@@ -233,7 +233,7 @@ impl Simulation {
                 }
             }
             Event::WakeGate { process, route, gate, number } => {
-                self.wake_gate((process, route), gate, number)
+                self.wake_gate((process, route), gate, number);
             }
             Event::HealthCheck(check, number) => self.send_health_check(check, number),
             Event::Booted { process, starts } => {
@@ -245,7 +245,7 @@ impl Simulation {
                 replicas::step(self, process, Input::Restart { starts });
             }
             Event::Crash { process, starts, cause } => {
-                replicas::step(self, process, Input::Crash { starts, cause })
+                replicas::step(self, process, Input::Crash { starts, cause });
             }
             Event::Deployment(event) => controllers::on_timer(self, event),
             Event::FirstTimer(list) => self.handle_first_timer(list),
@@ -291,7 +291,7 @@ impl Simulation {
             Event::WaitedForAll { task, place } => self.gather_timed_out(task, place),
             Event::Timer { process, key } => self.fire_driver_timer(process, key),
             Event::WakeGate { process, route, gate, number } => {
-                self.wake_gate((process, route), gate, number)
+                self.wake_gate((process, route), gate, number);
             }
             Event::HealthCheck(check, number) => self.send_health_check(check, number),
             _ => unreachable!("only timers use a host's clock"),

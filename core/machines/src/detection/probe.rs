@@ -189,7 +189,7 @@ impl Detector for Probes {
             }
             Input::Received { from, message } => match message {
                 ProbeMessage::Ping(round) => {
-                    out.push(Output::Send { to: from, message: ProbeMessage::Ack(round) })
+                    out.push(Output::Send { to: from, message: ProbeMessage::Ack(round) });
                 }
                 // Late and duplicate acknowledgements are ignored.
                 ProbeMessage::Ack(round) => {

@@ -275,7 +275,7 @@ impl Subscription {
                 self.deliver_next(lane, out);
             }
             Input::Ended { event, delivery, end } => {
-                self.handle_delivery_end(event, delivery, end, out)
+                self.handle_delivery_end(event, delivery, end, out);
             }
             Input::Waited(event) => self.handle_redelivery_timer(event, out),
             Input::Opened(lane) => self.open_lane(lane as usize, FlowControl::Open, out),

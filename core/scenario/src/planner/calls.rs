@@ -56,10 +56,14 @@ fn collect_node_names(value: &Value, scenario: &Scenario, names: &mut Vec<String
     match value {
         Value::String(name) if scenario.nodes.contains_key(name) => names.push(name.clone()),
         Value::Array(items) => {
-            items.iter().for_each(|child| collect_node_names(child, scenario, names))
+            for child in items {
+                collect_node_names(child, scenario, names);
+            }
         }
         Value::Object(fields) => {
-            fields.values().for_each(|child| collect_node_names(child, scenario, names))
+            for child in fields.values() {
+                collect_node_names(child, scenario, names);
+            }
         }
         _ => {}
     }

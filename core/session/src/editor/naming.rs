@@ -79,7 +79,9 @@ impl DraftDesign {
 fn rename_in_paths(value: &mut Value, old: &str, new: &str) {
     match value {
         Value::Array(items) => {
-            items.iter_mut().for_each(|element| rename_in_paths(element, old, new))
+            for element in items {
+                rename_in_paths(element, old, new);
+            }
         }
         Value::String(text) if !text.starts_with("zone:") && !text.starts_with("region:") => {
             let mut parts: Vec<_> = text.split('.').map(str::to_owned).collect();

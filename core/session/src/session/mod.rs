@@ -323,7 +323,7 @@ impl Session {
                     });
                 }
                 Err(issues) => {
-                    self.ready_replies.push_back(Response::Refused { run, issues }.into())
+                    self.ready_replies.push_back(Response::Refused { run, issues }.into());
                 }
             }
         }

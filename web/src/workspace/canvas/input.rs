@@ -93,7 +93,7 @@ impl Interaction {
         let connection = name(self.pressed_node.take()).zip(name(self.target.take()));
         match (self.dragged.take(), connection) {
             (_, Some((from, to))) => {
-                view.props.dispatch.dispatch(Action::Edit(Edit::Connect { from, to }))
+                view.props.dispatch.dispatch(Action::Edit(Edit::Connect { from, to }));
             }
             (Some(positions), None) => view.save_positions(positions),
             (None, None) => {}

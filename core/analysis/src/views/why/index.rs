@@ -55,7 +55,7 @@ impl<'a> ObservationIndex<'a> {
             }
             match observation.what {
                 Observed::Saga { saga: id, .. } | Observed::Commitment { transaction: id, .. } => {
-                    index.progress.entry(id as u32).or_default().push(observation)
+                    index.progress.entry(id as u32).or_default().push(observation);
                 }
                 Observed::Became { role, term } => index
                     .role_changes
@@ -67,7 +67,7 @@ impl<'a> ObservationIndex<'a> {
                 }
                 Observed::Transaction { .. } => index.databases.extend([observation.process]),
                 Observed::Outdated { request, refused: true, .. } => {
-                    index.fenced_requests.extend([request])
+                    index.fenced_requests.extend([request]);
                 }
                 Observed::Source(
                     SourceChange::Replayed { took, .. } | SourceChange::Rebuilt { took },

@@ -256,7 +256,11 @@ fn unknown_fields_are_skipped_exactly() {
         let text = format!("{{:process 0 :type :invoke :f :write {extra_fields} :value 3}}");
         match read(text.as_bytes()) {
             Ok(history) if is_valid => {
-                assert_eq!(history.operations[0].call, Call::Write(Value::Int(3)), "{extra_fields}")
+                assert_eq!(
+                    history.operations[0].call,
+                    Call::Write(Value::Int(3)),
+                    "{extra_fields}"
+                );
             }
             Err(_) if !is_valid => {}
             other => panic!("{extra_fields}: {other:?}"),

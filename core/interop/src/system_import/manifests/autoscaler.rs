@@ -22,7 +22,7 @@ pub(super) fn apply_autoscalers(autoscalers: &[Value], system: &mut DeclaredSyst
         };
         match system.workloads.iter().position(is_target) {
             Some(workload) => {
-                by_target.entry(workload).or_default().push((id.name, &autoscaler["spec"]))
+                by_target.entry(workload).or_default().push((id.name, &autoscaler["spec"]));
             }
             None => system.notes.add_mistake(&format!(
                 "autoscaler {} targets {kind} {name}, which does not exist in these files",

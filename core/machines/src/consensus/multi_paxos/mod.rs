@@ -150,7 +150,7 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             }
             MultiPaxosMessage::Accept(accept) => self.handle_accept(from, accept, out),
             MultiPaxosMessage::Accepted { ballot, joined, gap, round } => {
-                self.count_accepted(from, ballot, (joined, gap), round, out)
+                self.count_accepted(from, ballot, (joined, gap), round, out);
             }
             MultiPaxosMessage::Refused { promised } => self.handle_rejection(promised, out),
         }

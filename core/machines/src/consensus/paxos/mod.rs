@@ -118,16 +118,16 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
                 self.handle_prepare(from, decree, ballot, out);
             }
             PaxosMessage::Accept { decree, ballot, value } => {
-                self.handle_accept(from, decree, ballot, value, out)
+                self.handle_accept(from, decree, ballot, value, out);
             }
             PaxosMessage::Promise { decree, ballot, accepted } => {
-                self.count_promise(from, decree, ballot, accepted, out)
+                self.count_promise(from, decree, ballot, accepted, out);
             }
             PaxosMessage::Accepted { decree, ballot } => {
                 self.count_accept(from, decree, ballot, out);
             }
             PaxosMessage::Refused { decree, ballot, promised } => {
-                self.count_rejection(from, decree, ballot, promised, out)
+                self.count_rejection(from, decree, ballot, promised, out);
             }
             PaxosMessage::Decided { first, values } => self.learn(from, first, &values, out),
             PaxosMessage::Ask { first } => self.send_catch_up(from, first, out),

@@ -270,7 +270,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         match appended {
             Appended::Matched { index } => self.handle_match(from, index, out),
             Appended::Conflict { previous, term, first } => {
-                self.handle_conflict(from, previous, term, first, out)
+                self.handle_conflict(from, previous, term, first, out);
             }
             // A stale reply has a higher term than its request, so that term has already deposed the sender.
             Appended::Stale => {}

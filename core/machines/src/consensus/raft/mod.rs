@@ -222,10 +222,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                 }
                 RaftMessage::AppendEntries(append) => self.receive_entries(now, from, &append, out),
                 RaftMessage::InstallSnapshot { term, snapshot, round } => {
-                    self.receive_snapshot(now, from, (term, round), &snapshot, out)
+                    self.receive_snapshot(now, from, (term, round), &snapshot, out);
                 }
                 RaftMessage::PreVoteReply { term, asked: transfer::TRANSFER_TERM, granted } => {
-                    self.receive_transfer(term, granted, out)
+                    self.receive_transfer(term, granted, out);
                 }
                 // Ignore replies to requests that this replica sent as a candidate or leader.
                 RaftMessage::PreVoteReply { .. }
@@ -296,7 +296,7 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
                     self.handle_request_vote(from, term, last_log, out);
                 }
                 RaftMessage::AppendEntriesReply { term, appended, round } => {
-                    self.handle_append_reply(from, term, appended, round, out)
+                    self.handle_append_reply(from, term, appended, round, out);
                 }
                 RaftMessage::AppendEntries(AppendEntries { round, .. })
                 | RaftMessage::InstallSnapshot { round, .. } => {

@@ -80,7 +80,7 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             // A replica that is shutting down must not catch up, or it would rejoin the ISR.
             Message::Entries { .. } if self.is_leaving && !self.is_in_sync() => {}
             Message::Entries { term, start, after, entries } => {
-                self.handle_entries(from, (term, start), after, &entries, out)
+                self.handle_entries(from, (term, start), after, &entries, out);
             }
             Message::Stored { term, index } if term == self.election.term => {
                 self.handle_ack(now, from, index, out);

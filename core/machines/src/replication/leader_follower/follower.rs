@@ -138,7 +138,7 @@ impl<T: Clone> Replica<T> {
                 self.request_leader_position(now, out);
             }
             Message::Entries { term, start, after, entries } => {
-                self.handle_entries(from, (term, start), after, &entries, out)
+                self.handle_entries(from, (term, start), after, &entries, out);
             }
             Message::Stored { term, index } if term == self.term => {
                 self.handle_ack(from, index, out);

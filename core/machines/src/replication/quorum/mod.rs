@@ -291,7 +291,7 @@ impl<T: Clone> Quorum<T> {
                 self.coordinator.read(now, request, (key, seen), out);
             }
             Input::Write { request, key, value, seen } => {
-                self.coordinator.write(now, request, (key, seen), value, out)
+                self.coordinator.write(now, request, (key, seen), value, out);
             }
             Input::Received { from, message } => {
                 self.coordinator.mark_reachable(now, from);
@@ -345,7 +345,7 @@ impl<T: Clone> Quorum<T> {
                 self.replica.write(from, round, key, copy, out);
             }
             QuorumMessage::Hint { round, home, key, copy } => {
-                self.hints.write(from, round, (home, key), copy, out)
+                self.hints.write(from, round, (home, key), copy, out);
             }
             QuorumMessage::Compare { node, sums } => {
                 self.replica.compare_subtrees(from, node, sums, out);

@@ -130,7 +130,7 @@ impl<C: Clone, T> Coordinator<C, T> {
     pub fn step(&mut self, input: CoordinatorInput<C, T>, out: &mut Vec<CoordinatorOutput<C, T>>) {
         match input {
             CoordinatorInput::Begin { request, transaction, parts, phases } => {
-                self.begin(request, transaction, (parts, phases), out)
+                self.begin(request, transaction, (parts, phases), out);
             }
             CoordinatorInput::Received { from, answer } => self.handle_response(from, answer, out),
             CoordinatorInput::TimedOut(transaction) => self.handle_timeout(transaction, out),

@@ -185,13 +185,13 @@ impl TraceReader<'_> {
     fn apply(&mut self, now: Instant, what: What) {
         match what {
             What::Sent { link, request, kind, attempt, .. } => {
-                self.record_send(now, (link, request, attempt), kind)
+                self.record_send(now, (link, request, attempt), kind);
             }
             What::Received { link, request, kind, attempt } => {
-                self.record_receive(now, (link, request, attempt), kind)
+                self.record_receive(now, (link, request, attempt), kind);
             }
             What::Lost { link, request, kind, attempt } => {
-                self.mark_lost(now, (link, request, attempt), kind)
+                self.mark_lost(now, (link, request, attempt), kind);
             }
             What::Load { process, queued, .. } => self.dequeue(now, process, queued),
             What::Status {

@@ -205,7 +205,7 @@ impl Journey {
                 }
             }
             Stepped::Entered { task, call, attempt } => {
-                self.record_arrival(at, task, call, attempt)
+                self.record_arrival(at, task, call, attempt);
             }
             Stepped::Begun { task } => {
                 if let Some(task) = self.task_mut(task) {

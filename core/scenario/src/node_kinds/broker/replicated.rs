@@ -309,7 +309,7 @@ impl Protocol for LogProcess {
     fn step(&mut self, now: Instant, input: Self::Input, outputs: &mut Vec<Effect<Self>>) {
         match input {
             Input::Append { request: Some(task), what: LogRecord::Published(published) } => {
-                self.publish(now, task, published, outputs)
+                self.publish(now, task, published, outputs);
             }
             Input::Append { request, what } => {
                 let record = self.assign_event_numbers(what, now);

@@ -24,7 +24,7 @@ impl ReplicaLog {
         match *observed {
             Observed::Became { role, term } => self.role = Some((role, term)),
             Observed::Appended { term, key, value, .. } => {
-                self.entries.push(LogEntry { term, key, value })
+                self.entries.push(LogEntry { term, key, value });
             }
             Observed::Truncated { after } => self.entries.truncate(after as usize),
             Observed::Applied { index } => self.applied = index,

@@ -301,7 +301,7 @@ impl TracedRun<'_> {
                     change: CommitmentChange::Routed { part, route }, ..
                 } => *routes.get_mut(usize::from(part))? = Some(route),
                 Observed::Commitment { change: CommitmentChange::Part { part, .. }, .. } => {
-                    *routes.get_mut(usize::from(part))? = None
+                    *routes.get_mut(usize::from(part))? = None;
                 }
                 _ => {}
             }

@@ -99,7 +99,7 @@ impl ScriptedCluster {
         for effect in out {
             match effect {
                 Output::Send { to: receiver, message } => {
-                    self.in_transit.push((to, receiver, message))
+                    self.in_transit.push((to, receiver, message));
                 }
                 Output::Reply { request, answer } => {
                     writeln!(self.trace, "{to} -> client {request}: {answer:?}").unwrap();

@@ -57,7 +57,7 @@ impl Search {
                     pending.retain(|event| *event != (me, Input::Timer(timer)));
                 }
                 Output::Reply { answer: QuorumReply::Written(_), .. } => {
-                    pending.push((self.reader, Input::Read { request: (), key: KEY, seen: 0 }))
+                    pending.push((self.reader, Input::Read { request: (), key: KEY, seen: 0 }));
                 }
                 Output::Reply { answer: QuorumReply::Value(read_value), .. } => {
                     self.read_outcomes.insert(read_value.is_some());

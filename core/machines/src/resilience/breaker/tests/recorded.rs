@@ -106,10 +106,14 @@ impl CaseReplay {
                 "slow" => assert_eq!(value, window.slow, "{name}"),
                 "not_permitted" => assert_eq!(value, self.breaker.rejected(), "{name}"),
                 "failure_rate" => {
-                    assert_eq!(value.as_f64(), Some(percent(self.breaker.failure_rate())), "{name}")
+                    assert_eq!(
+                        value.as_f64(),
+                        Some(percent(self.breaker.failure_rate())),
+                        "{name}"
+                    );
                 }
                 "slow_rate" => {
-                    assert_eq!(value.as_f64(), Some(percent(self.breaker.slow_rate())), "{name}")
+                    assert_eq!(value.as_f64(), Some(percent(self.breaker.slow_rate())), "{name}");
                 }
                 other => panic!("{name}: no such expectation as {other}"),
             }

@@ -48,7 +48,7 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
                 }
             }
             Observed::Event { change: EventChange::Led, .. } => {
-                log.leader.set(at, process - broker.first)
+                log.leader.set(at, process - broker.first);
             }
             Observed::Group { topic, route, change } => {
                 if let Some(index) = subscription_index(topic, route) {
@@ -142,7 +142,7 @@ fn subscription_history(
         match change {
             GroupChange::Rebalances => rebalances.push((at, 1)),
             GroupChange::Owned { partition, by } => {
-                partitions[partition as usize].owner.set(at, u32::from(by) + 1)
+                partitions[partition as usize].owner.set(at, u32::from(by) + 1);
             }
             GroupChange::GivenUp { partition } | GroupChange::Orphaned { partition } => {
                 partitions[partition as usize].owner.set(at, 0);

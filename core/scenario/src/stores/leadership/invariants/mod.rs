@@ -113,7 +113,7 @@ impl InvariantChecker {
         self.matching_lengths[replica] = self.matching_lengths[replica].min(length);
         match observation.what {
             Observed::Became { role: ReplicaRole::Leader, term } => {
-                self.elected(observation.at, replica, term)
+                self.elected(observation.at, replica, term);
             }
             Observed::Appended { index, .. } => self.appended(observation.at, replica, index),
             Observed::Applied { index } => {
