@@ -80,7 +80,7 @@ impl Terminal {
 
     fn wrap(&mut self, lead: &str, text: &str) {
         let Some(width) = self.width.filter(|_| !text.is_empty()) else {
-            self.text += &format!("{lead}{text}\n");
+            self.text.extend([lead, text, "\n"]);
             return;
         };
         let hanging_indent = " ".repeat(console::measure_text_width(lead).min(width / 4));

@@ -200,7 +200,8 @@ fn notices_or_summary(
 
 fn failure_text(failure: &Failure) -> String {
     let Failure { rule, path, problem, .. } = failure;
-    let mut lines = Vec::from_iter(failure.trigger.iter().map(|text| format!("Trigger: {text}.")));
+    let mut lines: Vec<_> =
+        failure.trigger.iter().map(|text| format!("Trigger: {text}.")).collect();
     lines.extend(failure.causes.iter().map(|cause| format!("Cause: {cause}.")));
     lines.extend(failure.no_cure.iter().map(|sentence| format!("{sentence}.")));
     lines.extend(failure.cure.iter().flat_map(|cure| change_lines("Fix: ", cure)));

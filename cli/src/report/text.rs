@@ -76,11 +76,11 @@ fn write_slos(out: &mut Terminal, report: &Report, slos: &[&ObjectiveResult]) {
     let mut groups: Vec<(Option<&Answer>, Vec<&ObjectiveResult>)> = vec![(None, Vec::new())];
     for slo in slos {
         let answer = report.answer_to(&slo.want);
-        let is_shared = |other: &Option<&Answer>| match other.zip(answer) {
+        let is_shared = |other: Option<&Answer>| match other.zip(answer) {
             Some((other, answer)) => other.covers(answer),
             None => other.is_none() && answer.is_none(),
         };
-        match groups.iter_mut().find(|(other, _)| is_shared(other)) {
+        match groups.iter_mut().find(|(other, _)| is_shared(*other)) {
             Some((_, members)) => members.push(slo),
             None => groups.push((answer, vec![slo])),
         }

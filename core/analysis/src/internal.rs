@@ -3,7 +3,8 @@
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::run_design_with_caveats;
 pub use crate::guidance::advisor::diagnosis::answer::{
-    Answer, Diagnosis, Fix, MAX_EVENTS_TO_TRACE, default_caveats, unset_defaults,
+    Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET, Fix, MAX_EVENTS_TO_TRACE, MAX_EXPERIMENTS,
+    default_caveats, unset_defaults,
 };
 pub use crate::guidance::advisor::diagnosis::triggers::{Rerun, Triggers, find_triggers};
 pub use crate::guidance::simulator::run_job_with_caveats;

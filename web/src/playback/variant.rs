@@ -44,6 +44,7 @@ struct WorkerState {
 
 /// Reruns the variant whenever the `shared` design, its seed or `attempt` changes. `wanted_picture` is the time and figure id to draw.
 #[hook]
+#[allow(clippy::too_many_arguments, reason = "the hook macro adds the eighth argument")]
 pub(crate) fn use_variant(
     index: usize,
     variant: &Variant,

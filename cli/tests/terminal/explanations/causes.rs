@@ -9,9 +9,9 @@ fn cause(nodes: &str, extra_yaml: &str, settings: &[&str]) -> String {
 /// The milliseconds that the slowest requests spend in the parts whose description has `phrase`.
 fn slow_millis(nodes: &str, extra_yaml: &str, settings: &[&str], phrase: &str) -> f64 {
     let breakdown = output_of(&["why", "-", "--json"], nodes, extra_yaml, settings).json();
-    let parts = breakdown["parts"].as_array().unwrap().iter();
-    let parts = parts.filter(|part| part["says"].as_str().unwrap().contains(phrase));
-    parts.map(|part| 1000.0 * part["slow"].as_f64().unwrap()).sum()
+    let parts = breakdown["parts"].as_array().expect("a list").iter();
+    let parts = parts.filter(|part| part["says"].as_str().expect("text").contains(phrase));
+    parts.map(|part| 1000.0 * part["slow"].as_f64().expect("seconds")).sum()
 }
 
 #[test]

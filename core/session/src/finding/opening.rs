@@ -3,7 +3,9 @@
 use std::cell::RefCell;
 
 use netsplit_analysis::experiment;
-use netsplit_analysis::internal::{Diagnosis, find_triggers};
+use netsplit_analysis::internal::{
+    Diagnosis, EXPERIMENT_EVENT_BUDGET, MAX_EXPERIMENTS, find_triggers,
+};
 use netsplit_base::params::Issues;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_engine::observer::Facts;
@@ -12,10 +14,6 @@ use netsplit_model::internal::{evaluate, skip_fault_free_run};
 use netsplit_model::runner::record;
 use netsplit_model::scenario::Document;
 
-/// The most reruns, and the most events of all of them. These are the limits of `netsplit run`.
-const MAX_RERUNS: u64 = 17;
-const EVENT_BUDGET: u64 = 10_000_000;
-
 /// The labelled trigger and cause of the first failed SLO, or else the cause of the worst symptom. Unknown parts are left out.
 ///
 /// # Errors
@@ -23,12 +21,13 @@ const EVENT_BUDGET: u64 = 10_000_000;
 pub fn trigger_and_cause(document: &Document, seed: u32) -> Result<Vec<(String, String)>, Issues> {
     let run = experiment::run(document, seed)?;
     let mut answer = Diagnosis::of(&run, seed).answers.into_iter().next().unwrap_or_default();
-    let max_reruns = MAX_RERUNS.min(EVENT_BUDGET / run.summary.events.max(1));
+    let max_reruns =
+        MAX_EXPERIMENTS.min((EXPERIMENT_EVENT_BUDGET / run.summary.events.max(1) as f64) as u32);
     let known_runs = RefCell::new(vec![((document.clone(), seed), run.summary.clone())]);
     let rerun = |document: &Document, seed| {
         let key = (document.clone(), seed);
         let mut runs = known_runs.borrow_mut();
-        if runs.len() as u64 <= max_reruns && runs.iter().all(|(known, _)| *known != key) {
+        if runs.len() as u32 <= max_reruns && runs.iter().all(|(known, _)| *known != key) {
             runs.push((key.clone(), summarize(document, seed)?));
         }
         runs.iter().find(|(known, _)| *known == key).map(|(_, summary)| summary.clone())

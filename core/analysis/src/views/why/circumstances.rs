@@ -310,8 +310,9 @@ impl<'a> RunConditions<'a> {
                 && shape.traits[usize::from(shape.routes[usize::from(**route)].to)].is_store
                 && !shape.is_between_peers(**route)
         });
-        let own = node.member_processes().find_map(obstacle);
-        own.or_else(|| logs.find_map(|route| self.unreachable_callee(*route, node.first, at)))
+        let at_members = node.member_processes().find_map(obstacle);
+        at_members
+            .or_else(|| logs.find_map(|route| self.unreachable_callee(*route, node.first, at)))
     }
 }
 

@@ -29,10 +29,10 @@ pub const MAX_EVENTS_TO_TRACE: f64 = 1e6;
 const FIX_SEEDS: u32 = 3;
 
 /// The most reruns for triggers and fixes. The traced rerun and two trials of unset defaults bring the total to 20.
-const MAX_EXPERIMENTS: u32 = 17;
+pub const MAX_EXPERIMENTS: u32 = 17;
 
 /// The most events of those reruns together.
-const EXPERIMENT_EVENT_BUDGET: f64 = 1e7;
+pub const EXPERIMENT_EVENT_BUDGET: f64 = 1e7;
 
 /// The explanation of a run. It is empty for a healthy run.
 #[derive(Debug, Default)]

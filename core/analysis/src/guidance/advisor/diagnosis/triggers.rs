@@ -48,8 +48,6 @@ pub(super) struct TriggerSearch<'a> {
 }
 
 /// Finds the triggers of the SLO at index `slo` in the run that `summary` describes; `None` if a necessary rerun is unavailable.
-///
-/// The same runs are requested in the same order each time, so a caller that cannot block may simulate the first missing run and call again.
 pub fn find_triggers(
     document: &Document,
     (plan, summary): (&Plan, &Summary),
