@@ -71,7 +71,8 @@ fn new_prints_the_stable_keys_for_scripts() {
 fn lint_reports_the_measured_benefit_of_a_fix() {
     let overloaded_design = scenario_with_value("/workload/users/rate", json!("3000/s"));
     let output =
-        run_with_stdin(&["lint", "-", "--seeds", "3"], overloaded_design.as_bytes()).stdout;
+        run_with_stdin(&["lint", "-", "--seeds", "3", "--all"], overloaded_design.as_bytes())
+            .stdout;
     let (_, queue_advice) = output.split_once("nodes.app [endless-queue]: ").expect("it is found");
     assert!(queue_advice.contains("As configured: "), "{output}");
     assert!(queue_advice.contains("Related lab: backpressure"), "{output}");
