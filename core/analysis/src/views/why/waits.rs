@@ -111,12 +111,8 @@ impl<'a> CriticalPathBuilder<'a> {
                     self.timer_delay(process, timer, since..to, is_shipped, activity.to == end);
             }
             next_delay = cause.0;
-            self.add_wait(
-                process,
-                lag.filter(|_| may_be_lag(next_delay)).unwrap_or(cause),
-                since,
-                to,
-            );
+            cause = lag.filter(|_| may_be_lag(next_delay)).unwrap_or(cause);
+            self.add_wait(process, cause, since, to);
             to = since;
             if to == from {
                 return;
