@@ -86,7 +86,7 @@ async function matchesCli(lab, folder, ...args) {
   const { summary } = JSON.parse(await run(folder, ...args, "--json"));
   const isSame = ([{ result }, expected]) => ["availability", "goodput", "mean", "p99"].every((id) => result?.metrics[id].value === expected[id]);
   await frame.page().waitForFunction(isSame, [await lab.elementHandle(), summary]);
-  const report = await run(folder, ...args);
+  const report = await run(folder, ...args, "--verbose");
   for (const [id, shown] of Object.entries(await metrics(frame))) {
     const [, printed] = new RegExp(`^  ${id} +([^ ]+)`, "m").exec(report);
     assert.equal(shown, printed, id);
