@@ -32,6 +32,7 @@ export const input: ScenarioInput = {
 };
 await run(input);
 await run({ ...scenario, objectives: ["p99 < 200ms"] });
+export const settings: string[] = (await diagnose({ ...input, duration: "3s", slos: ["p99 < 100s"] }, { seed: 2 })).flatMap(({ fix }) => fix?.set ?? []);
 
 // @ts-expect-error Only zero needs no unit.
 input.calls = { "app->db": { timeout: 200 } };
@@ -45,5 +46,3 @@ tune(input);
 scenario = input;
 // @ts-expect-error The `any` in `Scenario` does not reach its fields.
 tune(scenario).duration = true;
-
-export const settings: string[] = (await diagnose(input, { seed: 2 })).flatMap(({ fix }) => fix?.set ?? []);
