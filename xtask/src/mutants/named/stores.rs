@@ -1,4 +1,7 @@
 //! Named mutants of replicated, partitioned and transactional stores.
+//!
+//! A quorum replica that responds with data that is not yet durable is not listed, because other replicas mask that mistake in
+//! public runs. The unit test `a_replica_responds_only_with_durable_versions` covers it.
 
 use super::KillingTest::{Claims, Figures, FinalData, Promises};
 use super::Mutant;
