@@ -7,7 +7,7 @@ import path from "node:path";
 import { fileURLToPath } from "node:url";
 import { PREFIX, launch, serve } from "./harness.mjs";
 import { BUTTON, afterRun, button, dialog, settled, slider } from "./page.mjs";
-import { replaceText, write } from "./workspace.mjs";
+import { write } from "./workspace.mjs";
 
 /** @typedef {import("playwright-core").Page} Page */
 
@@ -101,10 +101,9 @@ async function shareDialog(page) {
 
 /** @param {Page} page */
 async function tutorial(page) {
-  const [[, healthy], [, fault]] = readFileSync(`${DOCS}tutorial.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs);
+  const [[, design]] = readFileSync(`${DOCS}tutorial.md`, "utf8").matchAll(/```yaml\n(.*?)```/gs);
   await button(page, /^explore$/i).click();
-  await write(page, healthy);
-  await afterRun(page, () => replaceText(page, healthy + fault));
+  await write(page, design);
   await page.waitForTimeout(3000);
   await still(page, "workspace");
 }

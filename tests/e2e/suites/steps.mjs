@@ -88,15 +88,15 @@ export const tests = {
 
   "the tutorial's scenarios give its numbers in the workspace": async (world) => {
     const tutorial = readFileSync(new URL("../../../docs/tutorial.md", import.meta.url), "utf8");
-    const [healthy, fault, fixed] = [...tutorial.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
-    const page = await write(await world.open(), healthy);
+    const [broken, fixed] = [...tutorial.matchAll(/```yaml\n(.*?)```/gs)].map(([, text]) => text);
+    const page = await write(await world.open(), fixed);
     const isQuoted = async (metric) => {
       const value = await page.locator(`[data-metric=${metric}] .value`).textContent().then((text) => text.split("→ ").at(-1));
       assert.ok(tutorial.includes(`is ${value}`), value);
     };
     await isQuoted("p99");
-    const hung = fixed.replace("crash", "pause");
-    for (const [text, metric, failed] of [[healthy + fault, "availability", 1], [hung.replace("100ms", "1s"), "p99", 1], [hung, "availability", 0]]) {
+    const hung = fixed.replace("fault: crash", "fault: pause");
+    for (const [text, metric, failed] of [[broken, "availability", 1], [hung, "p99", 0], [fixed, "availability", 0]]) {
       await afterRun(page, () => replaceText(page, text));
       await isQuoted(metric);
       assert.equal(await page.locator(".badge.bad", { hasText: /[≤≥]/ }).count(), failed);

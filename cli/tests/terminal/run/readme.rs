@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use crate::doc_pages::{FORMAT_REFERENCE, Page, is_scenario, pages};
 use crate::harness::{netsplit, netsplit_command};
 
-/// The only page whose sample output and CI workflow are also checked.
+/// The only page whose post and CI workflow also run. Its sample output is checked, as is the README's.
 const TUTORIAL: &str = "docs/tutorial.md";
 
 /// Options that speed up slow commands, as (command, option, value). Each is appended unless the example already sets it.
@@ -102,10 +102,9 @@ fn run_page(page: &Page) -> usize {
             "yaml" if path == "docs/limits.md" => {}
             _ if is_scenario(language, text) => {
                 fs::write(folder.join("system.yaml"), text).expect("the folder is writable");
-                // The manual also shows designs that miss their SLOs.
-                let max_exit_code = i32::from(path != "README.md");
+                // The pages also show designs that miss their SLOs.
                 let (code, output) = run(&folder, "run system.yaml");
-                assert!(code <= max_exit_code, "{path}: {text}\n{output}");
+                assert!(code <= 1, "{path}: {text}\n{output}");
             }
             "sh" => {
                 let mut lines = text.trim().lines();
@@ -118,7 +117,10 @@ fn run_page(page: &Page) -> usize {
                 let steps = text.lines().filter_map(|line| line.split_once("- run: "));
                 outputs.extend(steps.map(|(_, step)| run_line(&folder, step, 0)));
             }
-            "text" if path == TUTORIAL => {
+            "markdown" if path == TUTORIAL => {
+                fs::write(folder.join("post.md"), text).expect("the folder is writable");
+            }
+            "text" if [TUTORIAL, "README.md"].contains(&path) => {
                 let output =
                     collapse_spaces(outputs.last().expect("a command precedes its output"));
                 for line in text.lines() {
@@ -192,12 +194,13 @@ fn each_node_family_opens_with_a_scenario_and_its_commands() {
     }
 }
 
-/// Each example must pass, unless the next code block documents its failure output.
+/// Each example must pass, unless the next code block documents its failure output. The tutorial's post needs its scenario file, so
+/// [`run_page`] checks it.
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn quoted_markdown_gives_the_documented_result() {
     let mut checked_count = 0;
-    for page in pages() {
+    for page in pages().into_iter().filter(|page| page.path != TUTORIAL) {
         let blocks = page.blocks.iter().enumerate();
         for (index, (_, text)) in blocks.filter(|(_, block)| block.0 == "markdown") {
             let path = crate::harness::write_temp_file("quoted-post.md", text.as_bytes());

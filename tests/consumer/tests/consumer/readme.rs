@@ -15,7 +15,7 @@ const DOCTESTS: &str = include_str!("../../src/lib.rs");
 const TESTED: [&str; 9] =
     ["rust", "sh", "netsplit", "markdown", "javascript", "js", "mjs", "html", "python"];
 
-/// Output, fragments and the configuration of other tools, which only the manual may show.
+/// Output, fragments and the configuration of other tools. The README may show only output.
 const QUOTED: [&str; 2] = ["text", "yaml"];
 
 /// True if a code span shows an object, a list of objects, or a key with its value.
@@ -86,7 +86,9 @@ fn every_block_has_a_tested_language() {
         let path = page.path.as_str();
         for (language, text) in &page.blocks {
             let language = language.as_str();
-            let is_quoted = path != "README.md" && QUOTED.contains(&language);
+            // The tests of the command line compare the README's `text` with the real output.
+            let is_quoted =
+                if path == "README.md" { language == "text" } else { QUOTED.contains(&language) };
             // `tests/e2e/generators/recipes.mjs` follows the numbered steps of this page, whose blocks are indented.
             let is_recipe = path == "docs/embedding.md" && text.ends_with("\n   ");
             assert!(
