@@ -130,23 +130,12 @@ pub(crate) enum Command {
 
 const EXAMPLES_HELP: &str = "\
 Getting started:
-  netsplit labs --verbose                        list the labs and their controls
-  netsplit run start                             run a lab
-  netsplit run start --set rate=400/s --seed 7   run it with more load and another seed
-  netsplit why start                             explain its tail latency
-  netsplit new web-app --yaml > mine.yaml        create your own design
-  netsplit run mine.yaml                         check its SLOs; the exit code gives the result
-  netsplit lint mine.yaml                        find design risks and measure fixes
-  netsplit compare start --with rate=400/s       test whether a change is significant
-  netsplit search mine.yaml                      find faults that break the design
-  netsplit optimize mine.yaml --over NAME=1..40  find the cheapest design that meets the SLOs
-  netsplit link mine.yaml                        share it
-  netsplit render mine.yaml > mine.svg           draw it for a README
-  netsplit export mine.yaml --as envoy           export its timeouts, retries and limits
-  netsplit import envoy.yaml --as envoy          import policies from a real system
-  netsplit check jepsen.log                      check a real system's history
-  netsplit validate                              check Netsplit against published figures
-  netsplit completions bash                      print a shell completion script
+  netsplit run start                               run a lab
+  netsplit new web-app --yaml > mine.yaml          create your own design
+  netsplit run mine.yaml                           check its SLOs, and read why one fails
+  netsplit compare mine.yaml --with global.load=2  measure a change over many seeds
+  netsplit render mine.yaml > mine.svg             draw it for a README
+  netsplit claims post.md                          check the numbers in a post
 
 Exit codes: 0 if all checks passed, 1 if a check failed, 2 if the input is invalid,
 3 if the result is inconclusive. `run` and `claims` exit with 1 for an inconclusive result too.

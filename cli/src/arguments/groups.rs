@@ -6,13 +6,13 @@ use clap::Command;
 
 /// The help headings and their commands, in display order.
 const COMMAND_GROUPS: [(&str, &[&str]); 7] = [
-    ("Start a design", &["labs", "new", "guide", "schema"]),
-    ("Run and explain", &["run", "why", "claims", "digest"]),
-    ("Compare and size", &["compare", "sweep", "optimize"]),
+    ("Most used", &["new", "run", "compare", "render", "claims"]),
+    ("Start a design", &["labs", "guide", "schema"]),
+    ("Explain and size", &["why", "sweep", "optimize"]),
     ("Find weaknesses", &["lint", "report", "search", "inevitable"]),
     ("Work with a real system", &["model", "latency", "import", "export", "products", "check"]),
-    ("Share", &["link", "open", "render", "record"]),
-    ("Other commands", &["validate", "completions"]),
+    ("Share", &["link", "open", "record"]),
+    ("Other commands", &["digest", "validate", "completions"]),
 ];
 
 /// Replaces the flat command list in the program's help with the groups.
