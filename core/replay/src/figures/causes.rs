@@ -210,6 +210,7 @@ impl Cursor<'_> {
             });
         let healed = faults.map(|fault| fault.to).max().unwrap_or_default();
         let second = playback_second(self.plan);
+        // The last 1 % of the run's duration, and the next 5 %.
         let nearby = (Instant(now.0.saturating_sub(second.0 / 5)), now + second);
         self.causes_between(latest.harm, nearby).iter().any(|known| {
             self.are_alike(known.cause, latest.cause)

@@ -191,6 +191,7 @@ fn infer_timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
     let times = SortedSamples::of(slow_unanswered().map(|call| call.caller_duration));
     let (lower_quartile, unanswered_count) = (times.quantile(0.25), slow_unanswered().count());
     let timeout = lower_quartile.max(p95);
+    // Calls that hit a timeout fail after about the same time, and few successful calls take longer.
     let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= lower_quartile / 4;
     let has_evidence = slow_unanswered().any(Visit::was_abandoned)
         || unanswered_count >= MIN_TIMEOUTS && median > 0 && lower_quartile / 2 > median;

@@ -125,6 +125,9 @@ pub(super) struct Draft<'a> {
 
 impl Draft<'_> {
     /// The text, and the causes of its effects. The cause that a step teaches, or else the first cause, is always kept.
+    ///
+    /// A long text loses, in this order: the values beside the causes or else the lesser causes, the values beside the main
+    /// cause, the second effect in the same direction (a far smaller trade-off goes first), and the main cause's reason.
     pub(super) fn finish(mut self) -> Change {
         let count = self.statements.len();
         let taught = self.statements.iter().position(|statement| {
