@@ -2,6 +2,9 @@
 
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::run_design_with_caveats;
+pub use crate::experiment::store::{
+    Detail, Picture, PlannedRun, RecordedRun, RunKey, RunStore, StoredRun, View,
+};
 pub use crate::guidance::advisor::diagnosis::answer::{
     Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET, Fix, MAX_EVENTS_TO_TRACE, MAX_EXPERIMENTS,
     default_caveats, unset_defaults,
@@ -12,5 +15,5 @@ pub use crate::guidance::stress::experiments::without_incidents;
 pub use crate::guidance::stress::finding::finding_cause;
 pub use crate::views::why::callouts::measure_causes;
 pub use crate::views::why::change::{
-    Attribution, CauseChain, Change, ChangeStudy, Profile, Profiler, Scope,
+    Attribution, CauseChain, Change, ChangeStudy, MAX_SEEDS, Profile, Profiler, Scope,
 };

@@ -4,19 +4,23 @@ pub use crate::editor::controls::apply_fix;
 pub use crate::editor::naming::NAMED;
 pub use crate::editor::operations::{OperationChoice, operation_choices};
 pub use crate::editor::zones::fault_domains;
+pub use crate::finding::action::readers_fault;
 pub use crate::finding::clip::Clip;
 pub use crate::finding::opening::trigger_and_cause;
 pub use crate::finding::subjects::{opening_metrics, worst_run};
 pub use crate::finding::{Brief, Finder, Finding, step_comparison};
+pub use crate::message_fault::{MessageTiming, is_message_fault};
 pub use crate::session::checks::{Check, checks, outcome_word};
 pub use crate::session::curves::{
     Curve, DefaultCurves, HOME_CURVES, Point, coarse_scale, is_clear_change,
 };
 pub use crate::session::explainer::{FindingKey, FindingRequest};
 pub use crate::session::moves::{Checkpoint, Move, PageSession, Update};
+pub use crate::session::prefetch::WantedPoints;
 pub use crate::session::race::differing_metric;
 pub use crate::session::scale::Scale;
 pub use crate::session::simple_view::{
-    all_controls, default_controls, default_metrics, introduction, is_immune, is_slider,
-    named_controls, opening_controls, question, region_latencies, simple_figure, slider_paths,
+    INTRODUCTION_HEADLINE, SUBJECTS, all_controls, default_controls, default_metrics, introduction,
+    is_immune, is_slider, missing_sliders, named_controls, opening_controls, question,
+    region_latencies, simple_figure, slider_paths,
 };

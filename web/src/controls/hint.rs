@@ -1,8 +1,7 @@
 //! Chooses the slider positions that the worker runs speculatively.
 
-use netsplit_base::sort;
 use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::internal::{Scale, coarse_scale};
+use netsplit_session::internal::{Scale, WantedPoints, coarse_scale};
 use netsplit_session::session::{Hint, Intention};
 
 use crate::store::target::Target;
@@ -11,7 +10,10 @@ use crate::store::{ActiveSlider, State};
 /// The maximum number of slider positions that the Explore view prefetches.
 const EXPLORE_POSITIONS: usize = 48;
 
-/// The budget of simulated events for recomputing all slider curves after one change.
+/// The number of slider positions whose pictures the simple view prefetches. Other positions are only points of the curve.
+const SIMPLE_POSITIONS: usize = 3;
+
+/// The budget of simulated events for a slider's curve.
 const CURVE_EVENT_BUDGET: u64 = 3_000_000;
 
 /// The minimum number of points in a curve. Fewer points would be misleading.
@@ -70,61 +72,60 @@ pub(crate) fn prefetch_hint(state: &State, is_visible: bool, limit: usize) -> Hi
         && state.playback.takes_early_frame(&state.view);
     if hint.wants_early_frame && !state.runs.is_heavy() {
         let mut changes = if state.view.is_simple() {
-            curve_changes(state)
+            simple_changes(state)
         } else {
             likely_changes(state, limit.min(EXPLORE_POSITIONS))
         };
         changes.truncate(limit);
-        let changes = changes.into_iter();
-        let resolved =
-            changes.map(|change| state.settings.resolve_fault_slider(&change).unwrap_or(change));
-        hint.changes = resolved.collect();
+        hint.changes = resolved(state, changes).into();
         state.design().text().clone_into(&mut hint.scenario);
         hint.seed = state.seed();
     }
     hint
 }
 
-/// Returns the changes to prefetch in the simple view after the user's first action. In order, these are the active slider's nearest positions, the
-/// lesson step's target, missing curve points from coarse to fine, and the active slider's remaining positions.
-fn curve_changes(state: &State) -> Vec<Intention> {
-    let controls = state.shown_controls();
-    let sliders = controls.iter().filter(|_| state.view.has_acted());
-    let sliders: Vec<_> = sliders
-        .filter_map(|control| Some((&control.name, coarse_scale(state.design(), control)?)))
-        .collect();
-    let metrics = state.shown_metrics();
-    let points_per_curve =
-        (CURVE_EVENT_BUDGET / state.runs.full_events().max(1)) as usize / sliders.len().max(1);
-    let mut missing_points = Vec::new();
-    for (name, (kind, scale)) in sliders.into_iter().filter(|_| points_per_curve >= MIN_POINTS) {
-        for (rank, position) in scale.coarse_first().into_iter().enumerate().take(points_per_curve)
-        {
-            let text = kind.print(scale.value(position));
-            let point = state.sliders.point(name, &text);
-            if !point.is_some_and(|point| {
-                metrics.iter().all(|metric| point.metric(&metric.id).is_some())
-            }) {
-                missing_points.push((rank, Intention::Set(name.clone(), text)));
-            }
-        }
-    }
-    sort::by_key(&mut missing_points, |(rank, _)| *rank);
-    let mut near_changes = state
-        .sliders
-        .active()
-        .map_or_else(Vec::new, |slider| slider.likely_moves(points_per_curve));
-    let far_changes = near_changes.split_off(near_changes.len().min(3));
+fn resolved(state: &State, changes: Vec<Intention>) -> Vec<Intention> {
+    let resolve = |change| state.settings.resolve_fault_slider(&change).unwrap_or(change);
+    changes.into_iter().map(resolve).collect()
+}
+
+/// Returns the active slider's nearest positions, and after the user's first action the lesson step's target.
+fn simple_changes(state: &State) -> Vec<Intention> {
+    let active = state.sliders.active();
+    let mut changes = active.map_or_else(Vec::new, |slider| slider.likely_moves(SIMPLE_POSITIONS));
     if let Some(Target::Control(control)) =
         state.pending_target().filter(|_| state.view.has_acted())
     {
-        near_changes.push(Intention::Set(control.name, control.text));
+        changes.push(Intention::Set(control.name, control.text));
     }
-    near_changes
-        .into_iter()
-        .chain(missing_points.into_iter().map(|(_, change)| change))
-        .chain(far_changes)
-        .collect()
+    changes
+}
+
+/// Returns the points that the simple view's one curve lacks, from coarse to fine; `None` in the Explore view.
+pub(crate) fn wanted_points(state: &State) -> Option<WantedPoints> {
+    let run = state.view.is_simple().then_some(state.runs.newest_id())?;
+    Some(WantedPoints { run, changes: resolved(state, missing_points(state).unwrap_or_default()) })
+}
+
+fn missing_points(state: &State) -> Option<Vec<Intention>> {
+    let max_points = (CURVE_EVENT_BUDGET / state.runs.full_events().max(1)) as usize;
+    let is_wanted = state.view.has_acted() || state.sliders.active().is_some();
+    let name = state.slider_in_use().filter(|_| is_wanted && max_points >= MIN_POINTS)?;
+    let controls = state.shown_controls();
+    let control = controls.iter().find(|control| control.name == name)?;
+    let (kind, scale) = coarse_scale(state.design(), control)?;
+    let metrics = state.shown_metrics();
+    let mut changes = Vec::new();
+    for position in scale.coarse_first().into_iter().take(max_points) {
+        let text = kind.print(scale.value(position));
+        let point = state.sliders.point(&name, &text);
+        if !point
+            .is_some_and(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()))
+        {
+            changes.push(Intention::Set(name.clone(), text));
+        }
+    }
+    Some(changes)
 }
 
 /// Returns moves near the active slider. A newly opened lab has no active slider, so moves of all its sliders are interleaved instead. These early

@@ -34,6 +34,7 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
     let curve_inputs = state.view.is_simple().then(|| {
         (
             state.view.has_acted(),
+            state.slider_in_use(),
             state.settings.lesson_position().step,
             state.runs.summary().is_some(),
         )
@@ -41,13 +42,14 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
     use_memo(
         (is_visible, state.playback.is_playing(), state.runs.newest_id(), slider, curve_inputs),
         |_| {
-            let curve_run = state.view.is_simple().then_some(state.runs.newest_id());
             let mut hint = hint::prefetch_hint(state, is_visible, POSITIONS_WHILE_DRAGGING);
             hint.expects_move = !hint.changes.is_empty();
-            client.hint(&hint, curve_run);
+            let points = (!hint.expects_move).then(|| hint::wanted_points(state));
+            client.hint(&hint, points.flatten().as_ref());
             let (state, client) = (state.clone(), client.clone());
             let send_all = move || {
-                client.hint(&hint::prefetch_hint(&state, is_visible, MAX_POSITIONS), curve_run);
+                let hint = hint::prefetch_hint(&state, is_visible, MAX_POSITIONS);
+                client.hint(&hint, hint::wanted_points(&state).as_ref());
             };
             hint.expects_move.then(|| Timeout::new(IDLE_MS, send_all))
         },

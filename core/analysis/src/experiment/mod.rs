@@ -4,6 +4,7 @@
 //! |---|---|
 //! | `trial`, `violated`, `inconclusive`, `chance` | the runs that an experiment asks for, their outcomes, and confidence intervals |
 //! | `seeds`, `sweep`, `space`, `optimize` | one or two designs on many seeds, parameter grids, and the cheapest passing design |
+//! | `store` | recent runs, kept for the page and for explanations |
 //! | `backlog` | queues and consumer lag that keep growing |
 //! | `search`, `applicable_faults` | fault search and shrinking |
 //! | `why`, `inevitable`, `request_goal` | explanations of a latency or a failure |
@@ -26,6 +27,7 @@ mod request_goal;
 pub mod search;
 pub mod seeds;
 pub mod space;
+pub(crate) mod store;
 pub mod sweep;
 #[cfg(test)]
 mod tests;

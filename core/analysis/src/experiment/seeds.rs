@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_base::params::Issues;
-use netsplit_base::summary::{Better, Holds, Metric};
+use netsplit_base::summary::{Better, Holds, Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::{Goal, Plan};
@@ -150,6 +150,14 @@ impl Design {
 }
 
 impl Answers {
+    /// The metrics and verdicts of a summary, without its SLOs.
+    pub(super) fn of(summary: &Summary, recording: &Recording) -> Self {
+        let verdicts = summary.verdicts.iter().map(|verdict| (verdict.name.clone(), verdict.holds));
+        let truncation =
+            recording.truncated.map(|_| (COMPLETION_CHECK.to_owned(), Holds::Undecided));
+        Self { metrics: summary.metrics.clone(), holds: verdicts.chain(truncation).collect() }
+    }
+
     /// True if the run reached a resource limit and ended early.
     pub fn is_truncated(&self) -> bool {
         self.outcome(COMPLETION_CHECK).is_some()

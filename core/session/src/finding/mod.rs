@@ -9,8 +9,10 @@
 //! | `mechanisms` | maps a cause to its figure and its setting |
 //! | `witness` | picks the occurrence that the figure shows best |
 //! | `clip` | turns it into a loop with a speed |
+//! | `action` | follows the operation that the reader's fault hits, and says what happened to it |
 //! | `opening` | diagnoses a custom design, as `netsplit run` does |
 
+pub(crate) mod action;
 pub(crate) mod clip;
 mod mechanisms;
 pub(crate) mod opening;
@@ -21,13 +23,11 @@ mod witness;
 use std::sync::Arc;
 
 use netsplit_analysis::experiment::Run;
-use netsplit_analysis::internal::{Change, ChangeStudy, Profile, Scope};
+use netsplit_analysis::internal::{Change, ChangeStudy, Detail, Profile, RunStore, Scope};
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
-use netsplit_engine::recording::Recording;
 use netsplit_model::internal::{ACTED, Focus, IN_STEP, Lesson, read_acted};
 use netsplit_model::link::Link;
-use netsplit_model::replay::Replay;
 use netsplit_model::scenario::{Document, changed};
 use serde::{Deserialize, Serialize};
 
@@ -51,6 +51,8 @@ pub struct Brief {
     pub fault: Option<(f64, Option<Focus>)>,
     /// The metric or verdict of the failed check whose witness the reader has asked for.
     pub check: Option<String>,
+    /// True if the screen shows the step's written answer, so that no sentence needs other seeds.
+    pub is_answered: bool,
 }
 
 impl Brief {
@@ -69,6 +71,7 @@ impl Brief {
             window: link.window(),
             fault: link.shown(ACTED).and_then(read_acted),
             check: None,
+            is_answered: false,
         }
     }
 }
@@ -115,13 +118,24 @@ pub fn step_comparison(base: &Document, index: u32) -> Option<Document> {
     changed(base, &Lesson::of(base, index as usize).comparison(step)?).ok()
 }
 
-/// Computes findings incrementally, and caches the runs of recent designs for later findings.
-#[derive(Default)]
+/// Computes findings, and keeps recent runs for later findings.
 pub struct Finder {
+    store: RunStore,
+}
+
+impl Default for Finder {
+    fn default() -> Self {
+        Self { store: RunStore::for_studies() }
+    }
+}
+
+/// A finding that is being computed in slices.
+pub(crate) struct FindingJob {
+    inputs: FindingInputs,
     study: ChangeStudy,
 }
 
-/// The inputs of the finding that a [`Finder`] is computing.
+/// The inputs of a finding.
 pub(crate) struct FindingInputs {
     document: Document,
     design: Arc<Design>,
@@ -147,75 +161,73 @@ impl Finder {
             let outline = crate::session::Outline::of(&*document.scenario()?);
             brief.metrics = subjects::opening_metrics(&outline, brief.step, &run.summary);
         }
-        let inputs =
-            self.start_finding((document, seed), before.map(|before| (before, seed)), brief)?;
-        let replay = Replay::new(Arc::clone(&run.plan), Arc::clone(&run.recording));
-        let recording_for_side = |side: usize| {
-            (side == usize::from(before.is_some())).then(|| Arc::clone(&run.recording))
-        };
+        let before = before.map(|before| (before, seed));
+        let mut job = FindingJob::new((document, seed), before, brief, &mut self.store)?;
+        self.store.insert(job.study.shown_run(1), Arc::clone(&run.recording));
         loop {
-            if let Some(finding) = self.advance(&inputs, u32::MAX, &replay, &recording_for_side) {
+            if let Some(finding) = job.advance(u32::MAX, &mut self.store) {
                 return Ok(finding);
             }
         }
     }
+}
 
-    /// Starts computing the finding for a design and a seed.
-    pub(crate) fn start_finding(
-        &mut self,
+impl FindingJob {
+    /// Starts computing the finding for a design and a seed, and pins that run in the store.
+    pub(crate) fn new(
         run: (&Document, u32),
         before: Option<(&Document, u32)>,
         brief: Brief,
-    ) -> Result<FindingInputs, Issues> {
-        let ((first, first_seed), (document, seed)) = (before.unwrap_or(run), run);
-        self.study.ask([first, document], Scope::Runs([first_seed, seed]), &[])?;
-        Ok(FindingInputs {
-            design: Design::of(document, String::new(), document)?,
-            document: document.clone(),
-            brief,
-            is_comparison: before.is_some(),
-        })
+        store: &mut RunStore,
+    ) -> Result<Self, Issues> {
+        let (first, first_seed) = before.unwrap_or(run);
+        let (document, seed) = run;
+        let design = Design::of(document, String::new(), document)?;
+        let mut study =
+            ChangeStudy::new([first, document], Scope::Runs([first_seed, seed]), store)?;
+        study.topics = subjects::highlighted_ids(&design.outline, brief.step);
+        study.taught_cause =
+            brief.step.and_then(|index| Lesson::of(document, index as usize).cause);
+        store.pin(&study.shown_run(1).key);
+        let is_comparison = before.is_some();
+        let inputs = FindingInputs { document: document.clone(), design, brief, is_comparison };
+        Ok(Self { inputs, study })
     }
 
-    /// Simulates up to `events` events. `recorded` may supply the recording of the first or only run (0), or of the second (1).
-    pub(crate) fn advance(
-        &mut self,
-        question: &FindingInputs,
-        events: u32,
-        replay: &Replay,
-        recorded: &dyn Fn(usize) -> Option<Arc<Recording>>,
-    ) -> Option<Finding> {
-        let shown_side = usize::from(question.is_comparison);
-        let is_complete = replay.recording().truncated.is_none() && replay.recording().sampled == 0;
-        if is_complete && self.study.shown_profile(shown_side).is_none() {
-            self.study.trace(shown_side, events, recorded);
+    /// Simulates up to `events` events, and returns the finding once it is complete.
+    pub(crate) fn advance(&mut self, events: u32, store: &mut RunStore) -> Option<Finding> {
+        let Self { inputs, study } = self;
+        let shown_side = usize::from(inputs.is_comparison);
+        let shown = store.advance(study.shown_run(1), Detail::Recording, events)?;
+        let recording = &shown.recorded.as_ref()?.recording;
+        let is_complete = recording.truncated.is_none() && recording.sampled == 0;
+        if is_complete && !study.trace(shown_side, events, store) {
             return None;
         }
-        if let Some(profile) = self.study.shown_profile(shown_side).filter(|_| is_complete) {
+        if study.focus.is_empty() {
+            let preferred = &inputs.brief.metrics;
+            study.focus = match study.shown_profile(shown_side).map(Profile::summary) {
+                Some(summary) => default_metrics(summary, preferred)
+                    .iter()
+                    .map(|metric| metric.id.clone())
+                    .collect(),
+                None => preferred.clone(),
+            };
+        }
+        let change = if !inputs.is_comparison {
+            Change::default()
+        } else if inputs.brief.is_answered {
+            study.trace(0, events, store).then(|| study.unconfirmed_change().unwrap_or_default())?
+        } else {
+            study.advance(events, store)?
+        };
+        let shown = store.peek(&study.shown_run(1).key, Detail::Recording)?;
+        let replay = shown.recorded.as_ref()?.replay();
+        let profiles = [0, shown_side].map(|side| study.shown_profile(side));
+        if let Some(profile) = profiles[1].filter(|_| is_complete) {
             profile.annotate(replay);
         }
-        let summary = self.study.shown_profile(shown_side).map(Profile::summary);
-        let mut metrics = question.brief.metrics.clone();
-        if let Some(summary) = summary {
-            metrics =
-                default_metrics(summary, &metrics).iter().map(|metric| metric.id.clone()).collect();
-        }
-        self.study.focus.clone_from(&metrics);
-        self.study.topics =
-            subjects::highlighted_ids(&question.design.outline, question.brief.step);
-        self.study.taught_cause = question
-            .brief
-            .step
-            .and_then(|index| Lesson::of(&question.document, index as usize).cause);
-        let change = if question.is_comparison {
-            self.study.advance(events, recorded)?
-        } else {
-            Change::default()
-        };
-        let profiles = [0, shown_side].map(|side| self.study.shown_profile(side));
-        Some(
-            FindingSearch::new(question, replay, profiles, metrics.first())
-                .build_finding(change, metrics),
-        )
+        let search = FindingSearch::new(inputs, replay, profiles, study.focus.first());
+        Some(search.build_finding(change, study.focus.clone()))
     }
 }

@@ -1,13 +1,12 @@
-//! Computes the finding (the one-sentence explanation of the results) for the run on screen. The work is incremental and reuses the session's
-//! recordings.
+//! Computes the finding (the one-sentence explanation of the results) for the run on screen. The work is incremental, and
+//! uses the session's store of runs.
 
+use netsplit_analysis::internal::RunStore;
 use serde::{Deserialize, Serialize};
 
 use super::Documents;
-use super::job::RunKey;
 use super::moves::Update;
-use super::recordings::Recordings;
-use crate::finding::{Brief, Finder, FindingInputs};
+use crate::finding::{Brief, FindingJob};
 
 /// Identifies a finding.
 #[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
@@ -37,17 +36,12 @@ pub struct FindingRequest {
 pub(super) struct Explainer {
     pending_request: Option<FindingRequest>,
     /// The prepared request. It is built only in idle time, so that planning never delays a slider move.
-    prepared_inputs: Option<FindingInputs>,
-    finder: Finder,
+    job: Option<FindingJob>,
 }
 
 impl Explainer {
-    pub(super) fn submit(&mut self, request: FindingRequest) {
-        (self.pending_request, self.prepared_inputs) = (Some(request), None);
-    }
-
-    pub(super) fn cancel(&mut self) {
-        self.pending_request = None;
+    pub(super) fn new(request: FindingRequest) -> Self {
+        Self { pending_request: Some(request), job: None }
     }
 
     pub(super) fn is_idle(&self) -> bool {
@@ -58,36 +52,25 @@ impl Explainer {
     pub(super) fn advance(
         &mut self,
         events: u32,
-        recordings: &Recordings,
+        store: &mut RunStore,
         documents: &Documents,
     ) -> Option<Update> {
         let request = self.pending_request.take()?;
-        let runs = [request.before.as_ref().unwrap_or(&request.run), &request.run];
-        if self.prepared_inputs.is_none() {
-            let [baseline_document, shown_document] =
-                runs.map(|(text, _)| documents.read(text).ok());
-            let baseline =
-                baseline_document.as_deref().zip(request.before.as_ref().map(|before| before.1));
-            self.prepared_inputs = self
-                .finder
-                .start_finding(
-                    (&*shown_document?, request.run.1),
-                    baseline,
-                    request.key.brief.clone(),
-                )
-                .ok();
-        }
-        let recording_of = |side: usize| {
-            let (text, seed) = runs[side].clone();
-            recordings.finished_job(&RunKey::new(seed, text, documents))?.advance(0)
-        };
-        let replay = recordings.replay(request.key.run)?;
-        if let Some(finding) =
-            self.finder.advance(self.prepared_inputs.as_ref()?, events, replay, &recording_of)
-        {
+        let mut job = self.job.take().or_else(|| request.start(store, documents))?;
+        if let Some(finding) = job.advance(events, store) {
             return Some(Update::Found(Box::new((request.key, finding))));
         }
-        self.pending_request = Some(request);
+        (self.pending_request, self.job) = (Some(request), Some(job));
         None
+    }
+}
+
+impl FindingRequest {
+    fn start(&self, store: &mut RunStore, documents: &Documents) -> Option<FindingJob> {
+        let read = |(text, seed): &(String, u32)| Some((documents.read(text).ok()?, *seed));
+        let before = self.before.as_ref().and_then(read);
+        let before = before.as_ref().map(|(document, seed)| (&**document, *seed));
+        let (document, seed) = read(&self.run)?;
+        FindingJob::new((&document, seed), before, self.key.brief.clone(), store).ok()
     }
 }

@@ -4,22 +4,20 @@
 //! a worker crash loses no undo history. The inspector, editor, comparison and studies use a second worker, so that their work and the runs never
 //! block each other.
 //!
-//! A run request is served from the result cache, from a recording that is still kept, from a simulation that has already started, or
-//! from a new one. [`Session::work`] lists the order in which the session does its work.
+//! A run request is served from the store of runs, from a simulation that has already started, or from a new one.
+//! [`Session::work`] lists the order in which the session does its work.
 
-mod cache;
 pub(crate) mod checks;
 pub(crate) mod curves;
 mod design;
 mod documents;
 mod edit_command;
 pub(crate) mod explainer;
-mod job;
 pub(crate) mod moves;
 mod outline;
-mod prefetch;
+pub(crate) mod prefetch;
 pub(crate) mod race;
-mod recordings;
+mod replies;
 mod request;
 pub(crate) mod scale;
 mod settings;
@@ -43,22 +41,18 @@ pub use slow_motion::{MAX_SPEED, MIN_SPEED, SpeedProfile};
 #[doc(hidden)]
 pub use steps::{TrySetting, WELCOME, introduction_pages};
 
-use netsplit_analysis::experiment::Inquiry;
+use netsplit_analysis::experiment::{self, Inquiry, Run};
+use netsplit_analysis::internal::{Detail, PlannedRun, RecordedRun, RunKey, RunStore, View};
 use netsplit_analysis::views::{Explanation, WantedRequests};
 use netsplit_base::internal::Caveat;
 use netsplit_base::params::Issues;
 use netsplit_base::time::Instant;
-use netsplit_engine::recording::Recording;
 use netsplit_engine::simulation::Progress;
-use netsplit_model::replay::Replay;
 use serde::Serialize;
 
-use cache::{MatchMode, ResultCache, RunResult, View};
 use explainer::Explainer;
-use job::{RunKey, SimulationJob};
 use moves::Update;
 use prefetch::Prefetcher;
-use recordings::{FinishedRun, Recordings};
 
 #[doc(hidden)]
 pub use {Request as Ask, Response as Answer, netsplit_base::panel::LogLine};
@@ -110,7 +104,7 @@ fn full_response(run: u32, explanation: Explanation) -> Response {
 ///
 /// | technique | behaviour |
 /// |---|---|
-/// | result cache | Keeps the summary and the picture at the cursor of recent runs. |
+/// | result cache | Keeps the summary and the picture at the cursor of recent runs. Findings and curves use the same store. |
 /// | prefetching | While idle, runs the changes that a [`Hint`] predicts. |
 /// | early frame | On a cache miss, sends an [`EarlyFrame`] once the simulation has passed the cursor, unless the run is nearly over. |
 /// | recordings | Keeps the last few. After a cache hit, simulates a missing recording when the slider rests or a request needs it. |
@@ -118,18 +112,19 @@ fn full_response(run: u32, explanation: Explanation) -> Response {
 /// An early frame shows the same state as the complete run, but a figure may sample different messages to draw.
 #[derive(Default)]
 pub struct Session {
+    store: RunStore,
     /// The run in progress.
     active_run: Option<ActiveRun>,
     /// The run of a scenario that was just edited, started before the page requests it. It advances during the round trip to the page.
-    speculative_run: Option<SimulationJob>,
-    /// The last run, if its result came from the cache and its recording is missing.
-    pending_restore: Option<PendingRestore>,
+    speculative_run: Option<PlannedRun>,
+    /// The most recent results by run number. The last is on screen, and is pinned in the store.
+    finished_runs: VecDeque<(u32, PlannedRun)>,
+    /// Requests that wait until the recording of the run on screen is rebuilt.
+    waiting_requests: Vec<Request>,
     /// The rerun that traces requests for an explanation, with its run number and the function that builds the response.
     tracing_rerun: Option<(u32, Box<Inquiry>, ResponseBuilder)>,
     explainer: Explainer,
     prefetcher: Prefetcher,
-    cache: ResultCache,
-    recordings: Recordings,
     ready_replies: VecDeque<Reply>,
     updates: VecDeque<Update>,
     /// The caveats of the last result, until the page takes them.
@@ -145,19 +140,19 @@ pub struct Session {
 struct ActiveRun {
     run_number: u32,
     cursor: Instant,
-    job: SimulationJob,
+    run: PlannedRun,
     owes_early_frame: bool,
     /// The response to the edit that started this run, if that response is held back until the result is ready.
     deferred_response: Option<Response>,
 }
 
-struct PendingRestore {
-    run_number: u32,
-    key: RunKey,
-    /// The simulation that rebuilds the recording. It starts lazily, because the slider often moves again before the recording is needed.
-    job: Option<SimulationJob>,
-    /// Requests that wait for the recording.
-    waiting_requests: Vec<Request>,
+/// The stored pictures that can serve a request.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+enum MatchMode {
+    /// Only a picture for the current cursor and figure.
+    SameView,
+    /// A picture for any cursor and figure, which do not affect the metrics.
+    AnyView,
 }
 
 impl Session {
@@ -174,11 +169,10 @@ impl Session {
         if let Request::Figure { id, .. } = &request {
             self.view.figure.clone_from(id);
         }
-        match &mut self.pending_restore {
-            Some(restoring) if request.recording() == Some(restoring.run_number) => {
-                restoring.waiting_requests.push(request);
-            }
-            _ => self.handle(request),
+        if self.missing_recording().is_some_and(|(run, _)| request.recording() == Some(*run)) {
+            self.waiting_requests.push(request);
+        } else {
+            self.handle(request);
         }
     }
 
@@ -187,14 +181,13 @@ impl Session {
         self.wants_early_frame = hint.wants_early_frame;
         self.expects_move = hint.expects_move;
         self.view.at = Instant::from_secs(hint.at);
-        self.prefetcher.set_hint(hint);
+        self.prefetcher = Prefetcher::new(hint);
     }
 
     fn handle(&mut self, request: Request) {
         match request {
             Request::Run { run, scenario, seed, at } => {
-                let key = RunKey::new(seed, scenario, &self.documents);
-                self.start_run(run, key, at, MatchMode::SameView);
+                self.start_run(run, (&scenario, seed), at, MatchMode::SameView);
             }
             Request::Frames { run, at } => self.query_run(run, |entry| {
                 let replay = entry.replay();
@@ -217,19 +210,19 @@ impl Session {
                 });
             }
             Request::Operations { run, wanted } => {
-                self.query_run(run, |FinishedRun { viewer, .. }| Response::Operations {
+                self.query_run(run, |RecordedRun { viewer, .. }| Response::Operations {
                     run,
                     operations: viewer.operations(&wanted),
                 });
             }
             Request::SpaceTime { run, wanted } => {
-                self.query_run(run, |FinishedRun { viewer, .. }| Response::SpaceTime {
+                self.query_run(run, |RecordedRun { viewer, .. }| Response::SpaceTime {
                     run,
                     diagram: viewer.space_time(&wanted),
                 });
             }
             Request::Figure { run, at, id } => {
-                self.query_run(run, |entry| entry.figure_response(&id, at));
+                self.query_run(run, |entry| replies::figure(run, entry, &id, at));
             }
             Request::Read(reading) => {
                 self.prepare_next_run(&reading, reading.answer(&self.documents));
@@ -238,10 +231,14 @@ impl Session {
             Request::Explain { run, wanted } => {
                 self.start_tracing_rerun(run, wanted, full_response);
             }
-            Request::Write { run, format } => self.query_run(run, |entry| Response::Written {
-                run,
-                format,
-                text: format.write(&entry.to_run()).map_err(|issue| issue.problem),
+            Request::Write { run, format } => self.query_run(run, |entry| {
+                let complete_run = Run {
+                    plan: Arc::clone(&entry.plan),
+                    recording: Arc::clone(&entry.recording),
+                    summary: experiment::judge(&entry.plan, &entry.recording),
+                };
+                let text = format.write(&complete_run).map_err(|issue| issue.problem);
+                Response::Written { run, format, text }
             }),
         }
     }
@@ -268,73 +265,105 @@ impl Session {
             && design.text() != scenario
             && self.active_run.is_none()
         {
-            let seed = other_seed.unwrap_or(*seed);
-            let key = RunKey::new(seed, design.text().to_owned(), &self.documents);
-            let is_cached = self.cache.get(&key, &self.view, MatchMode::SameView).is_some();
-            self.speculative_run = if is_cached { None } else { self.reuse_or_start_job(key).ok() };
+            let run = self.plan_run(design.text(), other_seed.unwrap_or(*seed)).ok();
+            self.speculative_run =
+                run.filter(|run| !self.has_picture(&run.key, MatchMode::SameView));
         }
         self.ready_replies.push_back(answer.into());
     }
 
-    /// Returns a job for `key`, reusing a finished or partial simulation if there is one.
-    fn reuse_or_start_job(&mut self, key: RunKey) -> Result<SimulationJob, Issues> {
-        let speculative_job = self.speculative_run.take_if(|job| job.key == key);
-        let started_job = speculative_job.or_else(|| self.prefetcher.take_job(&key));
-        if let Some(job) = self.recordings.finished_job(&key).or(started_job) {
-            return Ok(job);
-        }
-        let plan = self.documents.plan(&key.scenario)?;
-        Ok(SimulationJob::start(key, plan))
+    fn plan_run(&self, scenario: &str, seed: u32) -> Result<PlannedRun, Issues> {
+        let key = RunKey::of(&*self.documents.read(scenario)?, seed);
+        self.store.plan_with(key, &|| self.documents.plan(scenario))
     }
 
-    /// Answers a run request from the cache, starts the run, or refuses it.
-    fn start_run(&mut self, run: u32, key: RunKey, at: f64, match_mode: MatchMode) {
-        let held_response =
-            self.active_run.as_mut().and_then(|running| running.deferred_response.take());
-        self.ready_replies.extend(held_response.map(Reply::from));
-        self.explainer.cancel();
-        // Moving a node in the diagram does not change the key, so the run in progress continues.
-        if let Some(running) = self.active_run.take().filter(|running| running.job.key == key) {
-            self.speculative_run = Some(running.job);
-        }
-        self.view.at = Instant::from_secs(at);
-        if let Some(result) = self.cache.get(&key, &self.view, match_mode).cloned() {
-            self.counters.hits += 1;
-            self.tracing_rerun = None;
-            self.unsent_caveats = Some(result.caveats.clone());
-            self.ready_replies.extend(result.replies(run, &self.view));
-            self.pending_restore = Some(PendingRestore {
-                run_number: run,
-                key,
-                job: None,
-                waiting_requests: Vec::new(),
-            });
-        } else {
-            match self.reuse_or_start_job(key) {
-                Ok(job) => {
-                    self.counters.misses += 1;
-                    self.tracing_rerun = None;
-                    self.active_run = Some(ActiveRun {
-                        run_number: run,
-                        cursor: self.view.at,
-                        job,
-                        owes_early_frame: self.wants_early_frame,
-                        deferred_response: None,
-                    });
-                }
-                Err(issues) => {
-                    self.ready_replies.push_back(Response::Refused { run, issues }.into());
-                }
+    fn has_picture(&self, key: &RunKey, match_mode: MatchMode) -> bool {
+        let picture = self.store.peek(key, Detail::Summary).and_then(|run| run.picture.as_ref());
+        picture.is_some_and(|picture| match_mode == MatchMode::AnyView || picture.view == self.view)
+    }
+
+    /// Answers a run request from the store, starts the run, or refuses it.
+    fn start_run(&mut self, number: u32, (scenario, seed): (&str, u32), at: f64, mode: MatchMode) {
+        let planned = self.plan_run(scenario, seed);
+        if let Some(running) = self.active_run.take() {
+            self.ready_replies.extend(running.deferred_response.map(Reply::from));
+            // Moving a node in the diagram does not change the key, so the run in progress continues.
+            if !planned.as_ref().is_ok_and(|run| run.key == running.run.key) {
+                self.store.cancel();
             }
         }
         self.speculative_run = None;
+        self.explainer = Explainer::default();
+        self.view.at = Instant::from_secs(at);
+        let run = match planned {
+            Ok(run) => run,
+            Err(issues) => {
+                return self
+                    .ready_replies
+                    .push_back(Response::Refused { run: number, issues }.into());
+            }
+        };
+        self.tracing_rerun = None;
+        self.prefetcher.hand_over(&run.key);
+        if self.has_picture(&run.key, mode) {
+            self.counters.hits += 1;
+            // A kept recording gives the right picture at once, which saves the page a request and a render.
+            if !self.has_picture(&run.key, MatchMode::SameView)
+                && let Some(stored) = self.store.get(&run.key, Detail::Recording)
+            {
+                stored.draw(self.view.clone());
+            }
+            self.send_result(number, run);
+        } else {
+            self.counters.misses += 1;
+            self.active_run = Some(ActiveRun {
+                run_number: number,
+                cursor: self.view.at,
+                run,
+                owes_early_frame: self.wants_early_frame,
+                deferred_response: None,
+            });
+        }
+    }
+
+    /// Replies with a run that has a picture.
+    fn send_result(&mut self, number: u32, run: PlannedRun) {
+        if let Some(stored) = self.store.get(&run.key, Detail::Summary) {
+            self.unsent_caveats = stored.summary.as_ref().map(|(_, caveats)| caveats.clone());
+            let replies = replies::result(number, &run.plan, stored, &self.view);
+            self.ready_replies.extend(replies.into_iter().flatten());
+        }
+        self.show(number, run);
+    }
+
+    /// Makes a run the one on screen.
+    fn show(&mut self, number: u32, run: PlannedRun) {
+        self.store.pin(&run.key);
+        self.waiting_requests.clear();
+        self.explainer = Explainer::default();
+        self.finished_runs.retain(|(other, _)| *other != number);
+        if self.finished_runs.len() as u64 == RunStore::MAX_RECORDINGS {
+            self.finished_runs.pop_front();
+        }
+        self.finished_runs.push_back((number, run));
+    }
+
+    /// The run on screen, if its recording is not stored. It is rebuilt lazily, because the slider often moves again before it is needed.
+    fn missing_recording(&self) -> Option<&(u32, PlannedRun)> {
+        let shown = self.finished_runs.back();
+        shown.filter(|(_, run)| self.store.peek(&run.key, Detail::Recording).is_none())
+    }
+
+    /// The seed and the recording of a run, unless they are no longer kept.
+    fn recorded(&mut self, number: u32) -> Option<(u32, &mut RecordedRun)> {
+        let (_, run) = self.finished_runs.iter().find(|(other, _)| *other == number)?;
+        Some((run.key.seed, self.store.get(&run.key, Detail::Recording)?.recorded.as_mut()?))
     }
 
     /// Answers a request about a run, unless that run is no longer kept.
-    fn query_run(&mut self, run: u32, respond: impl FnOnce(&mut FinishedRun) -> Response) {
-        if let Some(entry) = self.recordings.get(run) {
-            self.ready_replies.push_back(respond(entry).into());
-        }
+    fn query_run(&mut self, run: u32, respond: impl FnOnce(&mut RecordedRun) -> Response) {
+        let response = self.recorded(run).map(|(_, entry)| respond(entry));
+        self.ready_replies.extend(response.map(Reply::from));
     }
 
     /// Starts simulating a finished run again, to trace the selected requests.
@@ -344,8 +373,8 @@ impl Session {
         wanted: WantedRequests,
         build_response: ResponseBuilder,
     ) {
-        self.tracing_rerun = self.recordings.get(run).map(|entry| {
-            let inquiry = Inquiry::new(&entry.plan, &entry.recording, entry.key.seed, wanted);
+        self.tracing_rerun = self.recorded(run).map(|(seed, entry)| {
+            let inquiry = Inquiry::new(&entry.plan, &entry.recording, seed, wanted);
             (run, Box::new(inquiry), build_response)
         });
     }
@@ -364,25 +393,21 @@ impl Session {
         if let Some(reply) = self.next_reply() {
             return Some(reply);
         }
-        if let Some(speculative_run) =
-            self.speculative_run.as_mut().filter(|job| !job.is_finished())
-        {
-            speculative_run.advance(events);
+        if let Some(run) = self.speculative_run.take() {
+            let is_done = self.store.advance(&run, Detail::Recording, events).is_some();
+            self.speculative_run = (!is_done).then_some(run);
         } else if let Some(running) = self.active_run.take() {
             self.advance_run(running, events);
-        } else if self.awaits_recording() {
+        } else if !self.waiting_requests.is_empty() {
             self.advance_restore(events);
         } else if self.tracing_rerun.is_some() {
             self.advance_tracing_rerun(events);
-        } else if !self.explainer.is_idle() && self.pending_restore.is_some() {
-            self.advance_restore(events);
         } else if !self.explainer.is_idle() {
-            self.updates.extend(self.explainer.advance(events, &self.recordings, &self.documents));
+            self.updates.extend(self.explainer.advance(events, &mut self.store, &self.documents));
         } else if !self.prefetcher.is_idle() {
-            let (view, documents, cache) = (&self.view, &self.documents, &mut self.cache);
-            let is_cached =
-                self.prefetcher.advance(events, view, documents, cache, &mut self.updates);
-            self.counters.prefetched += u32::from(is_cached);
+            let Self { prefetcher, view, documents, store, updates, .. } = self;
+            let is_stored = prefetcher.advance(events, view, documents, store, updates);
+            self.counters.prefetched += u32::from(is_stored);
         } else if !self.expects_move {
             self.advance_restore(events);
         }
@@ -395,63 +420,31 @@ impl Session {
     }
 
     fn advance_run(&mut self, mut running: ActiveRun, events: u32) {
-        if let Some(recording) = running.job.advance(events) {
-            return self.finish_run(running, recording);
+        let view = View { at: running.cursor, figure: self.view.figure.clone() };
+        if let Some(stored) = self.store.advance(&running.run, Detail::Recording, events) {
+            stored.draw(view);
+            self.ready_replies.extend(running.deferred_response.map(Reply::from));
+            return self.send_result(running.run_number, running.run);
         }
         if running.owes_early_frame
-            && let Some(prefix) = running.job.early_recording(running.cursor)
+            && let Some(progress) = self.store.simulation(&running.run.key)
+            && let Some(response) =
+                replies::early_frame(running.run_number, &running.run.plan, progress, &view)
         {
             running.owes_early_frame = false;
-            let (plan, prefix) = (&running.job.plan, Arc::new(prefix));
-            let (frame, figure) =
-                Replay::first_frame_and_figure(plan, &prefix, running.cursor, &self.view.figure);
-            let early_frame = EarlyFrame {
-                run: running.run_number,
-                topology: plan.shape.topology.clone(),
-                frame,
-                figure,
-            };
-            let response = Response::EarlyFrame(Box::new(early_frame));
             self.ready_replies.push_back(response.into());
         }
         self.active_run = Some(running);
     }
 
-    fn finish_run(&mut self, running: ActiveRun, recording: Arc<Recording>) {
-        let ActiveRun { run_number: run, cursor: at, job, deferred_response: held, .. } = running;
-        let figure = self.view.figure.clone();
-        let view = View { at, figure };
-        let result = RunResult::of(&job.plan, &recording, &view);
-        if recordings::is_reproducible(&recording) {
-            self.cache.insert(job.key.clone(), result.clone());
-        }
-        self.ready_replies.extend(held.map(Reply::from));
-        self.unsent_caveats = Some(result.caveats.clone());
-        self.ready_replies.extend(result.replies(run, &view));
-        self.recordings.insert(run, job, recording);
-        self.pending_restore = None;
-    }
-
-    /// Continues rebuilding the recording of a cached result, and answers the waiting requests once the recording is complete.
+    /// Continues rebuilding the recording of the run on screen, and answers the waiting requests once it is complete.
     fn advance_restore(&mut self, events: u32) {
-        let Some(mut restoring) = self.pending_restore.take() else {
-            return;
-        };
-        let started_job = restoring.job.take();
-        // The scenario has run before, so it is valid.
-        let Some(mut job) =
-            started_job.or_else(|| self.reuse_or_start_job(restoring.key.clone()).ok())
-        else {
-            return;
-        };
-        if let Some(recording) = job.advance(events) {
-            self.recordings.insert(restoring.run_number, job, recording);
-            for request in restoring.waiting_requests {
+        if let Some((_, run)) = self.finished_runs.back()
+            && self.store.advance(run, Detail::Recording, events).is_some()
+        {
+            for request in std::mem::take(&mut self.waiting_requests) {
                 self.handle(request);
             }
-        } else {
-            restoring.job = Some(job);
-            self.pending_restore = Some(restoring);
         }
     }
 
@@ -475,7 +468,9 @@ impl Session {
     /// no clock of its own.
     pub fn cut_short(&mut self) {
         if let Some(running) = &mut self.active_run {
-            running.job.stop_early();
+            // A run has no simulation before its first slice.
+            self.store.advance(&running.run, Detail::Recording, 0);
+            self.store.cut_short(&mut running.run);
         }
     }
 
@@ -484,23 +479,18 @@ impl Session {
         self.counters
     }
 
-    fn awaits_recording(&self) -> bool {
-        let restoring = self.pending_restore.as_ref();
-        restoring.is_some_and(|restoring| !restoring.waiting_requests.is_empty())
-    }
-
     /// True if the UI is waiting for the pending work; false if that work is speculative or the session is idle.
     pub fn is_awaited(&self) -> bool {
         !self.ready_replies.is_empty()
-            || self.speculative_run.as_ref().is_some_and(|job| !job.is_finished())
+            || self.speculative_run.is_some()
             || self.active_run.is_some()
-            || self.awaits_recording()
+            || !self.waiting_requests.is_empty()
             || self.tracing_rerun.is_some()
     }
 
     /// True if there is nothing to do until the next request or hint.
     pub fn is_idle(&self) -> bool {
-        let should_restore = self.pending_restore.is_some() && !self.expects_move;
+        let should_restore = !self.expects_move && self.missing_recording().is_some();
         !self.is_awaited()
             && self.explainer.is_idle()
             && self.prefetcher.is_idle()

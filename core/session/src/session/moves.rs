@@ -5,12 +5,10 @@ use netsplit_base::time::Span;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use super::cache::MatchMode;
 use super::curves::Point;
-use super::explainer::{FindingKey, FindingRequest};
-use super::job::{RunKey, SimulationJob};
-use super::recordings::is_reproducible;
-use super::{Amended, Design, Hint, Intention, PendingRestore, Reading, Response, Session};
+use super::explainer::{Explainer, FindingKey, FindingRequest};
+use super::prefetch::WantedPoints;
+use super::{Amended, Design, Hint, Intention, MatchMode, Reading, Response, Session};
 use crate::finding::Finding;
 
 /// How long a slider's run may block the next move, in milliseconds. The second value applies while an early frame is still pending, and the first
@@ -89,8 +87,11 @@ pub trait PageSession {
     fn pace(&mut self, elapsed: f64);
     /// The simulated fraction of the run that the page waits for, if there is one.
     fn progress(&self) -> Option<f64>;
-    /// Like [`Session::hint`]. Each change also yields an [`Update::Point`] that names this run.
-    fn hint_curves(&mut self, hint: Hint, run: u32);
+    /// Like [`Session::hint`]. Each change and each wanted point yields an [`Update::Point`]. Afterwards, the hint's scenario runs on the seeds
+    /// that the next finding will compare.
+    fn hint_curves(&mut self, hint: Hint, points: WantedPoints);
+    /// The number of simulations that the session has started.
+    fn simulation_count(&self) -> u32;
     /// Starts to compute a finding.
     fn find(&mut self, request: FindingRequest);
     /// The next update that is ready.
@@ -117,15 +118,10 @@ impl PageSession for Session {
         let preview = request
             .preview
             .and_then(|ratio| preview_scenario(design.text(), design.outline.duration, ratio));
-        let key = RunKey::new(
-            *seed,
-            preview.unwrap_or_else(|| design.text().to_owned()),
-            &self.documents,
-        );
         let reply_index = self.ready_replies.len();
         self.start_run(
             request.run,
-            key,
+            (preview.as_deref().unwrap_or(design.text()), *seed),
             request.at,
             if request.takes_any_picture { MatchMode::AnyView } else { MatchMode::SameView },
         );
@@ -147,18 +143,25 @@ impl PageSession for Session {
     }
 
     fn progress(&self) -> Option<f64> {
-        let restoring = self.pending_restore.as_ref().filter(|_| self.awaits_recording());
-        let running = self.active_run.as_ref().map(|running| &running.job);
-        running.or_else(|| restoring?.job.as_ref()).map(SimulationJob::progress)
+        let restoring = self.finished_runs.back().filter(|_| !self.waiting_requests.is_empty());
+        let running = self.active_run.as_ref().map(|running| &running.run);
+        let run = running.or(restoring.map(|(_, run)| run))?;
+        Some(self.store.simulation(&run.key).map_or(1.0, |(simulation, _)| simulation.progress()))
     }
 
-    fn hint_curves(&mut self, hint: Hint, run: u32) {
+    fn hint_curves(&mut self, hint: Hint, points: WantedPoints) {
         self.hint(hint);
-        self.prefetcher.report_points(run);
+        self.prefetcher.add_points(points);
+    }
+
+    fn simulation_count(&self) -> u32 {
+        self.store.simulation_count()
     }
 
     fn find(&mut self, request: FindingRequest) {
-        self.explainer.submit(request);
+        if self.finished_runs.back().is_some_and(|(run, _)| *run == request.key.run) {
+            self.explainer = Explainer::new(request);
+        }
     }
 
     fn next_update(&mut self) -> Option<Update> {
@@ -170,29 +173,20 @@ impl PageSession for Session {
     }
 
     fn checkpoint(&self) -> Option<Checkpoint> {
-        let (run, key) = match (&self.pending_restore, self.recordings.0.back()) {
-            (Some(restoring), _) => (restoring.run_number, &restoring.key),
-            (None, Some(last_run)) if is_reproducible(&last_run.recording) => {
-                (last_run.run_number, &last_run.key)
-            }
-            _ => return None,
-        };
-        self.is_idle().then(|| Checkpoint {
-            run,
-            seed: key.seed,
-            scenario: key.scenario.clone(),
+        let (number, run) = self.finished_runs.back()?;
+        (self.is_idle() && run.key.stopped_after.is_none()).then(|| Checkpoint {
+            run: *number,
+            seed: run.key.seed,
+            scenario: run.key.scenario.to_string(),
             figure: self.view.figure.clone(),
         })
     }
 
     fn resume(&mut self, checkpoint: Checkpoint) {
         self.view.figure = checkpoint.figure;
-        self.pending_restore = Some(PendingRestore {
-            run_number: checkpoint.run,
-            key: RunKey::new(checkpoint.seed, checkpoint.scenario, &self.documents),
-            job: None,
-            waiting_requests: Vec::new(),
-        });
+        if let Ok(run) = self.plan_run(&checkpoint.scenario, checkpoint.seed) {
+            self.show(checkpoint.run, run);
+        }
     }
 }
 

@@ -1,18 +1,17 @@
-//! Speculative runs: while no request waits, the session fills its cache with the changes that the page expects next.
+//! Speculative runs: while no request waits, the session fills its store with the runs that the page expects to need.
 //!
 //! The page sends a hint with the positions near the slider that is hovered, focused or dragged, starting in the direction of the drag. The simple
-//! view also requests the missing points of its curves, and receives each point as an update. Prefetching advances in short slices, so any request
+//! view also requests the missing points of its curve, and receives each point as an update. Prefetching advances in short slices, so any request
 //! takes priority. A request for the position being prefetched continues that simulation.
 
 use std::collections::VecDeque;
 
-use netsplit_analysis::experiment;
-use netsplit_model::scenario::Document;
+use netsplit_analysis::internal::{
+    Detail, MAX_SEEDS, PlannedRun, RunKey, RunStore, StoredRun, View,
+};
 use serde::{Deserialize, Serialize};
 
-use super::cache::{MatchMode, ResultCache, RunResult, View};
 use super::curves::Point;
-use super::job::{RunKey, SimulationJob};
 use super::moves::Update;
 use super::{Documents, Intention};
 
@@ -21,6 +20,9 @@ const MAX_HINT_EVENTS: u64 = 3_000_000;
 
 /// A prefetched run is abandoned after this many events, because its evaluation cannot be interrupted and would delay requests.
 const MAX_RUN_EVENTS: u64 = 500_000;
+
+/// The number of a hint's changes that keep their recordings. Those of the less likely changes would only evict them.
+const KEPT_RECORDINGS: usize = 4;
 
 /// A prefetch hint: the UI's prediction of its next requests. A hint has no response, changes no result, and replaces the previous hint.
 #[derive(Clone, PartialEq, Debug, Default, Serialize, Deserialize)]
@@ -40,108 +42,161 @@ pub struct Hint {
     pub changes: VecDeque<Intention>,
 }
 
+/// The curve points that the simple view lacks.
+#[derive(Clone, PartialEq, Debug, Serialize, Deserialize)]
+pub struct WantedPoints {
+    /// The number of the run whose settings the points start from.
+    pub run: u32,
+    /// The slider positions. Their runs get no trace and no picture.
+    pub changes: Vec<Intention>,
+}
+
+/// A run to prefetch.
+enum Goal {
+    /// A likely change, with its picture.
+    Picture { change: Intention, keeps_recording: bool },
+    /// A change that only a curve shows.
+    Point(Intention),
+    /// Another seed of the unchanged design, which the explanation of the next change is compared with.
+    Seed(u32),
+}
+
+impl Goal {
+    fn change(&self) -> Option<&Intention> {
+        match self {
+            Self::Picture { change, .. } | Self::Point(change) => Some(change),
+            Self::Seed(_) => None,
+        }
+    }
+
+    fn detail(&self) -> Detail {
+        match self {
+            Self::Picture { .. } => Detail::Recording,
+            Self::Point(_) => Detail::Summary,
+            Self::Seed(_) => Detail::Answers,
+        }
+    }
+
+    fn is_reached(&self, run: &StoredRun, view: &View) -> bool {
+        match self {
+            Self::Picture { .. } => run.picture.as_ref().is_some_and(|drawn| drawn.view == *view),
+            Self::Point(_) => run.summary.is_some(),
+            Self::Seed(_) => true,
+        }
+    }
+}
+
 #[derive(Default)]
 pub(super) struct Prefetcher {
-    hint: Hint,
+    scenario: String,
+    seed: u32,
+    goals: VecDeque<Goal>,
+    current: Option<(Goal, PlannedRun)>,
     /// Events simulated for this hint.
     simulated_events: u64,
     /// The run that points are reported for; `None` if the page draws no curves.
     curves_of: Option<u32>,
-    /// The change that is being looked up or run.
-    current_change: Option<Intention>,
-    job: Option<SimulationJob>,
-    /// The unfinished job of an earlier hint. It is kept because a drag usually requests the same run again.
-    paused_job: Option<SimulationJob>,
 }
 
 impl Prefetcher {
-    pub(super) fn set_hint(&mut self, hint: Hint) {
-        let unfinished_job = self.job.take().or(self.paused_job.take());
-        *self = Self {
-            paused_job: unfinished_job.filter(|_| !hint.changes.is_empty()),
-            hint,
-            ..Self::default()
-        };
+    pub(super) fn new(hint: Hint) -> Self {
+        let picture =
+            |(rank, change)| Goal::Picture { change, keeps_recording: rank < KEPT_RECORDINGS };
+        let goals = hint.changes.into_iter().enumerate().map(picture).collect();
+        Self { scenario: hint.scenario, seed: hint.seed, goals, ..Self::default() }
     }
 
-    /// Reports a point for each change of the current hint.
-    pub(super) fn report_points(&mut self, run: u32) {
-        self.curves_of = Some(run);
+    /// Adds the points of a curve, and then the seeds that will explain the next move. A hint without a scenario allows neither.
+    pub(super) fn add_points(&mut self, wanted: WantedPoints) {
+        self.curves_of = Some(wanted.run);
+        if !self.scenario.is_empty() {
+            self.goals.extend(wanted.changes.into_iter().map(Goal::Point));
+            let seeds = (1..MAX_SEEDS as u32).map(|offset| self.seed.wrapping_add(offset));
+            self.goals.extend(seeds.map(Goal::Seed));
+        }
     }
 
     pub(super) fn is_idle(&self) -> bool {
-        self.job.is_none() && self.hint.changes.is_empty()
+        self.current.is_none() && self.goals.is_empty()
     }
 
-    /// Removes and returns the unfinished job for `key`, if there is one.
-    pub(super) fn take_job(&mut self, key: &RunKey) -> Option<SimulationJob> {
-        let mut slots = [&mut self.job, &mut self.paused_job].into_iter();
-        slots.find_map(|slot| slot.take_if(|job| job.key == *key))
+    /// Leaves a run to the request that has asked for it.
+    pub(super) fn hand_over(&mut self, key: &RunKey) {
+        self.current.take_if(|(_, run)| run.key == *key);
     }
 
-    /// Does one step: plans a run, simulates up to `events` events, or evaluates. Returns true if a result was cached.
+    /// Does one step: plans a run, simulates up to `events` events, or evaluates. Returns true if a change's result was stored.
     pub(super) fn advance(
         &mut self,
         events: u32,
         view: &View,
         documents: &Documents,
-        cache: &mut ResultCache,
+        store: &mut RunStore,
         updates: &mut VecDeque<Update>,
     ) -> bool {
-        let Some(mut job) = self.job.take() else {
-            if let Some(key) = self.next_key(documents) {
-                if let Some(result) = cache.get(&key, view, MatchMode::AnyView) {
-                    updates.extend(self.take_point_update(result));
-                }
-                if cache.get(&key, view, MatchMode::SameView).is_none() {
-                    self.job = self.resume_or_start_job(key);
-                }
-            }
+        let Some((goal, run)) = self.current.take() else {
+            self.current = self.plan_next(view, documents, store, updates);
             return false;
         };
         self.simulated_events += u64::from(events);
-        if self.simulated_events > MAX_HINT_EVENTS
-            || job.simulated_events > MAX_RUN_EVENTS && self.curves_of.is_none()
-        {
-            self.set_hint(Hint::default());
-        } else if job.simulated_events > MAX_RUN_EVENTS {
-            // Drop only this job, because other positions of the curve may need fewer events.
-        } else if let Some(recording) = job.advance(events) {
-            let result = RunResult::of(&job.plan, &recording, view);
-            updates.extend(self.take_point_update(&result));
-            cache.insert(job.key, result);
-            return true;
-        } else {
-            self.job = Some(job);
+        let is_too_long = store.simulation(&run.key).is_some_and(|(_, done)| done > MAX_RUN_EVENTS);
+        if self.simulated_events > MAX_HINT_EVENTS || is_too_long {
+            store.cancel();
+            // Other positions of a curve may need fewer events.
+            if !is_too_long || self.curves_of.is_none() {
+                self.goals.clear();
+            }
+            return false;
         }
-        false
+        let had_recording = store.peek(&run.key, Detail::Recording).is_some();
+        let Some(stored) = store.advance(&run, goal.detail(), events) else {
+            self.current = Some((goal, run));
+            return false;
+        };
+        if let Goal::Picture { keeps_recording, .. } = goal {
+            stored.draw(view.clone());
+            stored.recorded.take_if(|_| !keeps_recording && !had_recording);
+        }
+        updates.extend(self.point_update(&goal, stored));
+        goal.change().is_some()
     }
 
-    fn take_point_update(&mut self, result: &RunResult) -> Option<Update> {
-        let (run, Intention::Set(control, text)) = (self.curves_of?, self.current_change.take()?)
-        else {
+    /// Takes the next goal, and plans its run unless that is stored or invalid.
+    fn plan_next(
+        &mut self,
+        view: &View,
+        documents: &Documents,
+        store: &mut RunStore,
+        updates: &mut VecDeque<Update>,
+    ) -> Option<(Goal, PlannedRun)> {
+        let goal = self.goals.pop_front()?;
+        let unchanged = documents.read(&self.scenario).ok()?;
+        let changed = goal
+            .change()
+            .map(|change| change.apply_for_seed(&unchanged, self.seed))
+            .transpose()
+            .ok()?;
+        let document = changed.as_ref().unwrap_or(&unchanged);
+        let seed = if let Goal::Seed(seed) = goal { seed } else { self.seed };
+        if let Some(stored) = store.get(&RunKey::of(document, seed), Detail::Answers)
+            && goal.is_reached(stored, view)
+        {
+            updates.extend(self.point_update(&goal, stored));
+            return None;
+        }
+        Some((goal, store.plan(document, seed).ok()?))
+    }
+
+    fn point_update(&self, goal: &Goal, stored: &StoredRun) -> Option<Update> {
+        let Intention::Set(control, text) = goal.change()?.clone() else {
             return None;
         };
+        let (summary, caveats) = stored.summary.as_ref()?;
         Some(Update::Point {
-            run,
+            run: self.curves_of?,
             control,
             text,
-            point: Point::of(&result.summary, &result.caveats),
-        })
-    }
-
-    /// Takes the hint's next change and returns the key of the resulting run; `None` if the change is invalid.
-    fn next_key(&mut self, documents: &Documents) -> Option<RunKey> {
-        let change = self.current_change.insert(self.hint.changes.pop_front()?);
-        let document = documents.read(&self.hint.scenario).ok()?;
-        Some(RunKey::of(self.hint.seed, &change.apply_to(&document).ok()?))
-    }
-
-    fn resume_or_start_job(&mut self, key: RunKey) -> Option<SimulationJob> {
-        self.take_job(&key).or_else(|| {
-            // Bypass the document cache, so that prefetching does not evict the documents that requests use.
-            let document = Document::parse(&key.scenario).ok()?;
-            Some(SimulationJob::start(key, experiment::plan(&document).ok()?.into()))
+            point: Point::of(summary, caveats),
         })
     }
 }

@@ -2,8 +2,8 @@ mod caching;
 mod diagnosis;
 mod editing;
 mod moves;
+mod store;
 
-use super::recordings::{MAX_RECORDING_BYTES, MAX_RECORDINGS};
 use super::*;
 
 fn next_response(session: &mut Session) -> Response {
@@ -35,7 +35,7 @@ fn a_run_returns_the_frame_at_the_requested_time() {
     }
 }
 
-fn request_run(session: &mut Session, run: u32, rate: &str) {
+fn scenario_with_rate(rate: &str) -> String {
     let value = serde_json::json!({
         "v": 1, "duration": "2s", "cool_down": "0s",
         "nodes": {
@@ -44,7 +44,11 @@ fn request_run(session: &mut Session, run: u32, rate: &str) {
         },
         "workload": { "users": { "loop": "open", "to": "app", "rate": rate } }
     });
-    session.ask(Request::Run { run, scenario: value.to_string(), seed: 1, at: 1.0 });
+    value.to_string()
+}
+
+fn request_run(session: &mut Session, run: u32, rate: &str) {
+    session.ask(Request::Run { run, scenario: scenario_with_rate(rate), seed: 1, at: 1.0 });
     assert!(matches!(next_response(session), Response::Ran { .. }));
     run_until_idle(session);
 }
@@ -65,19 +69,15 @@ fn has_recording(session: &mut Session, run: u32) -> bool {
 #[test]
 fn recent_runs_can_be_queried_by_id() {
     let mut session = Session::new();
-    let last_run = MAX_RECORDINGS as u32 + 2;
+    let last_run = RunStore::MAX_RECORDINGS as u32 + 2;
     for run in 1..=last_run {
-        request_run(&mut session, run, "5/s");
+        request_run(&mut session, run, &format!("{run}/s"));
     }
     let kept_runs: Vec<_> =
         (1..=last_run).filter(|run| has_recording(&mut session, *run)).collect();
     assert_eq!(kept_runs, (3..=last_run).collect::<Vec<_>>());
     request_run(&mut session, 5, "5/s");
-    assert_eq!(
-        session.recordings.0.len(),
-        MAX_RECORDINGS,
-        "a run that is made again replaces itself"
-    );
+    assert!(has_recording(&mut session, 3), "a run that is made again replaces itself");
 }
 
 fn breakdown_request(run: u32) -> Request {
@@ -99,23 +99,6 @@ fn a_latency_breakdown_reruns_the_simulation() {
     assert!(session.is_idle(), "a newer run takes its place");
     session.ask(breakdown_request(7));
     assert!(session.is_idle(), "there was no such run");
-}
-
-#[test]
-fn the_runs_that_are_kept_take_bounded_memory() {
-    let mut session = Session::new();
-    for run in 1..=MAX_RECORDINGS as u32 {
-        request_run(&mut session, run, "100000/s");
-    }
-    let memory = |finished_run: &FinishedRun| finished_run.recording.memory();
-    let total_bytes: u64 = session.recordings.0.iter().map(memory).sum();
-    assert!(total_bytes <= MAX_RECORDING_BYTES, "{total_bytes}");
-    assert!(
-        (1..MAX_RECORDINGS).contains(&session.recordings.0.len()),
-        "{}",
-        session.recordings.0.len()
-    );
-    assert!(has_recording(&mut session, 6));
 }
 
 fn run(session: &mut Session, scenario: &str, seed: u32) -> Response {

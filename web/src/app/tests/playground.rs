@@ -1,8 +1,9 @@
 use netsplit_base::summary::ObjectiveResult;
 use netsplit_model::figures::{DIAGRAM, FigureName};
+use netsplit_session::session::Intention;
 
 use super::*;
-use crate::controls::hint::prefetch_hint;
+use crate::controls::hint::{prefetch_hint, wanted_points};
 use crate::store::{FaultList, PART_SLIDERS, Reveal};
 
 /// The first lab with a story that opens on the queue figure.
@@ -168,6 +169,17 @@ fn only_a_visible_paused_page_prefetches() {
     assert!(prefetch_hint(&playing, true, 3).changes.is_empty());
     let reseeded = state.after(Action::Seed(2));
     assert!(prefetch_hint(&reseeded, true, 3).changes.is_empty(), "no slider is in use");
+}
+
+#[test]
+fn the_simple_view_asks_only_for_the_curve_of_the_slider_in_use() {
+    let state = super::introduction::open_simple_view("lab=start");
+    assert!(wanted_points(&state).unwrap().changes.is_empty());
+    let state = state.after(set_control("attempts", "3", false));
+    let changes = wanted_points(&state).unwrap().changes;
+    let is_of_slider =
+        |change: &Intention| matches!(change, Intention::Set(name, _) if name == "attempts");
+    assert!(!changes.is_empty() && changes.iter().all(is_of_slider), "{changes:?}");
 }
 
 #[test]

@@ -12,7 +12,7 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 
 use js_sys::futures::spawn_local;
-use netsplit_session::internal::{FindingRequest, Move, Update};
+use netsplit_session::internal::{FindingRequest, Move, Update, WantedPoints};
 use netsplit_session::session::{Documents, Hint, Request, Response};
 use wasm_bindgen::JsValue;
 use web_sys::Worker;
@@ -194,10 +194,10 @@ impl SessionClient {
         state.update_watchdog();
     }
 
-    /// Sends the worker a prefetch hint. If `curve_run` is a run number, each prefetched change also yields a point on that run's slider curves.
-    pub fn hint(&self, hint: &Hint, curve_run: Option<u32>) {
+    /// Sends the worker a prefetch hint. With `points`, each prefetched change also yields a point on a slider's curve.
+    pub fn hint(&self, hint: &Hint, points: Option<&WantedPoints>) {
         self.resume();
-        self.0.borrow().send(&Input::Hint(hint, curve_run));
+        self.0.borrow().send(&Input::Hint(hint, points));
     }
 
     /// Requests the finding of a run: the analysis that explains its result.

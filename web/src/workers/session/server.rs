@@ -87,9 +87,9 @@ impl Server {
             self.session.make_move(&request);
         } else if let Some(request) = protocol::read(message, "find") {
             self.session.find(request);
-        } else if let Some((hint, curve_run)) = protocol::read(message, "hint") {
-            match curve_run {
-                Some(run) => self.session.hint_curves(hint, run),
+        } else if let Some((hint, points)) = protocol::read(message, "hint") {
+            match points {
+                Some(points) => self.session.hint_curves(hint, points),
                 None => self.session.hint(hint),
             }
         } else if let Some(checkpoint) = protocol::read(message, "resume") {

@@ -79,6 +79,7 @@ fn a_prefetched_run_answers_like_a_fresh_one() {
     assert_eq!(transcript(&mut session), fresh_transcript);
     let expected = Counters { hits: 1, misses: 0, prefetched: 2 };
     assert_eq!(session.counters(), expected);
+    assert_eq!(session.store.simulation_count(), 2, "the hit has its recording");
 }
 
 #[test]
@@ -100,7 +101,8 @@ fn a_request_takes_over_or_interrupts_prefetching() {
 fn a_moving_slider_gets_recordings_only_on_request() {
     let dragging_session = || {
         let mut session = Session::new();
-        session.hint(Hint { expects_move: true, ..hint(&["20/s"]) });
+        // Only the likeliest positions keep their recordings.
+        session.hint(Hint { expects_move: true, ..hint(&["1/s", "2/s", "3/s", "4/s", "20/s"]) });
         run_until_idle(&mut session);
         session
     };
@@ -138,7 +140,7 @@ fn an_early_frame_equals_the_final_frame_and_changes_no_result() {
     let [with_early_frame, normal_replies] = [true, false].map(|wants_early_frame| {
         let mut session = Session::new();
         session.hint(Hint { wants_early_frame, ..Hint::default() });
-        move_slider(&mut session, 1, "200/s");
+        move_slider(&mut session, 1, "500/s");
         drain_replies(&mut session)
     });
     assert_eq!(format!("{:?}", &with_early_frame[1..]), format!("{normal_replies:?}"));

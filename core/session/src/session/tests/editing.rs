@@ -33,7 +33,7 @@ fn scenario_with(path: &str, value: Value) -> Value {
 
 fn edited_design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
     let text = before.to_string();
-    let amended = intention.execute(&text, &text, &Documents::default())?;
+    let amended = intention.execute(&text, &text, 1, &Documents::default())?;
     Ok(amended.next_run().unwrap().0.clone())
 }
 
@@ -94,9 +94,7 @@ fn positions_change_no_result_and_need_no_simulation() {
         run_until_idle(&mut session);
     }
     assert_eq!(session.counters().hits, 1);
-    let recordings = &session.recordings.0;
-    assert_eq!(recordings.len(), 3);
-    assert!(recordings.iter().all(|run| Arc::ptr_eq(&run.recording, &recordings[0].recording)));
+    assert_eq!(session.store.simulation_count(), 1);
 }
 
 #[test]

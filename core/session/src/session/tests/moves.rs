@@ -5,7 +5,10 @@ use netsplit_model::presets;
 use netsplit_model::scenario::Document;
 
 use super::*;
-use crate::internal::{Brief, FindingKey, FindingRequest, Move, PageSession, Point, Update};
+use crate::internal::{
+    Brief, Finder, Finding, FindingKey, FindingRequest, Move, PageSession, Point, Update,
+    WantedPoints,
+};
 use crate::session::curves::evaluate_document;
 
 fn set_rate(rate: &str) -> Intention {
@@ -84,10 +87,10 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
         let hint = Hint {
             scenario: lab_with_rate("20/s").text(),
             seed: 7,
-            changes: rates.map(set_rate).into(),
+            changes: [set_rate(rates[0])].into(),
             ..Hint::default()
         };
-        session.hint_curves(hint, run);
+        session.hint_curves(hint, WantedPoints { run, changes: vec![set_rate(rates[1])] });
         let expected = rates.map(|rate| Update::Point {
             run,
             control: "rate".to_owned(),
@@ -99,6 +102,62 @@ fn each_point_of_a_curve_is_the_result_of_a_run() {
         });
         assert_eq!(drain_updates(&mut session), expected);
     }
+    let is_recorded = |rate| {
+        session.store.peek(&RunKey::of(&lab_with_rate(rate), 7), Detail::Recording).is_some()
+    };
+    assert_eq!(rates.map(is_recorded), [true, false], "a mere point has no trace");
+}
+
+/// Does what the simple view does after it has set the rate: shows the run, explains it, and prefetches while the reader reads. Returns the
+/// finding, and the numbers of simulations up to the finding and in all.
+fn show_rate(
+    session: &mut Session,
+    run: u32,
+    before: Option<u32>,
+    rate: u32,
+) -> (Finding, [u32; 2]) {
+    let first_count = session.simulation_count();
+    let text = |rate: u32| lab_with_rate(&format!("{rate}/s")).text();
+    session.ask(Request::Run { run, scenario: text(rate), seed: 1, at: 0.0 });
+    next_response(session);
+    session.find(FindingRequest {
+        key: FindingKey {
+            run,
+            before: before.map(|_| run - 1),
+            variant: None,
+            brief: Brief::default(),
+        },
+        run: (text(rate), 1),
+        before: before.map(|rate| (text(rate), 1)),
+    });
+    let Some(Update::Found(found)) = drain_updates(session).pop() else {
+        panic!("expected a finding");
+    };
+    let until_finding = session.simulation_count() - first_count;
+    let neighbours = [rate + 1, rate + 2, rate + 3].map(|rate| set_rate(&format!("{rate}/s")));
+    let hint =
+        Hint { scenario: text(rate), seed: 1, changes: neighbours.into(), ..Hint::default() };
+    session.hint_curves(hint, WantedPoints { run, changes: Vec::new() });
+    drain_updates(session);
+    (found.1, [until_finding, session.simulation_count() - first_count])
+}
+
+#[test]
+fn a_move_takes_at_most_twelve_simulations_and_keeps_its_sentence() {
+    let mut session = Session::new();
+    show_rate(&mut session, 1, None, 10);
+    for (run, before, rate) in [(2, 10, 30), (3, 30, 5)] {
+        let (finding, [until_finding, total]) = show_rate(&mut session, run, Some(before), rate);
+        // The run, its traced rerun and seven more seeds; then three neighbouring positions.
+        assert!(until_finding <= 9, "{until_finding}");
+        assert_eq!(total, 12);
+        let [before, after] = [before, rate].map(|rate| lab_with_rate(&format!("{rate}/s")));
+        let fresh_run = experiment::run(&after, 1).unwrap();
+        let brief = Brief { metrics: finding.metrics.clone(), ..Brief::default() };
+        let fresh = Finder::default().find(&after, &fresh_run, Some(&before), &brief).unwrap();
+        assert_eq!(finding.says, fresh.says);
+    }
+    assert_eq!(show_rate(&mut session, 4, Some(5), 30).1[0], 0, "an earlier position is known");
 }
 
 #[test]

@@ -10,7 +10,7 @@ use netsplit_model::internal::cause::{Family, Harm};
 use crate::experiment::seeds::{Answers, Domain, Estimate};
 
 /// The number of paired seeds after which an unconfirmed difference counts as chance.
-pub(super) const MAX_SEEDS: usize = 8;
+pub const MAX_SEEDS: usize = 8;
 
 /// The smallest relative change that is reported.
 const MIN_CHANGE: f64 = 0.05;

@@ -2,7 +2,7 @@
 //!
 //! | module | job |
 //! |---|---|
-//! | `study` | runs the seeds, traced reruns and undone settings that the others ask for |
+//! | `study` | fetches the seeds, traced reruns and undone settings that the others ask for |
 //! | `evidence` | ranks the differences, and tells effects from chance |
 //! | `settings` | lists the settings that differ, and finds those that matter |
 //! | `profile`, `tally` | reduce a run to the measured parts of its harms and latencies |
@@ -31,6 +31,7 @@ use netsplit_model::internal::cause::{Cause, Witness};
 use serde::{Deserialize, Serialize};
 
 pub use chain::CauseChain;
+pub use evidence::MAX_SEEDS;
 pub use profile::{Profile, Profiler};
 pub use study::{ChangeStudy, Scope};
 use tally::CauseTotals;

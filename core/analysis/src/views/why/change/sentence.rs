@@ -25,7 +25,7 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
             return Ok(Change::neutral("A run was truncated, so the comparison is inconclusive."));
         }
         pairs.push(runs);
-        if pairs.len() >= study.displayed_seed_count {
+        if pairs.len() >= study.min_seed_count.get() {
             let effects = evidence::noticeable_effects(
                 &pairs,
                 study.displayed_seed_count,
@@ -35,6 +35,7 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
             if pairs.len() >= MAX_SEEDS || !evidence::needs_more_seeds(&effects) {
                 break effects;
             }
+            study.min_seed_count.set(pairs.len() + 1);
         }
     };
     if effects.is_empty() {
@@ -46,6 +47,18 @@ pub(super) fn explain(study: &ChangeStudy) -> Result<Change, RequiredRun> {
         }));
     }
     describe(study, &effects, pairs.len())
+}
+
+impl ChangeStudy {
+    /// The change between the two shown runs, once both are traced. No other seed confirms its effects, so its sentence must not be shown.
+    pub fn unconfirmed_change(&self) -> Option<Change> {
+        let pair = [self.results(BEFORE, 0).ok()?, self.results(AFTER, 0).ok()?];
+        let mut effects = evidence::noticeable_effects(&[pair], 1, &self.focus, self.slos());
+        for effect in &mut effects {
+            effect.is_confirmed = true;
+        }
+        describe(self, &effects, 1).ok()
+    }
 }
 
 fn describe(
@@ -73,7 +86,8 @@ fn describe(
     let index = prefer_topic(study, &confirmed, lead_index(study, &confirmed)?);
     confirmed[..=index].rotate_right(1);
     let lead = confirmed[0];
-    let (settings, credit) = responsible_settings(study, lead)?;
+    let (settings, credit) =
+        if seeds > 1 { responsible_settings(study, lead)? } else { Default::default() };
     let mut statements = vec![Statement::new(study, lead, Connective::None)?];
     statements[0].suffix = credit;
     let is_explained = statements[0].is_explained();

@@ -1,0 +1,445 @@
+//! Keeps what is known about recent runs, and computes what is missing in slices.
+//!
+//! A run is a pure function of its key, so anything that is evicted can be computed again. Results take tens of kilobytes and recordings
+//! megabytes, so a run loses its recording first. The pinned run and the most recently used run are never evicted.
+
+use std::cell::OnceCell;
+use std::sync::Arc;
+
+use netsplit_base::frame::Frame;
+use netsplit_base::internal::{Caveat, SortedMap};
+use netsplit_base::luck::Seed;
+use netsplit_base::params::Issues;
+use netsplit_base::summary::Summary;
+use netsplit_base::time::Instant;
+use netsplit_engine::internal::PlanOptions;
+use netsplit_engine::observer::Facts;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Level, Recording};
+use netsplit_engine::simulation::{Progress, Simulation};
+use netsplit_model::figures::Figure;
+use netsplit_model::internal::{evaluate, is_incident_metric, skip_fault_free_run};
+use netsplit_model::replay::{Replay, narration};
+use netsplit_model::scenario::{Document, POSITIONS};
+
+use super::seeds::{Answers, Design};
+use crate::views::Viewer;
+use crate::views::why::change::{Profile, Profiler};
+
+/// Estimated bytes of a run's metrics, verdicts and figure.
+const RESULT_BYTES: usize = 32_000;
+
+/// Estimated bytes of a process, link, message or timeline span.
+const ITEM_BYTES: usize = 128;
+
+/// The inputs that determine a run, for a given engine version.
+#[derive(Clone, PartialEq, Eq, Debug)]
+pub struct RunKey {
+    /// The seed of the run.
+    pub seed: u32,
+    /// The scenario's JSON without node positions, which do not affect the run.
+    pub scenario: Arc<str>,
+    /// The number of events after which the run was cut short by its caller.
+    pub stopped_after: Option<u64>,
+}
+
+impl RunKey {
+    /// The key of the complete run of a design.
+    pub fn of(document: &Document, seed: u32) -> Self {
+        let scenario = without_positions(document).unwrap_or_else(|| document.text());
+        Self { seed, scenario: scenario.into(), stopped_after: None }
+    }
+}
+
+fn without_positions(document: &Document) -> Option<String> {
+    document.get(POSITIONS)?;
+    document.scenario().ok()?;
+    let entries = document.value().as_object()?.iter();
+    let other_entries: SortedMap<_, _> = entries.filter(|(key, _)| *key != POSITIONS).collect();
+    serde_json::to_string(&other_entries).ok()
+}
+
+/// A run that a [`RunStore`] can compute.
+#[derive(Clone)]
+pub struct PlannedRun {
+    /// The design and the seed.
+    pub key: RunKey,
+    /// The plan of that design.
+    pub plan: Arc<Plan>,
+}
+
+impl PlannedRun {
+    /// The same design with another seed.
+    #[must_use]
+    pub fn with_seed(&self, seed: u32) -> Self {
+        Self { key: RunKey { seed, ..self.key.clone() }, plan: Arc::clone(&self.plan) }
+    }
+}
+
+/// How much of a run is needed.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Debug)]
+pub enum Detail {
+    /// Its metrics and check outcomes. The simulation records no trace.
+    Answers,
+    /// Also its charts and caveats. The simulation records no trace.
+    Summary,
+    /// Also its recording, with the trace.
+    Recording,
+    /// Its summary and the causes of its results, which take a second simulation. A truncated run has no profile.
+    Profile,
+}
+
+/// The cursor and the figure that a picture is drawn for.
+#[derive(Clone, PartialEq, Eq, Debug, Default)]
+pub struct View {
+    /// The playback cursor.
+    pub at: Instant,
+    /// The id or family of the figure.
+    pub figure: String,
+}
+
+/// The first picture of a run. It outlives the recording.
+pub struct Picture {
+    /// The view that it was drawn for.
+    pub view: View,
+    /// The state at the cursor.
+    pub frame: Frame,
+    /// The figure, if the run has it.
+    pub figure: Option<Figure>,
+}
+
+/// A recording with its indices.
+pub struct RecordedRun {
+    /// The plan of the run.
+    pub plan: Arc<Plan>,
+    /// The recording, with its trace.
+    pub recording: Arc<Recording>,
+    /// The index of its operations and messages.
+    pub viewer: Viewer,
+    replay: OnceCell<Replay>,
+}
+
+impl RecordedRun {
+    fn new(plan: &Arc<Plan>, recording: Arc<Recording>) -> Self {
+        let viewer = Viewer::new(Arc::clone(plan), Arc::clone(&recording));
+        Self { plan: Arc::clone(plan), recording, viewer, replay: OnceCell::new() }
+    }
+
+    /// The index of its frames and figures.
+    pub fn replay(&self) -> &Replay {
+        self.replay.get_or_init(|| Replay::new(Arc::clone(&self.plan), Arc::clone(&self.recording)))
+    }
+}
+
+/// The parts of a run that are kept.
+#[derive(Default)]
+pub struct StoredRun {
+    /// See [`Detail::Answers`].
+    pub answers: Option<Arc<Answers>>,
+    /// See [`Detail::Summary`]. It includes the narration once the run has a picture.
+    pub summary: Option<(Summary, Vec<Caveat>)>,
+    /// See [`Detail::Recording`].
+    pub recorded: Option<RecordedRun>,
+    /// See [`Detail::Profile`].
+    pub profile: Option<Arc<Profile>>,
+    /// The result of the last [`Self::draw`].
+    pub picture: Option<Picture>,
+}
+
+impl StoredRun {
+    fn has(&self, detail: Detail) -> bool {
+        match detail {
+            Detail::Answers => self.answers.is_some(),
+            Detail::Summary => self.summary.is_some(),
+            Detail::Recording => self.summary.is_some() && self.recorded.is_some(),
+            Detail::Profile => {
+                self.profile.is_some() || self.answers.as_deref().is_some_and(Answers::is_truncated)
+            }
+        }
+    }
+
+    /// Draws the run's picture. This needs [`Detail::Recording`].
+    pub fn draw(&mut self, view: View) {
+        let (Some((summary, _)), Some(recorded)) = (&mut self.summary, &self.recorded) else {
+            return;
+        };
+        if self.picture.is_none() {
+            narration::add(summary, &recorded.plan, &recorded.recording);
+        }
+        let frame = recorded.replay().frame(view.at);
+        let figure = recorded.replay().figure(&view.figure, view.at);
+        self.picture = Some(Picture { view, frame, figure });
+    }
+
+    fn result_bytes(&self) -> usize {
+        let Some((summary, _)) = &self.summary else {
+            return RESULT_BYTES;
+        };
+        let rows = summary.state_timelines.iter().flat_map(|timeline| &timeline.rows);
+        let items = rows.map(|row| row.spans.len()).sum::<usize>()
+            + summary.topology.processes.len()
+            + summary.topology.links.len()
+            + self.picture.as_ref().map_or(0, |picture| picture.frame.messages.len());
+        let lines = summary.charts.iter().flat_map(|chart| &chart.lines);
+        let chart_bytes: usize = lines.map(|line| size_of_val(line.values.as_slice())).sum();
+        RESULT_BYTES + items * ITEM_BYTES + chart_bytes
+    }
+}
+
+/// The work in progress.
+struct Task {
+    run: PlannedRun,
+    is_traced: bool,
+    /// Events simulated so far, rounded up to whole slices.
+    events: u64,
+    stage: Stage,
+}
+
+enum Stage {
+    Simulate(Box<Simulation>),
+    /// Evaluation cannot be interrupted, so it has a slice of its own.
+    Evaluate(Arc<Recording>),
+    Profile(Box<Profiler>),
+}
+
+/// A cache of runs that evicts the least recently used. It works on one run at a time, and abandons that work if it is asked for another.
+#[derive(Default)]
+pub struct RunStore {
+    /// The most recently used run is the last.
+    runs: Vec<(RunKey, StoredRun)>,
+    task: Option<Task>,
+    pinned: Option<RunKey>,
+    skips_incidents: bool,
+    simulation_count: u32,
+}
+
+impl RunStore {
+    /// The maximum number of recordings.
+    pub const MAX_RECORDINGS: u64 = 8;
+    /// The memory limit of all recordings.
+    pub const MAX_RECORDING_BYTES: u64 = 96_000_000;
+    /// The limit on the estimated size of all other results.
+    pub const MAX_RESULT_BYTES: u64 = 16_000_000;
+    const MAX_PROFILES: u64 = 4;
+
+    /// A store whose summaries are not displayed, and so need no fault-free run for the cost of an incident.
+    pub fn for_studies() -> Self {
+        Self { skips_incidents: true, ..Self::default() }
+    }
+
+    /// Plans a run, unless its design is in use.
+    ///
+    /// # Errors
+    /// If the design is invalid.
+    pub fn plan(&self, document: &Document, seed: u32) -> Result<PlannedRun, Issues> {
+        self.plan_with(RunKey::of(document, seed), &|| super::plan(document).map(Arc::new))
+    }
+
+    /// Like [`Self::plan`], with the planner of the key's design.
+    ///
+    /// # Errors
+    /// Those of `planner`.
+    pub fn plan_with(
+        &self,
+        key: RunKey,
+        planner: &dyn Fn() -> Result<Arc<Plan>, Issues>,
+    ) -> Result<PlannedRun, Issues> {
+        let recorded =
+            self.runs.iter().filter_map(|(key, run)| Some((key, &run.recorded.as_ref()?.plan)));
+        let mut plans =
+            recorded.chain(self.task.iter().map(|task| (&task.run.key, &task.run.plan)));
+        let known = plans.find(|(other, _)| other.scenario == key.scenario);
+        Ok(PlannedRun { plan: known.map_or_else(planner, |(_, plan)| Ok(Arc::clone(plan)))?, key })
+    }
+
+    /// The parts of a run, if they include `detail`.
+    pub fn peek(&self, key: &RunKey, detail: Detail) -> Option<&StoredRun> {
+        let (_, run) = self.runs.iter().rfind(|(other, _)| other == key)?;
+        run.has(detail).then_some(run)
+    }
+
+    /// Like [`Self::peek`], and marks the run as recently used.
+    pub fn get(&mut self, key: &RunKey, detail: Detail) -> Option<&mut StoredRun> {
+        self.peek(key, detail)?;
+        Some(self.entry(key))
+    }
+
+    /// Simulates up to `events` events towards a run, and returns the run once it has `detail`.
+    pub fn advance(
+        &mut self,
+        run: &PlannedRun,
+        detail: Detail,
+        events: u32,
+    ) -> Option<&mut StoredRun> {
+        if self.peek(&run.key, detail).is_none() {
+            let is_traced = detail >= Detail::Recording;
+            let task = self.task.take();
+            let task = task.filter(|task| task.run.key == run.key && task.is_traced >= is_traced);
+            let task = task.unwrap_or_else(|| self.start(run, is_traced));
+            self.task = self.resume(task, detail, events);
+        }
+        self.get(&run.key, detail)
+    }
+
+    /// Computes a run in one call.
+    pub fn complete(&mut self, run: &PlannedRun, detail: Detail) -> &mut StoredRun {
+        while self.advance(run, detail, u32::MAX).is_none() {}
+        self.entry(&run.key)
+    }
+
+    /// Adds the recording of a run that was simulated elsewhere.
+    pub fn insert(&mut self, run: &PlannedRun, recording: Arc<Recording>) {
+        let recorded = Some(RecordedRun::new(&run.plan, recording));
+        *self.entry(&run.key) = StoredRun { recorded, ..StoredRun::default() };
+        self.trim();
+    }
+
+    /// Protects a run from eviction, in place of the last pinned run.
+    pub fn pin(&mut self, key: &RunKey) {
+        self.pinned = Some(key.clone());
+        self.trim();
+    }
+
+    /// The simulation of a run that is in progress, and the number of its events so far.
+    pub fn simulation(&self, key: &RunKey) -> Option<(&Simulation, u64)> {
+        match self.task.as_ref().filter(|task| task.run.key == *key)? {
+            Task { stage: Stage::Simulate(simulation), events, .. } => Some((simulation, *events)),
+            _ => None,
+        }
+    }
+
+    /// Truncates a run that is being simulated, and changes its key so that it never stands in for the complete run.
+    pub fn cut_short(&mut self, run: &mut PlannedRun) {
+        if let Some(task) = self.task.as_mut().filter(|task| task.run.key == run.key)
+            && let Stage::Simulate(simulation) = &mut task.stage
+        {
+            simulation.cut_short();
+            run.key.stopped_after = Some(task.events);
+            task.run.key.stopped_after = Some(task.events);
+        }
+    }
+
+    /// Abandons the work in progress.
+    pub fn cancel(&mut self) {
+        self.task = None;
+    }
+
+    /// The number of simulations that the store has started. Evaluation and the request figure may repeat a run on their own.
+    pub fn simulation_count(&self) -> u32 {
+        self.simulation_count
+    }
+
+    /// Finds or adds a run, and marks it as recently used.
+    fn entry(&mut self, key: &RunKey) -> &mut StoredRun {
+        let entry = match self.runs.iter().rposition(|(other, _)| other == key) {
+            Some(index) => self.runs.remove(index),
+            None => (key.clone(), StoredRun::default()),
+        };
+        let index = self.runs.len();
+        self.runs.push(entry);
+        &mut self.runs[index].1
+    }
+
+    fn start(&mut self, run: &PlannedRun, is_traced: bool) -> Task {
+        let seed = run.key.seed;
+        let stored = self.runs.iter().rfind(|(key, _)| *key == run.key);
+        let stage = match stored.map(|(_, stored)| (&stored.recorded, &stored.summary)) {
+            Some((Some(recorded), None)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
+            Some((Some(RecordedRun { plan, recording, .. }), Some((summary, _)))) => {
+                Stage::Profile(Box::new(Profiler::new(plan, recording, summary.clone(), seed)))
+            }
+            _ => {
+                let level = if is_traced { Level::Full } else { Level::Totals };
+                let plan = Arc::clone(&run.plan);
+                Stage::Simulate(Box::new(Simulation::at_level(plan, Seed(seed.into()), level)))
+            }
+        };
+        self.simulation_count += u32::from(!matches!(stage, Stage::Evaluate(_)));
+        Task { run: run.clone(), is_traced, events: 0, stage }
+    }
+
+    /// Does one slice of a task, and returns the task unless it is done.
+    fn resume(&mut self, mut task: Task, detail: Detail, events: u32) -> Option<Task> {
+        task.events += u64::from(events);
+        task.stage = match task.stage {
+            Stage::Simulate(mut simulation) => match simulation.advance(events) {
+                Progress::Running => Stage::Simulate(simulation),
+                Progress::Ended => Stage::Evaluate(Arc::new(simulation.finish())),
+            },
+            Stage::Profile(mut profiler) => {
+                if profiler.advance(events) == Progress::Ended {
+                    self.entry(&task.run.key).profile = Some(Arc::new(profiler.finish()));
+                    self.trim();
+                    return None;
+                }
+                Stage::Profile(profiler)
+            }
+            Stage::Evaluate(recording) => {
+                self.evaluate(&task.run, &recording, detail > Detail::Answers || task.is_traced);
+                if task.is_traced {
+                    let recorded = RecordedRun::new(&task.run.plan, recording);
+                    self.entry(&task.run.key).recorded = Some(recorded);
+                }
+                self.trim();
+                return None;
+            }
+        };
+        Some(task)
+    }
+
+    /// Evaluation reads no trace, so a run that is repeated for its trace keeps its summary.
+    fn evaluate(&mut self, run: &PlannedRun, recording: &Recording, needs_summary: bool) {
+        let facts = Facts::new(&run.plan, recording);
+        let options = PlanOptions::of(&run.plan.settings[0]);
+        let shows_incident =
+            !options.is_lab || options.shown_metrics.iter().any(|id| is_incident_metric(id));
+        if self.skips_incidents || !needs_summary || !shows_incident {
+            skip_fault_free_run(&facts);
+        }
+        let stored = self.entry(&run.key);
+        if !needs_summary {
+            stored.answers = Some(Arc::new(Design::evaluate_facts(&facts, None)));
+        } else if stored.summary.is_none() {
+            let (summary, _) = stored.summary.insert(evaluate(&facts));
+            stored.answers = Some(Arc::new(Answers::of(summary, recording)));
+        }
+    }
+
+    fn trim(&mut self) {
+        let drop_recording = |run: &mut StoredRun| run.recorded = None;
+        self.evict(Self::MAX_RECORDINGS, |_, run| run.recorded.is_some().into(), drop_recording);
+        self.evict(
+            Self::MAX_RECORDING_BYTES,
+            |_, run| run.recorded.as_ref().map_or(0, |recorded| recorded.recording.memory()),
+            drop_recording,
+        );
+        self.evict(
+            Self::MAX_PROFILES,
+            |_, run| run.profile.is_some().into(),
+            |run| run.profile = None,
+        );
+        self.evict(
+            Self::MAX_RESULT_BYTES,
+            |key, run| (key.scenario.len() + run.result_bytes()) as u64,
+            |run| *run = StoredRun::default(),
+        );
+        self.runs.retain(|(_, run)| run.answers.is_some() || run.recorded.is_some());
+    }
+
+    /// Releases one part of the least recently used runs, until that part's total size is within `limit`.
+    fn evict(
+        &mut self,
+        limit: u64,
+        size: fn(&RunKey, &StoredRun) -> u64,
+        release: fn(&mut StoredRun),
+    ) {
+        let mut total: u64 = self.runs.iter().map(|(key, run)| size(key, run)).sum();
+        let older_count = self.runs.len().saturating_sub(1);
+        for (key, run) in &mut self.runs[..older_count] {
+            if total > limit && self.pinned.as_ref() != Some(key) {
+                total -= size(key, run);
+                release(run);
+            }
+        }
+    }
+}
