@@ -137,9 +137,9 @@ impl Lab {
         )
     }
 
-    /// The first text on the lab's page: its introduction, or else its question.
-    pub(crate) fn first_text(&self) -> &str {
-        self.introduction.as_ref().map_or(&self.question, |(text, _)| text)
+    /// The text of the first page of the lab's introduction.
+    pub(crate) fn introduction_text(&self) -> Option<&str> {
+        self.introduction.as_ref().map(|(text, _)| text.as_str())
     }
 
     /// The lab's figure or diagram as an SVG file that supports the light and dark themes.

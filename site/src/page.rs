@@ -2,6 +2,8 @@
 //!
 //! Each page is Trunk's `index.html`, with the text between `<!-- lab:NAME -->` and `<!-- /lab -->` replaced.
 
+use netsplit_core::internal::INTRODUCTION_HEADLINE;
+use netsplit_core::internal::SUBJECTS;
 use netsplit_core::scenario::{SourceColumn, SourceRow, SourceTable, Story};
 use netsplit_core::session::{WELCOME, introduction_pages};
 use netsplit_picture::svg;
@@ -64,6 +66,7 @@ fn fill_template(
         ("base", base),
         ("head", head),
         ("intro", Some(intro(lab, root == "./"))),
+        ("statement", lab.introduction_text().map(story_statement)),
         ("notes", Some(render_story_notes(&lab.scenario.story))),
         ("diagram", Some(render_diagram(lab))),
     ];
@@ -102,16 +105,30 @@ fn head_metadata(lab: &Lab) -> String {
 
 /// Renders the title and the opening text as they appear in the app's simple view.
 fn intro(lab: &Lab, is_home: bool) -> String {
-    let (title, text) = match lab.first_text() {
+    let (title, text) = match lab
+        .introduction_text()
+        .map_or(&*lab.question, |_| INTRODUCTION_HEADLINE)
+    {
         "" => (lab.gallery_entry.title.as_str(), introduction_pages(&lab.gallery_entry.claim)[0]),
         question => (lab.gallery_entry.title.split(':').next().unwrap_or_default(), question),
     };
     let (heading, hidden_suffix) =
         if is_home { (WELCOME, "") } else { lab.gallery_entry.title.split_at(title.len()) };
     let [heading, hidden_suffix, text] = [heading, hidden_suffix, text].map(escape_html);
+    let links = if is_home { subject_links() } else { String::new() };
     format!(
-        "<div class=\"step-title\"><h1>{heading}<span class=\"unseen\">{hidden_suffix}</span></h1></div><p class=\"step-text\">{text}</p>"
+        "<div class=\"step-title\"><h1>{heading}<span class=\"unseen\">{hidden_suffix}</span></h1>{links}</div><p class=\"step-text\">{text}</p>"
     )
+}
+
+/// Renders a page of the introduction as the app's statement.
+fn story_statement(text: &str) -> String {
+    format!("<p class=\"because is-story\"><span>{}</span></p>", escape_html(text))
+}
+
+fn subject_links() -> String {
+    let links = SUBJECTS.map(|(name, id)| format!("<a href=\"?lab={id}\">{name}</a>")).concat();
+    format!("<nav class=\"subjects\" aria-label=\"Subjects\">{links}</nav>")
 }
 
 /// Renders the rest of the story in collapsed sections, as the app does.
@@ -181,7 +198,7 @@ mod tests {
 
     const TEMPLATE: &str = "<html data-state=\"loading\"><head><!-- lab:base --><!-- /lab -->\n\
         <!-- lab:head --><title>own</title><!-- /lab --></head>\n\
-        <!-- lab:intro --><!-- /lab --><!-- lab:notes --><!-- /lab --><!-- lab:diagram --><!-- /lab -->";
+        <!-- lab:intro --><!-- /lab --><!-- lab:statement --><!-- /lab --><!-- lab:notes --><!-- /lab --><!-- lab:diagram --><!-- /lab -->";
 
     #[test]
     #[ignore = "slow: cargo xtask test"]
@@ -192,7 +209,9 @@ mod tests {
             let title = escape_html(&lab.gallery_entry.title);
             assert!(page.contains(&format!("<title>{title} - Netsplit</title>")));
             assert!(
-                lab.question.ends_with('?') && page.contains(&escape_html(lab.first_text())),
+                lab.question.ends_with('?')
+                    && page
+                        .contains(&escape_html(lab.introduction_text().unwrap_or(&lab.question))),
                 "{}",
                 preset.id
             );
@@ -215,6 +234,16 @@ mod tests {
         let page = render_home(TEMPLATE, &lab, &SiteUrl::default()).unwrap();
         assert!(page.contains("<title>own</title>") && page.contains("<base href=\"./\">"));
         assert_eq!(page.matches("property=\"og:image\"").count(), 1);
+    }
+
+    #[test]
+    fn only_the_home_page_links_to_the_subjects() {
+        let lab = Lab::of(&presets::first()).unwrap();
+        for (_, id) in SUBJECTS {
+            assert!(presets::find(id).is_some(), "{id}");
+            assert!(intro(&lab, true).contains(&format!("href=\"?lab={id}\"")), "{id}");
+        }
+        assert!(!intro(&lab, false).contains("<a "));
     }
 
     #[test]

@@ -13,7 +13,8 @@ export const tests = {
     assert.deepEqual(await violations(page), []);
     await page.locator("[data-go=next]").focus();
     for (const text of [/client sends write #27/, /AppendEntries/, /majority/, /committed/]) {
-      await shows(stepText(page), text);
+      await shows(page.locator(".because"), text);
+      assert.equal(await page.locator(".c-number, .c-checks").filter({ visible: true }).count(), 0);
       assert.ok((await cursor(page)) < 2, "no leader has crashed yet");
       await page.keyboard.press("Enter");
     }
@@ -26,12 +27,15 @@ export const tests = {
     await shows(page.locator(".step-title"), /Step 1 of/);
   },
 
-  "a drag ends the introduction": async (world) => {
+  "a drag ends the introduction, and shifts nothing": async (world) => {
     world.explores = false;
     const page = await world.open("?lab=quorum");
-    await shows(page.locator(".step-title"), /How it works/);
+    await shows(page.locator(".step-title"), /Introduction, 1 of/);
+    const place = await page.locator(".c-stage").boundingBox();
     await afterRun(page, () => slider(page, "r").press("ArrowRight"));
     await shows(stepText(page), /Read quorum \(R\): 3\. What happens/);
+    await page.locator(".c-number .was").first().waitFor();
+    assert.deepEqual(await page.locator(".c-stage").boundingBox(), place);
   },
 
   "a click on the marked service holds up the drawn refund, and the link repeats it": async (world) => {

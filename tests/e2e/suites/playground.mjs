@@ -108,13 +108,11 @@ export const tests = {
     assert.deepEqual(await metrics(page), before);
   },
 
-  "a step shows the old values, and its answer and view on request": async (world) => {
+  "a step shows the old values, its answer, and its view on request": async (world) => {
     const page = await world.open(link(), DESKTOP);
     const { p50 } = await metrics(page);
     await goToTry(page, 0);
-    assert.equal(await page.locator(".answer").isVisible(), false);
-    await page.getByText("Show the answer").click();
-    await page.getByText("Yes, by four hops.").waitFor();
+    await page.locator(".because", { hasText: "Yes, by four hops." }).waitFor();
     assert.equal(await page.locator("[data-metric=p50] .was").textContent(), `${p50} → `);
     await goToTry(page, 1);
     await button(page, "Open log").click();

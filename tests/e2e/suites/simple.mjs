@@ -59,7 +59,8 @@ export const tests = {
     const before = await boxes(page);
     await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
     assert.match(await number(page, "availability").innerText(), /^9\d\.\d+ → 100/);
-    assert.match(await explained(page), /succeed on another replica/);
+    await shows(page.locator(".because.is-answer"), /^The load balancer/);
+    assert.equal(await page.locator(".c-number").count(), 1, "only the number that the answer speaks of");
     assert.deepEqual(await boxes(page), before);
     await page.locator(".c-time .c-ghost").waitFor({ state: "attached" });
     await page.locator("[data-go=next]").waitFor();
@@ -74,7 +75,8 @@ export const tests = {
     const sent = await story(page);
     assert.notEqual(sent[2], question);
     const recipient = await world.open(await shared(page));
-    assert.deepEqual(await story(recipient), sent);
+    assert.deepEqual(await story(recipient), sent.with(0, `Attempts: 1 → 2. ${sent[0]}`), "the recipient has not seen the old run");
+    await slider(recipient, "latency").hover();
     await control(recipient, "latency").locator(".c-line").waitFor({ state: "attached" });
   },
 
@@ -112,39 +114,64 @@ export const tests = {
   "a lab brings its curves, and a change keeps them as ghosts": async (world) => {
     const page = await world.open("?lab=start&t=15s");
     const latency = control(page, "latency");
+    await slider(page, "latency").focus();
     await latency.locator(".c-line").waitFor({ state: "attached" });
     assert.equal(await latency.locator(".c-passes").count(), 0, "the crash fails the SLO at every latency");
     await afterRun(page, () => slider(page, "attempts").press("ArrowRight"));
+    await slider(page, "latency").focus();
     for (const part of [".c-ghost", ".c-passes", ".c-fails"]) await latency.locator(part).first().waitFor({ state: "attached" });
   },
 
-  "the home page has curves, and they and the timeline have scales": async (world) => {
+  "only the slider in use has a curve, which shifts nothing, and every plot has a scale": async (world) => {
     const page = await home(world);
-    await shows(control(page, "latency").locator(".c-note"), / (above|below) \d.* at \d+ms or more$/);
-    await shows(control(page, "global.loss").locator(".c-scale"), /^100 %\s*0$/);
+    const withCurve = () => page.$$eval("[data-control]:has(.c-plot, .c-note)", (fields) => fields.map((field) => field.dataset.control));
+    const before = await boxes(page);
+    assert.deepEqual(await withCurve(), []);
+    await slider(page, "latency").hover();
+    await shows(control(page, "latency").locator(".c-note"), /^A check fails from \d+ms$/);
+    await slider(page, "global.loss").hover();
+    await shows(control(page, "global.loss").locator(".c-legend"), /^Availability, 0 to 100 %$/);
+    assert.deepEqual([await withCurve(), await boxes(page)], [["global.loss"], before]);
     await shows(page.locator(".c-time .c-scale"), /^100 %\s*99 %$/);
     assert.deepEqual(await page.locator(".c-tick").allTextContents(), ["0", "5 s", "10 s", "15 s", "20 s", "25 s"]);
   },
 
-  "a lab chooses its sliders, and its badge says what failed": async (world) => {
+  "the home page links to its subjects, and no other screen does": async (world) => {
+    const page = await home(world);
+    const links = page.getByRole("navigation", { name: "Subjects" }).getByRole("link");
+    assert.deepEqual(await links.allInnerTexts(), ["Consensus", "Quorums", "Sagas", "Resilience"]);
+    await links.nth(1).click();
+    await page.waitForURL(/lab=quorum/);
+    await links.first().waitFor({ state: "detached" });
+  },
+
+  "a lab chooses its sliders, a click adds latency, and its badge says what failed": async (world) => {
     const page = await world.open("?lab=bulkhead&t=15s");
-    assert.deepEqual(await page.$$eval("[data-control]", (fields) => fields.map((field) => field.dataset.control)), ["pools", "slow", "global.loss"]);
+    const controls = () => page.$$eval("[data-control]", (fields) => fields.map((field) => field.dataset.control));
+    assert.deepEqual(await controls(), ["pools", "slow", "global.loss"]);
+    await page.locator(".c-extra").click();
+    await slider(page, "global.latency").waitFor();
+    assert.deepEqual(await controls(), ["pools", "slow", "global.loss", "global.latency"]);
     await shows(page.locator(".c-failed"), /2 checks failed\s+Availability for B below 99%/);
   },
 
-  "a long sentence is whole and shifts nothing, and an open answer covers nothing": async (world) => {
+  "an answer gives way to the measured sentence and returns, which shifts nothing": async (world) => {
     for (const screen of [SCREENS.phone, { viewport: { width: 1280, height: 800 } }]) {
-      const page = await world.open("?lab=cap&t=10s&step=1&changed-from=", screen);
-      assert.ok((await explained(page)).length > 130);
-      assert.ok(await sentence(page).evaluate((box) => box.scrollHeight <= box.clientHeight));
-      const before = await boxes(page);
-      await page.locator(".step-details summary").click();
-      const [answer, card] = [await page.locator(".answer").boundingBox(), await page.locator(".c-card").boundingBox()];
-      assert.ok(answer.y + answer.height <= card.y);
-      await page.locator(".step-details summary").click();
+      const page = await world.open("?lab=cap&t=10s&step=1", screen);
+      const answer = page.locator(".because.is-answer");
+      // On a phone, focusing a slider scrolls the page.
+      const places = () => page.evaluate(() => scrollTo(0, 0)).then(() => boxes(page));
+      const term = answer.locator(".term").first();
+      await term.locator("button").focus();
+      await term.getByRole("tooltip").waitFor();
+      assert.ok(await answer.evaluate((box) => box.scrollHeight <= box.clientHeight));
+      const before = await places();
       await afterRun(page, () => page.locator(".c-controls [type=range]").first().press("ArrowRight"));
       await explained(page);
-      assert.deepEqual(await boxes(page), before);
+      assert.deepEqual([await answer.count(), await places()], [0, before]);
+      await afterRun(page, () => button(page, /^Answer/).click());
+      await answer.waitFor();
+      assert.deepEqual(await places(), before);
     }
   },
 
@@ -212,10 +239,12 @@ export const tests = {
     await page.locator(".tiles").waitFor();
   },
 
-  "a phone shows the figure, the number and the controls together": async (world) => {
-    const page = await world.open("?lab=quorum&t=5s", { ...SCREENS.phone, colorScheme: "dark" });
-    const all = await boxes(page);
-    assert.ok(all.length >= 4 && all.every(({ bottom, right }) => bottom <= 844 && right <= 390), JSON.stringify(all));
+  "a phone gives the figure 45 % of its height, with the step's slider in sight": async (world) => {
+    const page = await world.open("?lab=bulkhead&step=3&t=18s", { ...SCREENS.phone, colorScheme: "dark" });
+    const [figure, time, first, ...others] = await boxes(page);
+    assert.ok(figure.height >= 0.45 * 844, `the figure is ${figure.height} high`);
+    assert.ok([figure, time, first].every(({ bottom }) => bottom <= 844), JSON.stringify(first));
+    assert.ok([figure, time, first, ...others].every(({ right }) => right <= 390));
     assert.deepEqual(await violations(page), []);
   },
 };

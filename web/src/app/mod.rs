@@ -30,6 +30,7 @@ use crate::lesson::gallery::Gallery;
 use crate::lesson::glossary::Term;
 use crate::lesson::loading::InitialLink;
 use crate::lesson::reveal::use_reveal;
+use crate::lesson::steps;
 use crate::lesson::story::{self, use_glossary};
 use crate::playback::comparison::Differences;
 use crate::playback::timeline::Timeline;
@@ -75,7 +76,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let progress = long_runs::use_progress();
     effects::use_root(&state, is_drawn, progress.is_some());
     use_drop(&state, !is_embed);
-    let glossary = use_glossary(is_drawn && !is_simple);
+    let glossary = use_glossary(is_drawn && !is_embed);
     use_embed(&state, height);
     prefetch::use_hint(&state, &client, is_visible && !state.race.is_active());
     use_default_curves(&state);
@@ -93,13 +94,13 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let sheet = sheets::use_sheet(&state);
     use_reveal(&state, is_drawn && !is_simple);
     if is_embed {
-        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::header_and_step(&state), paint_stage, &on_step) }{ active_dialog(&state, on_write) }</div> };
+        return html! { <div class={classes!("app", "embed", outdated_class)} ref={node_ref}>{ label }{ simple::draw(&state, embed::header_and_step(&state), &glossary, paint_stage, &on_step) }{ active_dialog(&state, on_write) }</div> };
     }
     if is_simple {
         return html! {
             <div class={classes!("app", "page", "is-simple", outdated_class)} ref={node_ref}>
                 <>{ page_header(&state) }{ label }</>
-                <>{ simple::draw(&state, simple::titled_step_card(&state), paint_stage, &on_step) }</>
+                <>{ simple::draw(&state, simple::titled_step_card(&state, &glossary), &glossary, paint_stage, &on_step) }</>
                 { active_dialog(&state, on_write) }
             </div>
         };
@@ -113,7 +114,7 @@ pub(crate) fn App(props: &AppProps) -> Html {
             <>
             { banner::draw(&state) }
             { lesson_panel(&state, &glossary) }
-            { main_column(&state, paint_stage) }
+            { main_column(&state, &glossary, paint_stage) }
             { panel::draw(&state, paint_stage) }
             if let Some(summary) = state.runs.summary().filter(|_| paint_stage >= PaintStage::Timeline) {
                 <Timeline summary={summary.clone()} outline={state.outline().clone()} cursor={state.playback.cursor()} event={state.playback.stepped_event().cloned()}
@@ -149,7 +150,7 @@ fn page_header(state: &StateHandle) -> Html {
     }
 }
 
-fn main_column(state: &StateHandle, paint_stage: PaintStage) -> Html {
+fn main_column(state: &StateHandle, glossary: &Shared<Vec<Term>>, paint_stage: PaintStage) -> Html {
     let Some(summary) = state.runs.summary().cloned() else {
         return html! {
             <main class="main">
@@ -183,7 +184,7 @@ fn main_column(state: &StateHandle, paint_stage: PaintStage) -> Html {
                 entries={state.panel.evidence().proof.as_ref().filter(|_| state.settings.original().locks().is_none()).map(|_| state.edits.field_inputs().clone())} dispatch={dispatch.clone()} />
             <Tiles featured={state.outline().tiles.clone()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} highlighted={state.lesson.highlighted().clone()}
                 earlier={reference_summary.filter(|_| state.comparison.baseline().is_none())} {cursor} dispatch={has_panel.then(|| dispatch.clone())} />
-            { change::draw(state, html! { "Change a setting to see what it does, and why." }) }
+            { change::draw(state, steps::stated_answer(state, glossary), html! { "Change a setting to see what it does, and why." }) }
         </>
     };
     html! {

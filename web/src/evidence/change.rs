@@ -1,4 +1,4 @@
-//! The sentence that explains a run, or the effect of the last change.
+//! The one statement about a run: a written text if the run has one, or else its diagnosis or the effect of the last change.
 
 use gloo_timers::callback::Timeout;
 
@@ -6,6 +6,7 @@ use netsplit_session::internal::{Check, checks};
 use yew::prelude::*;
 
 use crate::browser::host;
+use crate::playback::comparison::differing_controls;
 use crate::store::{Action, Dialog, State, StateHandle, finding};
 use crate::ui::fitted::Fitted;
 use crate::workers::reader::{self, queries::TriggerAndCause};
@@ -14,13 +15,19 @@ use crate::workers::session::SessionClient;
 /// The debounce delay, in milliseconds, before a run is explained while a slider is being dragged.
 const DEBOUNCE_MS: u32 = 120;
 
+/// The CSS class of a statement that has not arrived yet.
+const PENDING: &str = "is-pending";
+
 /// Requests the run's explanation from the worker. When designs run side by side (a race), one design's own worker computes it instead.
 #[hook]
 pub(crate) fn use_explanation(state: &StateHandle, client: &SessionClient) {
     use_memo(finding::wanted_key(state).filter(|key| key.variant.is_none()), |key| {
         let (request, client) = (finding::request(state, key.clone()?), client.clone());
-        let delay = if state.settings.is_dragging() { DEBOUNCE_MS } else { 0 };
-        Some(Timeout::new(delay, move || client.find(&request)))
+        if !state.settings.is_dragging() {
+            client.find(&request);
+            return None;
+        }
+        Some(Timeout::new(DEBOUNCE_MS, move || client.find(&request)))
     });
     // The diagnosis has a worker of its own, which any change ends, so that it never delays a drag.
     let run = state.runs.shown_id();
@@ -59,10 +66,13 @@ fn fix_button(state: &StateHandle) -> Html {
     html! { <button type="button" class="find-fix" {onclick}>{ "Find a fix" }</button> }
 }
 
+fn is_final(state: &State) -> bool {
+    state.runs.is_current() && !state.edits.is_busy() && !state.runs.is_preview()
+}
+
 /// Returns the explanation of the last change, and whether the change is an improvement; `None` while the explanation is being computed.
 fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
-    let is_final = state.runs.is_current() && !state.edits.is_busy() && !state.runs.is_preview();
-    let baseline = finding::comparison_run(state).filter(|_| is_final)?;
+    let baseline = finding::comparison_run(state).filter(|_| is_final(state))?;
     if let Some(reason) = finding::incomparable_reason(state) {
         return Some((reason, None));
     }
@@ -71,38 +81,69 @@ fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
     Some((&result.says, result.is_better))
 }
 
-/// Renders the diagnosis or the explanation of the current run, or `fallback` if there is no run to compare it with. A stale explanation is never shown.
-pub(crate) fn draw(state: &StateHandle, fallback: Html) -> Html {
-    let has_change = state
-        .comparison
-        .reference_run()
-        .is_some_and(|baseline| baseline.run != state.runs.newest_id())
-        || state.edits.queued_value().is_some();
-    let diagnosis = diagnosis(state);
-    let change = explanation(state);
+/// Says what separates the old values from the new ones, if the reader has not seen the old run.
+fn unseen_change(state: &State) -> Option<String> {
+    let old_design = &state.comparison.unseen_run().filter(|_| is_final(state))?.design;
+    let word = |value| match value {
+        "true" => "on",
+        "false" => "off",
+        value => value,
+    };
+    Some(match &differing_controls(old_design, state.design())[..] {
+        [(label, [old, new])] => {
+            format!("{label}: {} \u{2192} {}.", word(old.as_str()), word(new.as_str()))
+        }
+        [] if old_design.faults < state.design().faults => {
+            "Without \u{2192} with the new fault.".to_owned()
+        }
+        _ => "Before \u{2192} after the change.".to_owned(),
+    })
+}
+
+/// The CSS class and the text of the statement about a run that has no written one. A stale explanation is never shown.
+fn measured_statement(state: &State, fallback: Html) -> (&'static str, Html) {
+    if let Some(diagnosis) = diagnosis(state) {
+        return ("is-diagnosed", diagnosis);
+    }
+    let Some((says, is_better)) = explanation(state) else {
+        let has_change = state
+            .comparison
+            .reference_run()
+            .is_some_and(|baseline| baseline.run != state.runs.newest_id())
+            || state.edits.queued_value().is_some();
+        return if has_change { (PENDING, Html::default()) } else { ("is-idle", fallback) };
+    };
     let all_checks_pass =
-        || {
-            state.runs.summary().into_iter().all(|summary| {
-                checks(summary, state.runs.caveats()).iter().all(Check::is_plain_pass)
-            })
-        };
-    let tone = match change.map(|(_, is_better)| is_better) {
-        _ if diagnosis.is_some() => "is-diagnosed",
-        Some(Some(true)) if all_checks_pass() => "is-better",
-        Some(Some(false)) => "is-worse",
-        Some(_) => "is-explained",
-        None if has_change => "is-pending",
-        None => "is-idle",
+        |summary| checks(summary, state.runs.caveats()).iter().all(Check::is_plain_pass);
+    let tone = match is_better {
+        Some(true)
+            if state.runs.summary().map(|summary| &**summary).is_none_or(all_checks_pass) =>
+        {
+            "is-better"
+        }
+        Some(false) => "is-worse",
+        _ => "is-explained",
+    };
+    (
+        tone,
+        html! { <>if state.comparison.baseline().is_some() { { "Compared with A: " } }{ says }</> },
+    )
+}
+
+/// Renders the statement. `answer` is the step's answer, if it applies, and `fallback` is shown if there is no run to compare with.
+pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) -> Html {
+    let (tone, text) = match (state.introduction_text(), answer) {
+        (Some(story), _) => ("is-story", html! { { story } }),
+        (None, Some(answer)) if is_final(state) => ("is-answer", answer),
+        (None, Some(_)) => (PENDING, Html::default()),
+        (None, None) => measured_statement(state, fallback),
     };
     html! {
         <Fitted class={classes!("because", tone)} role="status">
-            if tone != "is-pending" { { fix_button(state) } }
-            if let Some(diagnosis) = diagnosis {
-                { diagnosis }
-            } else if let Some((says, _)) = change {
-                if state.comparison.baseline().is_some() { { "Compared with A: " } }{ says }
-            } else if !has_change {
-                { fallback }
+            if tone != PENDING {
+                { fix_button(state) }
+                if let Some(change) = unseen_change(state) { <i>{ change }{ " " }</i> }
+                { text }
             }
         </Fitted>
     }

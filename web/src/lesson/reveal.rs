@@ -38,7 +38,13 @@ pub(crate) fn use_reveal(state: &State, is_shown: bool) {
 /// Focuses the step's forward button if the page has lost the keyboard focus. That happens when the focused button is removed, as Next is on the last
 /// step.
 fn keep_focus() {
-    if let Some(forward_button) = browser::find(".page:not(:focus-within) .step .onward") {
+    if browser::find(".page:not(:focus-within)").is_some() {
+        focus_forward_button();
+    }
+}
+
+pub(super) fn focus_forward_button() {
+    if let Some(forward_button) = browser::find(".step .onward") {
         let _ = forward_button.unchecked_into::<web_sys::HtmlElement>().focus();
     }
 }

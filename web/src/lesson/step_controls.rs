@@ -27,7 +27,7 @@ fn describe_setting(design: &Design, setting: &TrySetting) -> String {
 }
 
 /// A line with the step's settings that have no control among `shown`.
-pub(super) fn other_settings(state: &State, shown: &[ControlState]) -> Html {
+fn other_settings(state: &State, shown: &[ControlState]) -> Html {
     let position = state.settings.lesson_position();
     let step_settings = settings(&position.described, position.step)
         .filter(|setting| clicked_part(setting).is_none());

@@ -1,14 +1,14 @@
-//! The step card: one short text at a time, with its controls, its answer, and Back and Next.
+//! The step card: one short text at a time, with its controls, and Back and Next.
 
-use netsplit_model::link::DEFAULT_SEED;
 use netsplit_model::scenario::{Editor, Shown};
 use netsplit_picture::internal::colored_names;
-use netsplit_session::internal::{all_controls, question};
+use netsplit_session::internal::{INTRODUCTION_HEADLINE, all_controls, question};
 use netsplit_session::session::introduction_pages;
 use yew::prelude::*;
 
 use super::glossary::{Explained, Term};
 use super::{path, step_controls};
+use crate::browser;
 use crate::store::{Action, State, StateHandle, Step};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
@@ -51,11 +51,11 @@ pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>, heading: H
 }
 
 fn introduction_card(state: &StateHandle) -> Option<StepCard> {
-    let (page, pages) = (state.playback.introduction_page()?, state.introduction_pages());
-    let (text, _) = pages.get(page)?;
+    let pages = state.introduction_pages();
+    let page = state.playback.introduction_page().filter(|page| *page < pages.len())?;
     Some(StepCard {
-        title: "How it works".to_owned(),
-        text: html! { { text.clone() } },
+        title: format!("Introduction, {} of {}", page + 1, pages.len()),
+        text: replaced(html! { { question(state.design()) } }, INTRODUCTION_HEADLINE),
         percent_done: 0,
         on_back: page.checked_sub(1).map(|page| go_to_page(state, page)),
         forward_button: html! { <button type="button" class="onward" data-go="next" onclick={go_to_page(state, page + 1)}>{ "Next" }</button> },
@@ -98,7 +98,10 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
     };
     let card_count = (page_count + step_count - first_index).max(1);
     let names = state.stage().drawn_figure().map_or_else(Vec::new, |figure| colored_names(&figure));
-    let mut text = html! { <Explained text={text.to_owned()} place="step" glossary={glossary.clone()} {names} /> };
+    // The simple view's headline has no tooltips.
+    let terms = if state.view.is_simple() { Shared::default() } else { glossary.clone() };
+    let mut text =
+        html! { <Explained text={text.to_owned()} place="step" glossary={terms} {names} /> };
     if number == 0 && !question(state.design()).is_empty() {
         text = question_for_run(state, text);
     }
@@ -112,7 +115,7 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
             None => last_page.map(|page| go_to_page(state, page)),
         },
         forward_button: forward_button(state, next_step),
-        details: answer_and_links(state, number),
+        details: details(state, glossary, number),
     }
 }
 
@@ -128,8 +131,7 @@ fn is_question_outdated(state: &State) -> bool {
         || settings.lab().is_none() && state.view.options().shows_change
 }
 
-/// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise. The replaced question still
-/// takes up its space, so the layout does not shift during a drag.
+/// Shows the scenario's question if the current run is the run that it asks about, and a generated question otherwise.
 pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
     if !is_question_outdated(state) {
         return question;
@@ -146,8 +148,16 @@ pub(crate) fn question_for_run(state: &State, question: Html) -> Html {
             };
             format!("{}: {value}. What happens?", control.label)
         }
-        _ => "What happens with these settings?".to_owned(),
+        _ => match state.action_label() {
+            Some(label) => format!("{label}. What happens?"),
+            None => "What happens with these settings?".to_owned(),
+        },
     };
+    replaced(question, &replacement)
+}
+
+/// The replaced question still takes up its space, so the layout does not shift during a drag.
+fn replaced(question: Html, replacement: &str) -> Html {
     html! { <span class="replaced"><span>{ question }</span><span>{ replacement }</span></span> }
 }
 
@@ -185,62 +195,64 @@ fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
     html! { <button type="button" class="onward" data-go={name} aria-disabled={(next.is_none() && !is_waiting).then_some("true")} {onclick}>{ label }</button> }
 }
 
-/// The step's answer, and links to views that would push the figure off screen if they opened automatically. An answer quotes the results of one run,
-/// so it is shown only with that run.
-fn answer_and_links(state: &StateHandle, number: u32) -> Html {
+/// The step's answer, if it is the statement of the current settings.
+pub(crate) fn stated_answer(state: &State, glossary: &Shared<Vec<Term>>) -> Option<Html> {
+    state.stated_answer().map(|answer| answer_text(answer, glossary))
+}
+
+fn answer_text(answer: &str, glossary: &Shared<Vec<Term>>) -> Html {
+    html! { <Explained text={answer.to_owned()} place="answer" glossary={glossary.clone()} /> }
+}
+
+/// The way to the answer and, in Explore, links to views that would push the figure off screen if they opened automatically.
+fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Html {
     let (answer, shows) = match state.settings.current_step() {
         Some(step) => (step.answer.as_str(), &step.shows[..]),
         None if question(state.design()).is_empty() => return Html::default(),
         None => (state.outline().claim.as_str(), &[][..]),
     };
     let link = |shown: &Shown| {
-        let label = view_label(state, shown).filter(|_| !state.view.is_embed())?;
+        let label = view_label(state, shown).filter(|_| !state.view.is_simple())?;
         let (shown, dispatch) = (shown.clone(), state.dispatcher());
         let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Show(shown.clone()));
         Some(html! { <button type="button" class="link" {onclick}>{ label }</button> })
     };
-    let links: Html = shows.iter().filter_map(link).collect();
-    let answer_applies = state.settings.has_step_settings()
-        && (state.settings.lab().is_none() || state.seed() == DEFAULT_SEED);
-    let (inside_answer, beside_answer) = if state.view.is_simple() {
-        (
-            html! { <>{ step_controls::other_settings(state, &state.shown_controls()) }{ links }</> },
-            Html::default(),
-        )
-    } else {
-        (Html::default(), links)
-    };
-    let is_untouched = state
-        .settings
-        .lesson_position()
-        .prepared
-        .as_ref()
-        .is_some_and(|prepared| **prepared == **state.design());
-    // A generated question has no written answer.
-    let is_hidden = !answer_applies && is_untouched || number == 0 && is_question_outdated(state);
-    // The `key` collapses the answer when the step changes. The answer is a sibling of `details`, not a child, so that it can fill its own row.
+    // The `key` collapses the answer when the step changes.
     html! {
         <div class="step-details" key={number}>
-            if !answer.is_empty() {
-                <details class={is_hidden.then_some("other-run")}>
-                    <summary>{ if state.view.is_simple() { "Answer" } else { "Show the answer" } }</summary>
-                </details>
-                <div class="answer">if answer_applies { <p>{ super::inline::draw(answer, |text| html! { { text } }) }</p>{ inside_answer } } else { { restore_prompt(state) } }</div>
-            }
-            { beside_answer }
+            if !answer.is_empty() { { answer_control(state, answer, glossary) } }
+            { for shows.iter().filter_map(link) }
         </div>
     }
 }
 
-/// The prompt that replaces the answer after the user has changed the run. Its button restores the step's settings.
-fn restore_prompt(state: &StateHandle) -> Html {
-    let (step, dispatch) = (state.settings.lesson_position().step, state.dispatcher());
-    let seed = state.settings.lab().map_or(state.seed(), |_| DEFAULT_SEED);
+/// An answer that is not the statement is folded. After the reader has changed the run, a button restores the step's settings. The button always
+/// takes up its space, so the layout does not shift.
+fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>>) -> Html {
+    let label = if state.view.is_simple() { "Answer" } else { "Show the answer" };
+    let position = state.settings.lesson_position();
+    let is_generated_question =
+        state.settings.step_index().is_none() && is_question_outdated(state);
+    let is_stated = state.stated_answer().is_some() && !hides_statement();
+    if state.is_step_run() && !is_stated && !is_generated_question {
+        // The answer is a sibling of `details`, not a child, so that it can fill its own row.
+        return html! { <><details><summary>{ label }</summary></details><p class="answer">{ answer_text(answer, glossary) }</p></> };
+    }
+    let is_untouched =
+        position.prepared.as_ref().is_some_and(|prepared| **prepared == **state.design());
+    let is_hidden = is_stated || is_untouched || is_generated_question;
+    let (step, seed, dispatch) = (position.step, state.lesson.story_seed(), state.dispatcher());
     let onclick = move |_: MouseEvent| {
+        super::reveal::focus_forward_button();
         dispatch.dispatch(Action::Seed(seed));
         dispatch.dispatch(Action::Step(step));
     };
-    html! { <p>{ "The answer describes other settings. " }<button type="button" class="link" {onclick}>{ "Apply them and show it" }</button></p> }
+    html! { <button type="button" class={classes!("link", "restore", is_hidden.then_some("is-hidden"))} title="Restores the settings that the answer describes" {onclick}>{ label }</button> }
+}
+
+/// True if a block's `hide` lists the sentence.
+fn hides_statement() -> bool {
+    browser::find(":root[data-hide~=sentence]").is_some()
 }
 
 /// The label of the link that opens a view. Metrics and verdicts have no link, because they are highlighted above the figure.

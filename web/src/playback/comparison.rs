@@ -170,7 +170,8 @@ fn use_differences(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
     }
 }
 
-fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
+/// The label of each control that differs, with its values in `a` and `b`.
+pub(crate) fn differing_controls(a: &Design, b: &Design) -> Vec<(String, [String; 2])> {
     let is_scenario_control = |name: &str| b.controls.iter().any(|control| control.name == name);
     let standard = b.standard.iter().filter(|slider| !is_scenario_control(&slider.name));
     let value_pairs = b.controls.iter().chain(standard).filter_map(|control_b| {

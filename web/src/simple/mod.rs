@@ -1,4 +1,4 @@
-//! The simple view, in which labs, shared links and embeds open. It has a lesson step, a figure, two metrics, a one-sentence explanation, a timeline
+//! The simple view, in which labs, shared links and embeds open. It has a lesson step, a figure, up to two metrics, one statement, a timeline
 //! and about three controls.
 
 mod architecture;
@@ -16,6 +16,7 @@ use yew::prelude::*;
 
 use crate::evidence::notices::{STALE_RESULTS_NOTICE, preview_notice};
 use crate::lesson::banner;
+use crate::lesson::glossary::Term;
 use crate::lesson::steps;
 use crate::playback::action_bar;
 use crate::playback::comparison::Differences;
@@ -27,6 +28,7 @@ use crate::ui::shared::Shared;
 pub(crate) fn draw(
     state: &StateHandle,
     lead: Html,
+    glossary: &Shared<Vec<Term>>,
     paint_stage: PaintStage,
     on_step: &Callback<bool>,
 ) -> Html {
@@ -34,7 +36,7 @@ pub(crate) fn draw(
         <main class="simple" aria-busy={state.is_pending().then_some("true")}>
             { lead }
             <div class="c-card">
-                if !state.race.is_active() { { results::draw(state) } }
+                if !state.race.is_active() { { results::draw(state, steps::stated_answer(state, glossary)) } }
                 <div class="c-alerts">{ banner::draw(state) }{ error_list(state) }{ preview_notice(state) }</div>
                 if state.race.is_active() { { race::draw(state) } } else { { stage::draw(state, paint_stage) }{ action_bar::draw(state, on_step, architecture::draw(state)) } }
                 { timeline::draw(state) }
@@ -49,18 +51,18 @@ pub(crate) fn draw(
 }
 
 /// The step card with the lab's title. If the lab has a question, the part of the title after the colon is visually hidden.
-pub(crate) fn titled_step_card(state: &StateHandle) -> Html {
+pub(crate) fn titled_step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
     let title = state.heading();
     let is_welcome = state.settings.step_index().is_none()
         && state.settings.lesson_position().prepared.is_some();
     let visible_len =
         title.find(':').filter(|_| !question(state.design()).is_empty()).unwrap_or(title.len());
     let heading = if is_welcome {
-        html! { <h1>{ WELCOME }</h1> }
+        html! { <><h1>{ WELCOME }</h1>{ crate::lesson::path::subject_links(&state.dispatcher()) }</> }
     } else {
         html! { <h1>{ &title[..visible_len] }<span class="unseen">{ &title[visible_len..] }</span></h1> }
     };
-    steps::draw(state, &Shared::default(), heading)
+    steps::draw(state, glossary, heading)
 }
 
 /// Lists the errors for invalid settings, a truncated run, and unknown metrics in the link.

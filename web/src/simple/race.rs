@@ -59,7 +59,7 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
     };
     let mut failed_checks = checks(summary, &[]);
     failed_checks.retain(|check| {
-        check.holds == Holds::No && !results::is_decided_later(state, summary, check)
+        check.holds == Holds::No && !state.is_decided_later(summary, check)
     });
     let tiles = metrics.into_iter().map(|metric| {
         let is_failing = failed_checks.iter().any(|check| check.subject() == metric.id);

@@ -1,6 +1,7 @@
-//! The results in the simple view: the metrics, a one-sentence explanation, and a one-line summary of all checks.
+//! The results in the simple view: the metrics, one statement, and a one-line summary of all checks.
 
 use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::sort;
 use netsplit_base::summary::{Holds, Metric, Summary};
 use netsplit_base::time::Span;
 use netsplit_model::internal::cause::Harm;
@@ -17,7 +18,7 @@ use crate::store::{Action, Baseline, State, StateHandle, Tab};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 
-pub(super) fn draw(state: &StateHandle) -> Html {
+pub(super) fn draw(state: &StateHandle, answer: Option<Html>) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <section class="c-results" /> };
     };
@@ -29,7 +30,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <section class={classes!("c-results", state.findings.opened_with_symptoms(&state.settings).then_some("has-symptoms"))} aria-label="Results">
             { metric_tiles(state, summary) }
-            { change::draw(state, initial_prompt(state)) }
+            { change::draw(state, answer, initial_prompt(state)) }
             { check_summary(state, summary, state.runs.caveats(), baseline, is_open) }
         </section>
     }
@@ -49,8 +50,36 @@ fn pending_point(state: &State) -> Option<&Point> {
     state.sliders.point(control, text)
 }
 
+/// True if the screen is about the step's answer alone: while it shows the answer, and while it waits for the change that leads to it.
+fn is_about_answer(state: &State) -> bool {
+    state.unfolded_answer().is_some()
+        && (state.is_step_run() || state.settings.awaits_target_change())
+}
+
+/// The shown metrics. Beside an answer, only those that it speaks of, unless the step names none or the link lists others.
+fn tile_metrics(state: &State) -> Vec<&Metric> {
+    let mut metrics = state.shown_metrics();
+    let is_named = |metric: &&Metric| state.step_shows(&metric.id);
+    if is_about_answer(state)
+        && state.view.options().tiles.is_none()
+        && metrics.iter().any(is_named)
+    {
+        metrics.retain(is_named);
+    }
+    metrics
+}
+
+/// The CSS class that says which tiles a narrow screen keeps: the first by default, and all that an answer speaks of unless it also needs the checks.
+fn tiles_class(state: &State, metrics: &[&Metric]) -> Option<&'static str> {
+    let is_named = is_about_answer(state)
+        && state.lesson.highlighted().len() == metrics.len()
+        && metrics.iter().all(|metric| state.step_shows(&metric.id));
+    state.view.options().tiles.is_none().then_some(if is_named { "is-named" } else { "is-default" })
+}
+
 fn metric_tiles(state: &State, summary: &Summary) -> Html {
-    let (metrics, checks) = (state.shown_metrics(), checks(summary, state.runs.caveats()));
+    let metrics = tile_metrics(state);
+    let checks = checks(summary, state.runs.caveats());
     let preview_point = pending_point(state)
         .filter(|point| metrics.iter().all(|metric| point.metric(&metric.id).is_some()));
     let begins_gesture = preview_point.is_some()
@@ -78,11 +107,11 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
                 Harm::metric_of_verdict(check.subject()) == Some(&metric.id) && value > Some(0.0);
             (check.subject() == metric.id || counts_violations)
                 && fails(check)
-                && !is_decided_later(state, summary, check)
+                && !state.is_decided_later(summary, check)
         });
         metric_tile(metric, value_with_previous(metric, old_summary, value), is_failing)
     });
-    html! { <div class={classes!("c-numbers", state.view.options().tiles.is_none().then_some("is-default"), preview_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
+    html! { <div class={classes!("c-numbers", tiles_class(state, &metrics), preview_point.is_some().then_some("is-ahead"))}>{ for tiles }</div> }
 }
 
 pub(super) fn metric_tile(metric: &Metric, value: Html, is_failing: bool) -> Html {
@@ -91,22 +120,6 @@ pub(super) fn metric_tile(metric: &Metric, value: Html, is_failing: bool) -> Htm
             <span>{ &metric.name }</span><b>{ value }</b>
         </p>
     }
-}
-
-/// True if an embed's step shows a time at which the check is not decided yet. A check is decided at its violation, or else at the first fault.
-pub(super) fn is_decided_later(state: &State, summary: &Summary, check: &Check<'_>) -> bool {
-    let Some(at) = state.settings.current_step().and_then(|step| step.at) else {
-        return false;
-    };
-    let faults = summary.faults.iter().filter(|fault| fault.is_ever_active());
-    let first_fault = || faults.map(|fault| fault.from).reduce(f64::min);
-    // Ignore evidence near the end of the run, which belongs to a verdict on the final state, such as recovery.
-    let violation = check
-        .evidence
-        .filter(|evidence| check.holds == Holds::No && evidence.at < 0.9 * summary.duration);
-    let decided_at = violation.map(|evidence| evidence.at).or_else(first_fault);
-    let now = at.max(state.playback.clip().still).max(state.playback.cursor());
-    state.view.is_embed() && decided_at.is_some_and(|time| now < time)
 }
 
 /// The sentence to show before the user changes anything. In order of preference: the step's instruction, the run's finding, the story's cue at the
@@ -136,9 +149,6 @@ fn initial_prompt(state: &State) -> Html {
                 .find(|(name, _)| name == node)
                 .map_or(node, |(_, label)| label);
             html! { <>{ "Your turn: click " }<b>{ format!("{label} {instance}").trim_end() }</b>{ " to make it fail." }</> }
-        }
-        None if state.playback.introduction_page().is_some() => {
-            html! { "First, see it work. The numbers cover the whole run." }
         }
         None => {
             let Some(finding) =
@@ -175,6 +185,13 @@ fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
     html! { <button type="button" aria-label={format!("Show example: {}", check.failure)} {onclick}>{ "Show example" }</button> }
 }
 
+/// True if the step shows the check's verdict or metric.
+fn is_step_topic(state: &State, check: &Check<'_>) -> bool {
+    let subject = check.subject();
+    state.step_shows(subject)
+        || Harm::metric_of_verdict(subject).is_some_and(|id| state.step_shows(id))
+}
+
 /// Renders the worst check outcome, which expands to the list of all checks and notices.
 pub(super) fn check_summary(
     state: &StateHandle,
@@ -188,8 +205,15 @@ pub(super) fn check_summary(
     let mut notices = crate::store::finding::caveats(state, caveats);
     // A truncation is shown as an error.
     notices.retain(|caveat| caveat.is_about(None) && caveat.code != CaveatCode::Truncated);
-    let decided_checks: Vec<_> =
-        current_checks.iter().filter(|check| !is_decided_later(state, summary, check)).collect();
+    let mut decided_checks: Vec<_> =
+        current_checks.iter().filter(|check| !state.is_decided_later(summary, check)).collect();
+    // Naming a failure that the answer does not speak of would compete with it.
+    let is_off_topic = |check: &Check<'_>| {
+        is_about_answer(state)
+            && !state.lesson.highlighted().is_empty()
+            && !is_step_topic(state, check)
+    };
+    sort::by_key(&mut decided_checks, |check| is_off_topic(check));
     let find_outcome = |holds| decided_checks.iter().find(|check| check.holds == holds);
     let worst = find_outcome(Holds::No)
         .or_else(|| find_outcome(Holds::Undecided))
@@ -202,13 +226,14 @@ pub(super) fn check_summary(
         None if notices.is_empty() => return Html::default(),
         _ => ("c-inconclusive", Icon::Unknown),
     };
-    let count_label = worst.map(|worst| {
+    let mut count_label = worst.map(|worst| {
         let outcome = worst.outcome();
         match decided_checks.iter().filter(|check| check.outcome() == outcome).count() {
             1 => format!("1 check {outcome}"),
             count => format!("{count} checks {outcome}"),
         }
     });
+    let count_only = count_label.take_if(|_| worst.is_some_and(|check| is_off_topic(check)));
     let text = match worst {
         Some(worst) if worst.holds == Holds::No => worst.failure.as_str(),
         Some(worst) => &worst.name,
@@ -223,7 +248,7 @@ pub(super) fn check_summary(
     };
     html! {
         <Popup class="c-checks" {is_open}>
-            <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ text }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
+            <summary {class}>{ icon.draw() }<span><b>{ count_label }</b>{ " " }<span>{ count_only.as_deref().unwrap_or(text) }</span>{ (!notices.is_empty()).then_some(", see notes") }</span></summary>
             <ul tabindex="0" aria-label="Checks and notes">
                 { for current_checks.iter().map(line) }
                 { for notices.iter().map(|notice| html! { <li><b>{ "Note" }</b>{ crate::ui::format_notice(&notice.to_string()) }</li> }) }

@@ -72,6 +72,8 @@ pub(crate) struct Comparison {
     pending_reference: Option<PendingReference>,
     /// The run that was shown when the last gesture began.
     run_before_gesture: Option<Shared<Baseline>>,
+    /// The number of the last comparison run that was simulated in the background.
+    fetched_run: Option<u32>,
 }
 
 pub(super) enum ComparisonMessage {
@@ -199,6 +201,8 @@ impl Comparison {
             (Some(PendingReference { design, seed, is_pinned }), Ok((summary, frame))) => {
                 if *design == **settings.design() && seed == settings.seed() {
                     effects = effects![RunsMessage::Completed(run, summary.clone(), frame.clone())];
+                } else {
+                    self.fetched_run = Some(run);
                 }
                 self.store_reference(
                     Shared::new(Baseline {
@@ -260,6 +264,12 @@ impl Comparison {
     /// The run that metrics, dashed lines and the explanation compare with: the pinned baseline, or else the run before the last gesture.
     pub(crate) fn reference_run(&self) -> Option<&Shared<Baseline>> {
         self.baseline().or(self.run_before_gesture.as_ref())
+    }
+
+    /// The run before the last change, if the reader has not seen it, as after opening a link.
+    pub(crate) fn unseen_run(&self) -> Option<&Shared<Baseline>> {
+        self.reference_run()
+            .filter(|run| self.baseline.is_none() && self.fetched_run == Some(run.run))
     }
 
     /// The names of A and B as link parameters.

@@ -225,7 +225,8 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
         || findings.first_of_step(settings).is_some_and(|answer| answer.0.run != run);
     let figure =
         state.figures.chosen_id().or(findings.suggested_figure(settings).filter(|_| keeps_figure));
-    let brief = Brief { metrics, figure: figure.map(str::to_owned), ..constraints };
+    let is_answered = state.stated_answer().is_some();
+    let brief = Brief { metrics, figure: figure.map(str::to_owned), is_answered, ..constraints };
     Some(FindingKey { run, before: reference.map(|baseline| baseline.run), variant, brief })
 }
 

@@ -22,6 +22,11 @@ impl State {
             && !settings.is_changed();
         if applies { introduction(self.design()) } else { &[] }
     }
+
+    /// The text of the introduction's open page.
+    pub(crate) fn introduction_text(&self) -> Option<&str> {
+        Some(&self.introduction_pages().get(self.playback.introduction_page()?)?.0)
+    }
 }
 
 fn page_at_cursor(state: &State) -> Option<usize> {

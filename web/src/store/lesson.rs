@@ -56,6 +56,10 @@ pub(crate) struct Lesson {
     scroll_request: (u32, Reveal),
     /// The step that the link names, until it is entered.
     linked_step: Option<Step>,
+    /// The seed of the runs that the story describes.
+    story_seed: u32,
+    /// True in an embed that shows the story's steps.
+    embeds_steps: bool,
 }
 
 pub(super) enum LessonMessage {
@@ -91,12 +95,15 @@ impl Lesson {
             linked_step: view_param(link, "step")
                 .or(view_param(link, IN_STEP))
                 .and_then(Step::parse_number),
+            story_seed: if link.lab.is_some() { DEFAULT_SEED } else { linked_run(link).1 },
+            embeds_steps: false,
         }
     }
 
     pub(super) fn reopened(&self, link: &Opened) -> Self {
         let mut lesson = Self::for_link(link);
         lesson.scroll_request.0 = self.scroll_request.0 + 1;
+        lesson.embeds_steps = self.embeds_steps;
         lesson
     }
 
@@ -110,6 +117,7 @@ impl Lesson {
     ) -> Effects {
         match message {
             LessonMessage::Begin(entry) => {
+                self.embeds_steps |= entry.embeds_steps;
                 let change = self.first_change(entry, settings, view);
                 Effects::from_iter(change.map(|change| EditsMessage::Prepend(change).into()))
             }
@@ -299,6 +307,14 @@ impl Lesson {
 
     pub(crate) fn highlighted(&self) -> &Shared<Vec<String>> {
         &self.highlighted
+    }
+
+    pub(crate) fn story_seed(&self) -> u32 {
+        self.story_seed
+    }
+
+    pub(super) fn embeds_steps(&self) -> bool {
+        self.embeds_steps
     }
 
     pub(crate) fn scroll_request(&self) -> (u32, Reveal) {

@@ -6,6 +6,7 @@
 
 pub mod action;
 mod address;
+mod answer;
 mod change;
 mod comparison;
 mod edits;

@@ -11,6 +11,17 @@ const DEFAULT_CONTROL_COUNT: usize = 3;
 
 const DEFAULT_METRIC_COUNT: usize = 2;
 
+/// The headline above every page of an introduction.
+pub const INTRODUCTION_HEADLINE: &str = "First, see how it works.";
+
+/// The subjects that the home page links to, each with the id of its lab.
+pub const SUBJECTS: [(&str, &str); 4] = [
+    ("Consensus", "raft-election"),
+    ("Quorums", "quorum"),
+    ("Sagas", "saga-orchestration"),
+    ("Resilience", "timeouts-and-deadlines"),
+];
+
 /// The scenario's `question`; empty if it has none.
 pub fn question(design: &Design) -> &str {
     &design.question
@@ -116,6 +127,17 @@ pub fn default_controls<'a>(
         controls.extend(slider);
     }
     controls
+}
+
+/// The sliders that `shown` needs in order to have both a latency and a failure rate.
+pub fn missing_sliders<'a>(design: &'a Design, shown: &[ControlState]) -> Vec<&'a ControlState> {
+    let is_shown = |slider| shown.iter().any(|control| control.standard == Some(slider));
+    let is_missing = |slider| match slider {
+        StandardSlider::Latency => !is_shown(slider),
+        StandardSlider::Loss => !is_shown(slider) && !is_shown(StandardSlider::Errors),
+        StandardSlider::Errors | StandardSlider::Load => false,
+    };
+    design.standard.iter().filter(|control| control.standard.is_some_and(is_missing)).collect()
 }
 
 /// Chooses two metrics of the run, in this order of priority: `preferred`, availability, p99, and any metric with a value.

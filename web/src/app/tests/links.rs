@@ -4,13 +4,13 @@ use super::*;
 use crate::store::{Environment, Preferences};
 
 /// Completes all runs that the page requests.
-fn finish_runs(state: Rc<State>) -> Rc<State> {
+pub(super) fn finish_runs(state: Rc<State>) -> Rc<State> {
     let run = state.runs.newest_id();
     if state.runs.is_current() { state } else { finish_runs(state.after(run_result(run, 0.0))) }
 }
 
 /// Opens an address as a first-time visitor, who gets the simple view.
-fn visit(address: &str) -> Rc<State> {
+pub(super) fn visit(address: &str) -> Rc<State> {
     let link = Link::follow(address).unwrap_or_else(|issues| panic!("{address}: {issues}"));
     let preferences = Preferences { simple: true, ..Preferences::default() };
     let environment = Environment { preferences, ..Environment::default() };

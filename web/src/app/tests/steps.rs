@@ -1,7 +1,10 @@
-//! Tests of the change queue with a slow worker.
+//! Tests of the change queue with a slow worker, and of steps and their answers.
 
+use super::links::{finish_runs, visit};
 use super::*;
+use crate::store::finding::wanted_key;
 use crate::store::target::Target;
+use crate::store::{EntryContext, Environment};
 
 #[test]
 fn queued_changes_keep_their_order_while_the_worker_is_busy() {
@@ -118,6 +121,10 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
                 "{context}: {:?}",
                 state.errors
             );
+            assert!(
+                !state.settings.awaits_target_change() || state.stated_answer().is_none(),
+                "{context}"
+            );
             step_count += 1;
             waiting_count += usize::from(state.settings.awaits_target_change());
             let state = match state.pending_target() {
@@ -127,7 +134,7 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
                 Some(Target::Part(_)) => continue,
                 None => state,
             };
-            assert!(state.pending_target().is_none(), "{context}");
+            assert!(state.pending_target().is_none() && state.is_step_run(), "{context}");
             assert_eq!(
                 document_of(state.design()).scenario(),
                 document_of(after_step.design()).scenario(),
@@ -136,4 +143,76 @@ fn a_step_waits_for_the_reader_to_reach_its_design() {
         }
     }
     assert!(waiting_count * 4 > step_count * 3, "{waiting_count} of {step_count} steps wait");
+}
+
+#[test]
+fn an_answer_is_stated_only_with_its_own_run() {
+    let is_answered = |state: &State| {
+        assert_eq!(wanted_key(state).unwrap().brief.is_answered, state.stated_answer().is_some());
+        state.stated_answer().is_some()
+    };
+    let waiting = finish_runs(visit("?lab=start").after(Action::Approach(Step::Try(0))));
+    assert!(!is_answered(&waiting));
+    let done = finish_runs(waiting.after(set_control("attempts", "2", false)));
+    assert!(is_answered(&done));
+    let crash = json!({ "fault": "crash", "target": "db" }).to_string();
+    for action in [
+        set_control("attempts", "3", false),
+        set_control("rate", "200/s", false),
+        Action::Seed(2),
+        Action::InjectFault(crash),
+    ] {
+        let changed = finish_runs(Rc::clone(&done).after(action));
+        assert!(!is_answered(&changed));
+        assert!(is_answered(&finish_runs(changed.after(Action::Undo))));
+    }
+    assert!(!is_answered(&done.after(Action::Pin)));
+    assert!(is_answered(&visit("?lab=start&step=2")));
+    assert!(!is_answered(&visit("?lab=start&step=2&embed=1")), "its question is not shown");
+    assert!(!is_answered(&visit("?lab=start&step=2&seed=2")));
+}
+
+#[test]
+fn an_embedded_step_before_the_first_fault_keeps_its_answer_back() {
+    let mut document = document_of(start_lab().design());
+    let steps = json!([
+        { "says": "Will it fail?", "at": "1s", "answer": "Yes." },
+        { "says": "Why?", "at": "20s", "answer": "It crashed." },
+        { "says": "No answer.", "at": "20s" },
+    ]);
+    document.set("story.tries", steps).unwrap();
+    let summary = netsplit_analysis::experiment::run(&document, 1).unwrap().summary;
+    for (view, expected) in
+        [("0", [Some("Yes."), Some("It crashed."), None]), ("1", [None, Some("It crashed."), None])]
+    {
+        let mut opened = Opened::of(&Link::to(document.clone())).unwrap();
+        opened.view.push(("embed".to_owned(), view.to_owned()));
+        let (summary, frame) = (Box::new(summary.clone()), Frame::default());
+        let result = Action::Received(Box::new(Response::Ran { run: 1, summary, frame }));
+        let entry = EntryContext { embeds_steps: true, ..EntryContext::default() };
+        let state = State::start(&opened, Environment { entry, ..Environment::default() });
+        let state = Rc::new(state).after(result);
+        for (index, answer) in (0..).zip(expected) {
+            assert_eq!(
+                Rc::clone(&state).after(Action::Step(Step::Try(index))).stated_answer(),
+                answer
+            );
+        }
+    }
+}
+
+#[test]
+fn an_old_value_is_unseen_only_if_its_run_was_never_on_screen() {
+    let linked = visit("?lab=start&step=1");
+    assert!(linked.comparison.unseen_run().is_some());
+    let waiting = finish_runs(visit("?lab=start").after(Action::Approach(Step::Try(1))));
+    for state in [
+        waiting.after(Action::Step(Step::Try(1))),
+        linked.after(set_control("rate", "200/s", false)),
+    ] {
+        let state = finish_runs(state);
+        assert!(
+            state.comparison.reference_run().is_some() && state.comparison.unseen_run().is_none()
+        );
+    }
 }
