@@ -8,7 +8,7 @@ use netsplit_session::session::Request;
 use yew::prelude::*;
 
 use super::player::{PlaybackParams, Player};
-use crate::store::{Action, StateHandle};
+use crate::store::{Action, StateHandle, finding};
 use crate::workers::session::SessionClient;
 
 /// Requests the frame at the cursor after a seek.
@@ -54,7 +54,7 @@ pub(crate) fn use_figure(state: &StateHandle, client: &SessionClient) {
 }
 
 /// Keeps a player during playback, and replaces it after a new run, a speed change or a seek. Playback pauses while the view is off screen. In the
-/// simple view, it also pauses while a result is pending, so that the worker is free to compute the result.
+/// simple view, it also pauses while a result or its explanation is pending, so that the worker is free to compute it.
 #[hook]
 pub(crate) fn use_playing(
     state: &StateHandle,
@@ -65,8 +65,14 @@ pub(crate) fn use_playing(
     let (state, client) = (state.clone(), client.clone());
     // After a fault is injected, wait until its slow-motion range is known. At the default speed, the fault's effect could be over before then.
     let awaits_slow_motion = state.playback.awaits_fault_loop() && !state.runs.is_heavy();
+    // The finding of a change replaces the loop, so frames before it would only delay it.
+    let awaits_finding = finding::comparison_run(&state).is_some()
+        && !state.findings.has_finding_for(state.runs.shown_id())
+        && !state.runs.is_heavy()
+        && finding::wanted_key(&state).is_some();
     let should_wait = state.view.is_simple()
         && (awaits_slow_motion
+            || awaits_finding
             || state.edits.is_busy()
             || !state.runs.is_current()
             || state.view.dialog().is_some());
