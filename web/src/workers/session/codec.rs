@@ -36,9 +36,7 @@ impl Input<'_> {
         match self {
             Self::Request(request) => protocol::request(request),
             Self::Move(request) => protocol::message("move", &protocol::pack(request)),
-            Self::Hint(hint, points) => {
-                protocol::message("hint", &protocol::pack(&(hint, points)))
-            }
+            Self::Hint(hint, points) => protocol::message("hint", &protocol::pack(&(hint, points))),
             Self::Find(request) => protocol::message("find", &protocol::pack(request)),
             Self::Checkpoint => protocol::message("checkpoint", &JsValue::TRUE),
             Self::Resume(checkpoint) => protocol::message("resume", checkpoint),
