@@ -10,6 +10,7 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{MessageKind, Observed};
 
 use super::consensus::message_label;
+use super::cursor::Focus;
 use super::drawing::Message;
 use super::traffic::{Traffic, Transit};
 
@@ -42,6 +43,7 @@ pub(super) struct AppendHistory {
 /// A write on its way from the client to the logs, and back.
 pub(super) struct WritePath {
     pub request: u32,
+    pub focus: Option<Focus>,
     /// The leader's copy.
     pub entry: Append,
     /// When that leader applied the entry; [`Instant::NEVER`] if it did not.
@@ -113,6 +115,7 @@ impl AppendHistory {
         };
         let mut path = WritePath {
             request,
+            focus: Focus::request(recording, request),
             entry,
             committed: commit_time.filter(is_kept).unwrap_or(Instant::NEVER),
             transits: self.traffic.request_transits(recording, request),
@@ -157,7 +160,7 @@ impl WritePath {
     pub(super) fn message(&self, plan: &Plan, transit: &Transit) -> Message {
         let write = format!("write #{}", self.request);
         let meaning = match transit.kind {
-            MessageKind::Write => return transit.message(plan, &write),
+            MessageKind::Write => return transit.message(plan, &write, self.focus),
             MessageKind::Success => format!("It confirms {write}."),
             kind if APPEND_KINDS.contains(&kind) => {
                 format!("It carries {write}, which is log entry {}.", self.entry.index)
@@ -168,7 +171,8 @@ impl WritePath {
             }
             _ => format!("The follower has stored {write}."),
         };
-        transit.message(plan, message_label(plan, transit.link, transit.kind).0).meaning(meaning)
+        let name = message_label(plan, transit.link, transit.kind).0;
+        transit.message(plan, name, self.focus).meaning(meaning)
     }
 
     pub(super) fn messages(&self, plan: &Plan) -> Vec<Message> {

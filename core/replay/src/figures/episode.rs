@@ -1,6 +1,6 @@
 //! The time range and playback speed with which a figure shows one request or event.
 
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
 
 use super::cursor::Focus;
 
@@ -17,11 +17,22 @@ pub struct Episode {
     pub is_excerpt: bool,
     /// A penalty that grows with the number of unrelated events in the picture.
     pub clutter: u64,
+    /// The end of the request's transaction, which may outlast the request.
+    pub transaction: Option<Ending>,
+}
+
+/// How an operation ended.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Ending {
+    /// The kind of operation, such as `saga`.
+    pub noun: &'static str,
+    /// The result as a verb in the past tense, and the operation's duration; `None` if the run ends first.
+    pub result: Option<(&'static str, Span)>,
 }
 
 impl Episode {
     /// An occurrence in a figure that shows the whole run at the default speed.
     pub fn at(focus: Focus, still: Instant) -> Self {
-        Self { focus, still, pace: Vec::new(), is_excerpt: false, clutter: 0 }
+        Self { focus, still, pace: Vec::new(), is_excerpt: false, clutter: 0, transaction: None }
     }
 }

@@ -1,6 +1,7 @@
 //! The identity of a drawn message, which the page uses to label the message, step to it or drop it.
 
 use netsplit_base::time::{Instant, Span};
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::MESSAGE_LOSS;
 use serde::{Deserialize, Serialize};
@@ -26,7 +27,7 @@ pub struct Message {
     pub arrives: Instant,
     /// What the network does with the message.
     pub delivery: Delivery,
-    /// The request to follow so that the figure draws this message, if it does not already.
+    /// The request that the message serves, unless the figure cannot tell.
     pub request: Option<Focus>,
     /// A sentence on the message's role in the protocol; may be empty.
     meaning: String,
@@ -106,6 +107,15 @@ impl Message {
     pub fn loss(&self) -> (Instant, Span) {
         (Instant(self.arrives.0 / NANOS_PER_MICROSECOND * NANOS_PER_MICROSECOND), MESSAGE_LOSS)
     }
+}
+
+/// True if a fault that loses a single message is active at `arrives`.
+pub(super) fn is_dropped_at(plan: &Plan, arrives: Instant) -> bool {
+    plan.faults.iter().any(|fault| {
+        matches!(fault.effect, Some(Effect::Cut))
+            && fault.to.since(fault.from) == MESSAGE_LOSS
+            && (fault.from..fault.to).contains(&arrives)
+    })
 }
 
 /// The middle of a flight, in whole microseconds. An offset keeps the messages of a broadcast apart.

@@ -11,7 +11,9 @@ use netsplit_engine::recording::{Recording, What};
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::axis::Axis;
+use super::cursor::Focus;
 use super::drawing::{Arrow, Label, Message};
+use super::message::is_dropped_at;
 
 /// One transmission. If the message is lost at the sender, `arrives` equals `sent`.
 #[derive(Clone, Copy, Debug)]
@@ -29,8 +31,15 @@ pub(super) struct Transit {
 }
 
 impl Transit {
-    pub(super) fn message(&self, plan: &Plan, name: &str) -> Message {
-        Message::new(plan, name, self.ends, (self.sent, self.arrives))
+    pub(super) fn message(&self, plan: &Plan, name: &str, request: Option<Focus>) -> Message {
+        let mut message = Message::new(plan, name, self.ends, (self.sent, self.arrives));
+        message.request = request;
+        message
+    }
+
+    /// True if a fault was aimed at this one message.
+    pub(super) fn is_dropped(&self, plan: &Plan) -> bool {
+        self.is_lost && is_dropped_at(plan, self.arrives)
     }
 
     pub(super) fn arrow(&self, axis: &Axis, label: Label, [from, to]: [u32; 2]) -> Arrow {

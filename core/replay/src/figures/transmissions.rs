@@ -9,7 +9,7 @@ use netsplit_engine::vocabulary::MessageKind;
 
 use super::consensus::message_label;
 use super::cursor::{Cursor, Focus};
-use super::drawing::{Drawing, Stop, Token};
+use super::drawing::{Drawing, Stop, Style, Token};
 use super::message::{self, Delivery, Message};
 
 /// The maximum numbers of trace entries and of candidate messages that one search examines.
@@ -111,6 +111,14 @@ pub(super) fn add_message_details(cursor: &Cursor<'_>, drawing: &mut Drawing) {
     let arrow_messages = drawing.arrows.iter_mut().map(|arrow| &mut arrow.message);
     for message in token_messages.chain(arrow_messages).flatten().chain(&mut drawing.messages) {
         message.delivery = delivery(cursor, message);
+    }
+    for token in &mut drawing.tokens {
+        if let Some(message) = &token.message
+            && message.delivery == Delivery::Lost
+            && message::is_dropped_at(cursor.plan, message.arrives)
+        {
+            token.label = Style::Bad.label(format!("{} lost", message.name));
+        }
     }
 }
 

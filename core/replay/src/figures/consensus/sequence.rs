@@ -146,7 +146,7 @@ impl<'a> BallotDiagram<'a> {
             );
         }
         for ballot in self.previous_ballot.iter().chain([&self.ballot]) {
-            self.add_messages(cursor.plan, ballot, drawing);
+            self.add_messages(cursor, ballot, drawing);
         }
         let proposer = &drawing.lanes[self.ballot.start.member as usize].name.text;
         drawing.callout = self.callout(
@@ -247,7 +247,9 @@ impl<'a> BallotDiagram<'a> {
         bars.extend(outcome_mark.map(|(at, label)| label.marker_at(axis.x_at(at))));
     }
 
-    fn add_messages(&self, plan: &Plan, ballot: &Proposal, drawing: &mut Drawing) {
+    fn add_messages(&self, cursor: &Cursor<'_>, ballot: &Proposal, drawing: &mut Drawing) {
+        let plan = cursor.plan;
+        let request = cursor.focus.filter(|focus| focus.request.is_some());
         let ballot_label = self.store.ballot_label(ballot.start.ballot);
         let value =
             self.value_letter(ballot.proposed.map_or(ballot.start.ballot, |(_, value)| value));
@@ -286,7 +288,7 @@ impl<'a> BallotDiagram<'a> {
             let label = style.label(if labelled_kinds.contains(&transit.kind) { "" } else { name });
             labelled_kinds.push(transit.kind);
             let lanes = transit.ends.map(|end| end - self.store.processes.start);
-            let mut message = transit.message(plan, name).meaning(meaning);
+            let mut message = transit.message(plan, name, request).meaning(meaning);
             message.labels = lanes.map(|lane| drawing.lanes[lane as usize].name.text.clone());
             drawing.arrows.push(transit.arrow(&self.axis, label, lanes).carrying(message));
         }

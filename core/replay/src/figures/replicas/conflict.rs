@@ -10,7 +10,8 @@ use netsplit_machines::replication::multi_leader::{Conflicts, Data, Update};
 use super::multi_leader::{KeyState, MultiLeaderSource, Write, item_name};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Arrow, Bar, Drawing, Label, Style};
+use crate::figures::drawing::{Bar, Drawing, Label, Style};
+use crate::figures::traffic::Transit;
 
 /// The number of conflicts before an instant that are examined.
 const MAX_EXAMINED: usize = 200;
@@ -130,23 +131,28 @@ impl MultiLeaderSource {
         }
     }
 
-    /// The message that took one side's write to the other, unless a third replica relayed it.
-    fn replication_arrow(
+    /// The dropped messages with one side's write, and the message that took it to the other side, unless a third replica relayed it.
+    fn replication_transits(
         &self,
         plan: &Plan,
-        axis: &Axis,
-        sides: &[ConflictSide<'_>; 2],
-        from: u32,
-    ) -> Option<Arrow> {
-        let [side, other] = [from, 1 - from].map(|position| &sides[position as usize]);
+        [side, other]: [&ConflictSide<'_>; 2],
+    ) -> Vec<Transit> {
         let ends = [side, other].map(|side| self.store.first_process + side.write.replica);
-        let transit = self.traffic.last_arrived(
-            ends,
-            &[MessageKind::Entries],
-            (side.write.at, other.states.last()?.at),
-        )?;
-        let arrow = transit.arrow(axis, Style::Network.label("replicate"), [from, 1 - from]);
-        Some(arrow.carrying(transit.message(plan, &self.value_label(side.write))))
+        let merged = other.states.last().filter(|_| other.has_both);
+        let range = (side.write.at, merged.map_or(side.write.at, |state| state.at));
+        let sent = self.traffic.sent_between(ends, range).iter();
+        let dropped =
+            sent.filter(|transit| transit.kind == MessageKind::Entries && transit.is_dropped(plan));
+        let delivered =
+            merged.and_then(|_| self.traffic.last_arrived(ends, &[MessageKind::Entries], range));
+        dropped.copied().chain(delivered).collect()
+    }
+
+    fn has_dropped_message(&self, plan: &Plan, pair: [u32; 2]) -> bool {
+        let [left, right] = self.conflict_sides(pair);
+        let directions = [[&left, &right], [&right, &left]].into_iter();
+        let mut transits = directions.flat_map(|sides| self.replication_transits(plan, sides));
+        transits.any(|transit| transit.is_lost)
     }
 
     /// The time range from the first write until both replicas have both writes.
@@ -157,8 +163,8 @@ impl MultiLeaderSource {
         (left.0.min(right.0), left.1.max(right.1))
     }
 
-    /// The clearest conflict of a request's write, or the conflict at an instant.
-    pub(super) fn conflict_of(&self, focus: Focus) -> Option<[u32; 2]> {
+    /// The conflict of a request's write that has a dropped message or else is clearest, or the conflict at an instant.
+    pub(super) fn conflict_of(&self, plan: &Plan, focus: Focus) -> Option<[u32; 2]> {
         let Some(request) = focus.request else {
             return self.conflict_at(focus.at);
         };
@@ -166,7 +172,9 @@ impl MultiLeaderSource {
         let pairs = pairs.filter(|pair| {
             pair.iter().any(|write| writer_of(self.writes[*write as usize].value) == Some(request))
         });
-        pairs.take(MAX_EXAMINED).min_by_key(|pair| self.clutter_penalty(*pair))
+        pairs.take(MAX_EXAMINED).min_by_key(|pair| {
+            (!self.has_dropped_message(plan, *pair), self.clutter_penalty(*pair))
+        })
     }
 
     /// The clearest conflict that is unresolved at an instant, or else the last one.
@@ -231,9 +239,14 @@ impl MultiLeaderSource {
             let write_x = axis.x_at(side.states.get(1).map_or(side.write.at, |state| state.at));
             lane.bars.push(self.write_label(plan, recording, side.write).marker_at(write_x));
             let other = &sides[1 - position as usize];
-            if other.has_both {
-                drawing.arrows.extend(self.replication_arrow(plan, &axis, &sides, position));
-            } else {
+            let owner = Focus::request(recording, requests[position as usize]);
+            for transit in self.replication_transits(plan, [side, other]) {
+                let label = Style::Network.label("replicate");
+                let arrow = transit.arrow(&axis, label, [position, 1 - position]);
+                let message = transit.message(plan, &self.value_label(side.write), owner);
+                drawing.arrows.push(arrow.carrying(message));
+            }
+            if !other.has_both {
                 drawing.callout = Style::Waiting.label("The replicas have diverged");
             }
             if let Some(harm) = harm {

@@ -323,7 +323,7 @@ impl LeaderFollowerSource {
                     },
                     progress: time_fraction(transit.sent, transit.arrives, cursor.at),
                     label: Style::Active.label(name),
-                    message: Some(transit.message(cursor.plan, name)),
+                    message: Some(transit.message(cursor.plan, name, path.focus)),
                     ..Token::default()
                 });
             }

@@ -18,6 +18,7 @@ use netsplit_engine::vocabulary::{MessageKind, Status};
 use netsplit_machines::replication::leader_follower::LeaderFollowerSettings;
 use netsplit_machines::replication::multi_leader::{Data, MultiLeaderSettings};
 use netsplit_machines::replication::quorum::QuorumSettings;
+use netsplit_scenario::internal::MESSAGE_LOSS;
 use serde::{Deserialize, Serialize};
 
 use super::axis::Axis;
@@ -27,9 +28,6 @@ use netsplit_engine::kernel::Effect;
 
 /// The maximum number of in-flight messages to draw.
 const MAX_MESSAGES: usize = 40;
-
-/// A network partition of at most this length stands for the loss of one message.
-const MAX_MESSAGE_LOSS_SPAN: Span = Span(2000);
 
 pub(super) const FAMILY: FigureFamily =
     FigureFamily { id_prefix: "replicas", subjects, build_source };
@@ -238,7 +236,7 @@ impl StoreReplicas {
         };
         let partition_faults = plan.faults.iter().filter(|fault| {
             matches!(fault.effect, Some(Effect::Cut))
-                && fault.to.since(fault.from) > MAX_MESSAGE_LOSS_SPAN
+                && fault.to.since(fault.from) > MESSAGE_LOSS
                 && fault.from < to
                 && from < fault.to
                 && fault.links.iter().any(is_inside)

@@ -58,7 +58,23 @@ impl<'a> QuorumDiagram<'a> {
         let write = index.writes.iter().rfind(|write| write.call.request == request);
         let read = read.filter(|read| read.is_stale || write.is_none_or(|write| write.succeeded));
         let read = read.and_then(|read| Self::of_read(index, index.example(plan, *read)));
-        read.or_else(|| Self::of_write(index, plan, *write?))
+        read.or_else(|| Some(Self::of_write(index, plan, *write?)?.with_read_after_drop(plan)))
+    }
+
+    /// Adds a later read to a write that has a dropped message, which shows whether the loss matters. A stale read is preferred.
+    fn with_read_after_drop(self, plan: &Plan) -> Self {
+        let exchanges = self.write_exchanges.iter();
+        let mut transits = exchanges.flat_map(|exchange| [exchange.request, exchange.response]);
+        if !transits.any(|transit| transit.is_some_and(|transit| transit.is_dropped(plan))) {
+            return self;
+        }
+        let reads =
+            self.index.reads.iter().filter(|read| {
+                read.preceding_write.is_some_and(|write| write.call == self.write.call)
+            });
+        let read = reads.min_by_key(|read| !read.is_stale);
+        let example = read.and_then(|read| self.index.example(plan, *read));
+        Self::of_read(self.index, example).unwrap_or(self)
     }
 
     pub(super) fn at(index: &'a QuorumSource, plan: &Plan, at: Instant) -> Option<Self> {
@@ -256,6 +272,7 @@ impl<'a> QuorumDiagram<'a> {
             ),
             None => (&self.write, &self.write_exchanges, 0, Style::Good.label("write set")),
         };
+        let owner = Focus::request(cursor.recording, attempt.call.request);
         for (exchange, rank) in exchanges.iter().zip(1_u32..) {
             let (replica, plan) = (exchange.replica + 1, cursor.plan);
             let (request, response) = match read {
@@ -272,13 +289,14 @@ impl<'a> QuorumDiagram<'a> {
                 let is_late = !transit.is_lost && self.main_operation().replied < transit.arrives;
                 let label = style.label(if is_late { "in flight" } else { "" });
                 let arrow = transit.arrow(axis, label, [lane, replica]);
-                drawing.arrows.push(arrow.carrying(transit.message(plan, &request)));
+                drawing.arrows.push(arrow.carrying(transit.message(plan, &request, owner)));
             }
             if let Some(transit) =
                 exchange.response.filter(|transit| affects_quorum(exchange, transit))
             {
                 let meaning = exchange.counted.map(|_| quorum_progress(&name.text, rank));
-                let message = transit.message(plan, &response).meaning(meaning.unwrap_or_default());
+                let message =
+                    transit.message(plan, &response, owner).meaning(meaning.unwrap_or_default());
                 drawing.arrows.push(
                     transit.arrow(axis, name.style.label(""), [replica, lane]).carrying(message),
                 );

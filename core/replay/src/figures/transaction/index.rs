@@ -16,6 +16,7 @@ use super::state::State;
 use super::{Protocol, ledger_processes};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::Focus;
+use crate::figures::message::is_dropped_at;
 use netsplit_scenario::internal::CoordinatorSettings;
 
 /// The maximum time for which an open transaction is shown in preference to newer transactions.
@@ -461,7 +462,11 @@ impl TransactionRecord {
             return;
         }
         let topic = self.event_topic(from == self.lane_processes[0], sent, arrives);
-        self.limit_retries(&|message| is_same(message) && message.topic == topic);
+        let is_dropped =
+            |message: &Message| message.is_lost && is_dropped_at(plan, message.arrives);
+        self.limit_retries(&|message| {
+            is_same(message) && message.topic == topic && !is_dropped(message)
+        });
         // Neither a no vote nor a presumed abort is logged, so only their messages show them.
         let implied_state = match (kind, self.state_at(from, sent)) {
             (MessageKind::Refused, None) if protocol != Protocol::Orchestration => {

@@ -22,7 +22,7 @@ use super::consensus::{Caption, format_elapsed, outage_label, time_fraction};
 use super::drawing::{Drawing, Style};
 use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::episode::Episode;
+use crate::figures::episode::{Ending, Episode};
 use index::{TransactionIndex, TransactionRecord};
 use netsplit_scenario::internal::CoordinatorSettings;
 use netsplit_scenario::internal::LedgerSettings;
@@ -190,11 +190,29 @@ impl Source for TransactionIndex {
 
     fn episode(&self, _: (&Plan, &Recording), focus: Focus) -> Option<Episode> {
         let record = self.focused_record(focus)?;
-        contention::axis(record, &self.lock_waiters(record, focus.request)).episode(focus)
+        let axis = contention::axis(record, &self.lock_waiters(record, focus.request));
+        let transaction = (focus.request == Some(record.request)).then(|| self.ending(record));
+        Some(Episode { transaction, ..axis.episode(focus)? })
     }
 }
 
 impl TransactionIndex {
+    fn ending(&self, record: &TransactionRecord) -> Ending {
+        let (noun, success, rollback) = match self.protocol {
+            Protocol::Commit(_) => ("transaction", "committed", "aborted"),
+            Protocol::Orchestration | Protocol::Choreography => {
+                ("saga", "completed", "rolled back")
+            }
+        };
+        let verb = match self.outcome_tone(record, Instant::NEVER) {
+            _ if record.ended == Instant::NEVER => None,
+            Tone::Good => Some(success),
+            Tone::Bad => Some("ended inconsistent"),
+            _ => Some(rollback),
+        };
+        Ending { noun, result: verb.map(|verb| (verb, record.ended - record.started)) }
+    }
+
     fn fill_figure(
         &self,
         figure: &mut Transaction,
