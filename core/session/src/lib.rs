@@ -7,4 +7,5 @@ pub mod editor;
 mod finding;
 #[doc(hidden)]
 pub mod internal;
+mod message_fault;
 pub mod session;

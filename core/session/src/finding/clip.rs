@@ -33,6 +33,8 @@ pub struct Clip {
     pub still: f64,
     /// The request or event that the figure follows.
     pub focus: Option<Focus>,
+    /// The time at which the reader's fault hits its message, if the loop follows that message.
+    pub message_time: Option<f64>,
     /// The time range in which the figure shows `focus`.
     focus_range: (f64, f64),
     /// True if the figure shows only `focus`.
@@ -60,6 +62,7 @@ impl Clip {
                 range: (from, to),
                 still: from.midpoint(to),
                 focus: Some(Focus::first_request_from(introduction.follow)),
+                message_time: None,
                 focus_range: (from, to),
                 is_excerpt: true,
                 is_exact: true,
@@ -75,9 +78,9 @@ impl Clip {
         !self.pace.is_empty()
     }
 
-    /// True if the figure shows a single operation that is still on screen at `at`.
+    /// True if the figure shows a single operation or message that is still on screen at `at`.
     pub fn follows_until(&self, at: f64) -> bool {
-        self.is_excerpt && at <= self.range.1
+        (self.is_excerpt || self.message_time.is_some()) && at <= self.range.1
     }
 
     /// The playback speed: slow across the witness, and otherwise that of the outline's cues.
@@ -110,6 +113,8 @@ pub(super) struct ClipTiming<'a> {
     pub start: Option<f64>,
     /// The latest end of the loop.
     latest_end: f64,
+    /// The start of the first scripted fault after the reader's. Later occurrences may be the work of that fault.
+    next_fault: f64,
     /// True if the loop must last until `latest_end`.
     is_fixed: bool,
 }
@@ -125,6 +130,7 @@ impl<'a> ClipTiming<'a> {
                 || step.and_then(step_time).is_some(),
             start: step.and_then(step_time),
             latest_end: design.outline.duration,
+            next_fault: f64::INFINITY,
             is_fixed: false,
         };
         let step_settings = |index: u32| {
@@ -146,6 +152,8 @@ impl<'a> ClipTiming<'a> {
         if let Some((at, drawn)) = brief.fault {
             let start = (at - timing.playback_second() / 2.0).max(0.0);
             (timing.moment, timing.is_stated) = (at, true);
+            let later_starts = design.fault_starts.iter().copied().filter(|start| *start > at);
+            timing.next_fault = later_starts.fold(f64::INFINITY, f64::min);
             timing.start = Some(drawn.map_or(start, |focus| focus.at.as_secs().max(start).min(at)));
         }
         if let Some((from, to)) = brief.window {
@@ -170,7 +178,7 @@ impl<'a> ClipTiming<'a> {
     pub(super) fn can_show(&self, (from, to): (f64, f64)) -> bool {
         self.start.is_none_or(|start| {
             start <= to
-                && from < self.latest_end
+                && from < self.latest_end.min(self.next_fault)
                 && (self.is_fixed || from < start + MAX_WITNESS_DISTANCE * self.playback_second())
         })
     }
@@ -198,6 +206,7 @@ impl<'a> ClipTiming<'a> {
             range: episode_time_range(episode),
             still: episode.still.as_secs(),
             focus: Some(episode.focus),
+            message_time: None,
             focus_range: episode_time_range(episode),
             is_excerpt: episode.is_excerpt,
             is_exact: false,

@@ -11,10 +11,11 @@ use netsplit_model::internal::drawing::Style;
 use netsplit_model::internal::{Focus, Lesson, symptom_ids};
 use netsplit_model::replay::Replay;
 
+use super::action::{Action, ActionScene, missing_message_notice};
 use super::clip::{Clip, ClipTiming};
 use super::mechanisms::{self, CauseLocation};
 use super::witness::{WitnessPicker, focus_of};
-use super::{Finding, FindingInputs, subjects};
+use super::{Brief, Finding, FindingInputs, subjects};
 
 /// A cause and its explanation, which is `None` if the explanation of the change already names the cause.
 type CandidateCause = (Attribution, Option<String>);
@@ -77,8 +78,12 @@ impl<'a> FindingSearch<'a> {
 
     pub(super) fn build_finding(&self, change: Change, mut metrics: Vec<String>) -> Finding {
         let FindingInputs { document, brief, .. } = self.inputs;
-        let (location, timing) =
-            (self.cause_location(), ClipTiming::of(&self.inputs.design, brief));
+        let location = self.cause_location();
+        let action = self
+            .shown_profile
+            .and_then(|profile| Action::of(document, brief, self.replay, profile));
+        let fault = action.as_ref().map(Action::position).or(brief.fault);
+        let timing = ClipTiming::of(&self.inputs.design, &Brief { fault, ..brief.clone() });
         let figure = self.choose_figure(location.as_ref());
         let picker = WitnessPicker { replay: self.replay, figure: &figure, timing: &timing };
         let candidates = self.candidate_causes(&change.causes);
@@ -100,19 +105,27 @@ impl<'a> FindingSearch<'a> {
             Some(reason) => reason.clone(),
             None => self.slo_result_text().unwrap_or_default(),
         };
-        let clip = self
-            .requested_clip(&picker)
+        let acted = action.and_then(|action| action.scene(&picker).map(|scene| (action, scene)));
+        let statement = acted.as_ref().and_then(|acted| self.action_statement(acted, &figure));
+        let is_better = change.is_better.filter(|_| statement.is_none());
+        let says = statement.unwrap_or(explanation);
+        let clip = acted
+            .and_then(|(action, scene)| action.clip(&picker, &scene))
+            .or_else(|| self.requested_clip(&picker))
             .or(clip)
             .or_else(|| self.violation_clip(&picker))
             .unwrap_or_else(|| picker.default_clip());
         Finding {
             metrics,
-            says: explanation,
+            says: match missing_message_notice(document) {
+                Some(notice) => format!("{notice} {says}").trim_end().to_owned(),
+                None => says,
+            },
             defaults: self
                 .shown_profile
                 .map_or_else(Vec::new, |profile| unset_defaults(profile, self.replay.recording())),
             has_symptoms: self.has_symptoms(),
-            is_better: change.is_better,
+            is_better,
             cause: selected
                 .map(|(attribution, _)| attribution.cause.mechanism)
                 .filter(|mechanism| mechanism.delay() != Some(Delay::Unknown))
@@ -122,6 +135,19 @@ impl<'a> FindingSearch<'a> {
             figure,
             clip,
         }
+    }
+
+    /// What the reader's fault did to its operation, unless the run is compared with one that has this fault too.
+    fn action_statement(
+        &self,
+        (action, scene): &(Action<'_>, ActionScene),
+        figure: &str,
+    ) -> Option<String> {
+        let baseline = self.baseline_profile.filter(|_| self.inputs.is_comparison);
+        if baseline.is_some_and(|profile| action.is_in(profile.summary())) {
+            return None;
+        }
+        action.statement(figure, scene)
     }
 
     fn has_symptoms(&self) -> bool {

@@ -15,6 +15,7 @@ use super::design::parse_runnable;
 use super::{Design, Documents, Opened, Source, settings};
 use crate::editor::naming::{NAMED, rename_to_match_label};
 use crate::editor::{self, Edit};
+use crate::message_fault;
 
 /// An edit command: a change to the scenario that the user requested.
 #[doc(alias = "Command")]
@@ -71,6 +72,7 @@ impl Intention {
         &self,
         scenario: &str,
         original: &str,
+        seed: u32,
         documents: &Documents,
     ) -> Result<Amended, Issues> {
         let (read_current, read_original) =
@@ -97,7 +99,7 @@ impl Intention {
             }
             Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
             Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
-                design_of(self.apply_to(&*read_current()?)?).map(Amended::Changed)
+                design_of(self.apply_for_seed(&*read_current()?, seed)?).map(Amended::Changed)
             }
             Self::Try(index) => {
                 let apply_edit =
@@ -110,9 +112,11 @@ impl Intention {
                 design_with_plan(document, Some(plan.into())).map(Amended::Changed)
             }
             Self::Edit(edit) => {
-                let (edited, plan) = editor::edit_and_plan(&*read_current()?, edit)?;
+                let current = read_current()?;
+                let (mut edited, plan) = editor::edit_and_plan(&current, edit)?;
+                let is_retimed = message_fault::update(&current, &mut edited.document, seed)?;
                 Ok(Amended::Edited {
-                    design: design_with_plan(edited.document, plan)?,
+                    design: design_with_plan(edited.document, plan.filter(|_| !is_retimed))?,
                     new: edited.new,
                     dropped: edited.dropped,
                 })
@@ -122,6 +126,13 @@ impl Intention {
                 design_of(parse_runnable(b)?)?,
             )),
         }
+    }
+
+    /// Like [`Self::apply_to`], and moves each fault that is aimed at a message to that message in the run with this seed.
+    pub(crate) fn apply_for_seed(&self, before: &Document, seed: u32) -> Result<Document, Issues> {
+        let mut document = self.apply_to(before)?;
+        message_fault::update(before, &mut document, seed)?;
+        Ok(document)
     }
 
     /// Returns the scenario after a command that changes settings or faults, as a slider does. Other commands leave the scenario unchanged.

@@ -161,8 +161,8 @@ impl Reading {
     /// Computes the response to this request.
     pub fn answer(&self, documents: &Documents) -> Response {
         match self {
-            Self::Amend { intention, scenario, original, .. } => {
-                let amended = intention.execute(scenario, original, documents);
+            Self::Amend { intention, scenario, original, seed } => {
+                let amended = intention.execute(scenario, original, *seed, documents);
                 Response::Amended(amended.unwrap_or_else(Amended::Refused))
             }
             Self::Link { run, wanted } => Response::Linked {

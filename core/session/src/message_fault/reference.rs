@@ -1,0 +1,215 @@
+//! Identifies a message across the runs of a design: the request that it serves, its channel, and its position among such messages.
+
+use std::sync::Arc;
+
+use netsplit_base::time::{Instant, SECOND};
+use netsplit_engine::internal::writer_of;
+use netsplit_engine::plan::Plan;
+use netsplit_engine::recording::{Entry, Recording, What};
+use netsplit_engine::vocabulary::{MessageKind, Observed};
+use netsplit_model::internal::drawing::Message;
+use serde_json::Value;
+
+use super::MessageTiming;
+
+/// The first word of a name, by [`MessageTiming`].
+const TIMING_WORDS: [&str; 3] = ["lose", "arrive", "send"];
+const NO_REQUEST_WORD: &str = "any";
+const MISSING_SUFFIX: &str = "-gone";
+
+const MICROSECOND: u64 = SECOND / 1_000_000;
+
+/// How far a message without a request may move and still count as the same, in nanoseconds.
+const MAX_SHIFT: u64 = SECOND;
+
+/// The name of a message fault, such as `lose-37-5e1f0a-0-0`: timing, request, channel, position and serial number.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub(crate) struct MessageRef {
+    pub timing: MessageTiming,
+    /// `None` for a message such as a heartbeat or a vote.
+    pub request: Option<u32>,
+    /// A checksum of the sender, the receiver, the kind of message and the kind of request, whose names would not fit.
+    pub(super) channel: u32,
+    /// The number of earlier messages that have the same request and channel, and arrive. Without a request, the send time in microseconds.
+    pub(super) position: u64,
+    /// Keeps the names of a design distinct.
+    pub(super) serial: u8,
+    /// True if the fault is switched off because the run lacks the message.
+    pub is_missing: bool,
+}
+
+impl MessageRef {
+    pub(crate) fn of(fault: &Value) -> Option<Self> {
+        let name = fault["name"].as_str()?;
+        let stem = name.strip_suffix(MISSING_SUFFIX);
+        let words: Vec<_> = stem.unwrap_or(name).split('-').collect();
+        let [timing, request, channel, position, serial] = words[..] else {
+            return None;
+        };
+        Some(Self {
+            timing: MessageTiming::ALL[TIMING_WORDS.iter().position(|word| *word == timing)?],
+            request: (request != NO_REQUEST_WORD).then(|| request.parse()).transpose().ok()?,
+            channel: u32::from_str_radix(channel, 16).ok()?,
+            position: position.parse().ok()?,
+            serial: serial.parse().ok()?,
+            is_missing: stem.is_some(),
+        })
+    }
+
+    /// Names the fault, and switches it on or off.
+    pub(super) fn write_to(self, fault: &mut Value) {
+        let Self { channel, position, serial, .. } = self;
+        let timing = TIMING_WORDS[self.timing as usize];
+        let request = self.request.map_or(NO_REQUEST_WORD.to_owned(), |id| id.to_string());
+        let suffix = if self.is_missing { MISSING_SUFFIX } else { "" };
+        fault["name"] =
+            format!("{timing}-{request}-{channel:06x}-{position}-{serial}{suffix}").into();
+        if self.is_missing {
+            fault["enabled"] = false.into();
+        } else {
+            super::take(fault, "enabled");
+        }
+    }
+}
+
+/// A message as the trace records it.
+#[derive(Clone, Copy, PartialEq)]
+struct Transmission {
+    ends: [u32; 2],
+    kind: MessageKind,
+    /// `None` between replicas, whose messages carry no request id.
+    request: Option<u32>,
+    sent: Instant,
+    arrives: Instant,
+}
+
+pub(super) struct TracedRun {
+    pub plan: Arc<Plan>,
+    pub recording: Recording,
+}
+
+impl TracedRun {
+    /// The reference to the message that arrives at an instant. `drawn_request` is the request that a figure attributes it to.
+    pub(super) fn reference(
+        &self,
+        ends: [u32; 2],
+        arrives: Instant,
+        drawn_request: Option<u32>,
+    ) -> Option<MessageRef> {
+        // A stream may deliver the messages of several requests at once.
+        let message = self
+            .transmissions(Instant::ZERO)
+            .filter(|sent| (sent.ends, sent.arrives) == (ends, arrives) && !self.is_lost(sent))
+            .min_by_key(|sent| sent.request != drawn_request)?;
+        [message.request.or(drawn_request), None].into_iter().find_map(|request| {
+            let channel = self.channel(&message, request)?;
+            let position = match request {
+                Some(_) => {
+                    self.arrivals(request, channel).iter().position(|sent| *sent == message)? as u64
+                }
+                None => message.sent.0 / MICROSECOND,
+            };
+            Some(MessageRef {
+                timing: MessageTiming::Loss,
+                request,
+                channel,
+                position,
+                serial: 0,
+                is_missing: false,
+            })
+        })
+    }
+
+    /// The message that a reference names in this run.
+    pub(super) fn message(&self, reference: &MessageRef) -> Option<Message> {
+        let arrivals = self.arrivals(reference.request, reference.channel);
+        let shift = |sent: &&Transmission| {
+            sent.sent.0.abs_diff(reference.position.saturating_mul(MICROSECOND))
+        };
+        let found = match reference.request {
+            Some(_) => arrivals.get(usize::try_from(reference.position).ok()?)?,
+            None => {
+                arrivals.iter().min_by_key(shift).filter(|nearest| shift(nearest) <= MAX_SHIFT)?
+            }
+        };
+        Some(Message::new(&self.plan, found.kind.word(), found.ends, (found.sent, found.arrives)))
+    }
+
+    /// The messages of a request on a channel that are not lost. Those without a request id count from the time that the request reaches their sender.
+    fn arrivals(&self, request: Option<u32>, channel: u32) -> Vec<Transmission> {
+        let mut messages: Vec<_> = self
+            .transmissions(Instant::ZERO)
+            .filter(|sent| sent.request.is_none() || sent.request == request)
+            .filter(|sent| self.channel(sent, request) == Some(channel))
+            .collect();
+        let start = match (request, messages.first()) {
+            (Some(request), Some(first)) => self.time_reached(request, first.ends),
+            _ => Some(Instant::ZERO),
+        };
+        messages.retain(|sent| {
+            (sent.request.is_some() || start.is_some_and(|start| start <= sent.sent))
+                && !self.is_lost(sent)
+        });
+        messages
+    }
+
+    /// When a request reaches `sender`: as an entry of its log, directly, or else with the next message from `receiver`.
+    fn time_reached(&self, request: u32, [sender, receiver]: [u32; 2]) -> Option<Instant> {
+        let receipt = |process: u32| {
+            let is_receipt = |entry: &&Entry| matches!(entry.what, What::Received { link, request: id, .. } if id == request && self.ends(link)[1] == process);
+            Some(self.recording.entries.iter().find(is_receipt)?.at)
+        };
+        let append = self.recording.observations.iter().find(|seen| {
+            seen.process == sender && matches!(seen.what, Observed::Appended { value, .. } if writer_of(value) == Some(request))
+        });
+        append.map(|seen| seen.at).or_else(|| receipt(sender)).or_else(|| {
+            let mut later = self.transmissions(receipt(receiver)?);
+            Some(later.find(|sent| sent.ends == [receiver, sender] && !self.is_lost(sent))?.arrives)
+        })
+    }
+
+    /// `None` if the run lacks the request.
+    fn channel(&self, message: &Transmission, request: Option<u32>) -> Option<u32> {
+        let verb = match request {
+            Some(id) => self.recording.operations.get(id as usize)?.kind.word(),
+            None => "",
+        };
+        let processes = &self.plan.shape.topology.processes;
+        let [from, to] = message.ends.map(|end| processes[end as usize].name.as_str());
+        let bytes = [from, to, message.kind.word(), verb].into_iter().flat_map(str::bytes);
+        Some(
+            bytes.fold(0, |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(byte.into()))
+                & 0xff_ffff,
+        )
+    }
+
+    fn entries_from(&self, at: Instant) -> &[Entry] {
+        let entries = &self.recording.entries;
+        &entries[entries.partition_point(|entry| entry.at < at)..]
+    }
+
+    fn transmissions(&self, from: Instant) -> impl Iterator<Item = Transmission> {
+        self.entries_from(from).iter().filter_map(|entry| match entry.what {
+            What::Sent { link, kind, request, arrives, .. } => Some(Transmission {
+                ends: self.ends(link),
+                kind,
+                request: self.recording.operations.get(request as usize).and(Some(request)),
+                sent: entry.at,
+                arrives,
+            }),
+            _ => None,
+        })
+    }
+
+    fn is_lost(&self, message: &Transmission) -> bool {
+        let entries = self.entries_from(message.arrives).iter();
+        entries.take_while(|entry| entry.at == message.arrives).any(
+            |entry| matches!(entry.what, What::Lost { link, .. } if self.ends(link) == message.ends),
+        )
+    }
+
+    fn ends(&self, link: u32) -> [u32; 2] {
+        let link = &self.plan.shape.topology.links[link as usize];
+        [link.from, link.to]
+    }
+}
