@@ -185,7 +185,8 @@ const SEARCHES: &str = "2PC=two-phase-commit; two phase commit=two-phase-commit;
     service discovery=service-discovery; gossip=failure-detection; SLO=nines latency-budget; round robin=load-balancing; \
     DynamoDB=partitioning; Bigtable=sharding; Istio=service-discovery; Linkerd=service-discovery; \
     two leaders=raft-partition; stale read=quorum; lost writes=leader-follower; stuck refund=saga-orchestration; \
-    chaos engineering=chaos; fan-out=timeline-fanout hedged-requests; multi-region=multi-region; fallback=graceful-degradation";
+    chaos engineering=chaos; fan-out=timeline-fanout hedged-requests; multi-region=multi-region; fallback=graceful-degradation; \
+    100,000 requests per second=multi-region";
 
 #[test]
 #[ignore = "slow: cargo xtask test"]

@@ -5,6 +5,7 @@ mod findings;
 mod introductions;
 
 use netsplit_core::experiment::{lint, validate_tries};
+use netsplit_core::internal::step_comparison;
 use netsplit_core::presets;
 use netsplit_core::scenario::{Document, Shown, Try, changed};
 use netsplit_core::summary::{Holds, Summary, Verdict};
@@ -15,20 +16,30 @@ use serde_json::json;
 /// Results of a try on the default seed, before and after it.
 struct StepResult<'a> {
     before: &'a Summary,
+    /// The run that the page compares the step with.
+    compared: Option<Summary>,
     after: Summary,
+    design: Document,
 }
 
 impl StepResult<'_> {
-    fn run_step<'a>(document: &Document, before: &'a Summary, step: &Try) -> StepResult<'a> {
-        let document = changed(document, &step.set).expect("the settings are allowed");
-        let after = labs::run(&document, 1).summary;
-        StepResult { before, after }
+    fn run_step<'a>(lab: &Document, before: &'a Summary, index: u32, step: &Try) -> StepResult<'a> {
+        let run = |design: &Document| {
+            if design.value() == lab.value() {
+                before.clone()
+            } else {
+                labs::run(design, 1).summary
+            }
+        };
+        let design = changed(lab, &step.set).expect("the settings are allowed");
+        let compared = step_comparison(lab, index).as_ref().map(run);
+        StepResult { before, compared, after: run(&design), design }
     }
 
-    /// True if a metric has another value.
+    /// True if a metric has another value than in the lab, or in the run that the step is compared with.
     fn metric_changes(&self, id: &str) -> bool {
         let value = |summary: &Summary| summary.metric(id).and_then(|metric| metric.value);
-        value(self.before) != value(&self.after)
+        self.compared.iter().chain([self.before]).any(|old| value(old) != value(&self.after))
     }
 
     fn verdict_pair(&self, id: &str) -> [Option<&Verdict>; 2] {
@@ -52,14 +63,17 @@ impl StepResult<'_> {
     }
 }
 
-/// Each metric of a try changes, each verdict changes or has evidence, and something changes at all.
+/// Each metric of a try changes or is quoted by the answer, each verdict changes or has evidence, and something changes at all.
 fn assert_step_effects(name: &str, result: &StepResult<'_>, step: &Try) {
     let mut has_changes = false;
     for shown in &step.shows {
         match shown {
             Shown::Metric(id) => {
-                assert!(result.metric_changes(id), "{name}: {id} is as before");
-                has_changes = true;
+                let is_other = result.metric_changes(id);
+                let metric = result.after.metric(id);
+                let is_quoted = metric.is_some_and(|it| answers::quotes_metric(&step.answer, it));
+                assert!(is_other || is_quoted, "{name}: {id} is as before");
+                has_changes |= is_other;
             }
             Shown::Verdict(id) => {
                 let is_other = result.verdict_changes(id);
@@ -121,6 +135,7 @@ fn a_fix_passes_on_19_of_20_seeds() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn story_steps_have_their_effects_and_one_meets_every_slo() {
+    let mut misquotes = Vec::new();
     for preset in crate::claims::selected_labs() {
         let document = preset.document();
         validate_tries(&document).unwrap_or_else(|issues| panic!("{}: {issues}", preset.id));
@@ -130,16 +145,17 @@ fn story_steps_have_their_effects_and_one_meets_every_slo() {
         assert!(tries.iter().any(|step| !step.set.is_empty()), "{}", preset.id);
         check_warnings(preset.id, &before, tries);
         let mut has_cure = false;
-        for step in tries {
+        for (index, step) in (0..).zip(tries) {
             let name = format!("{}: {}", preset.id, step.says);
-            let result = StepResult::run_step(&document, &before, step);
+            let result = StepResult::run_step(&document, &before, index, step);
             assert_step_effects(&name, &result, step);
-            answers::assert_no_misquotes(&name, step, &result.after);
+            misquotes.extend(answers::misquotes(step, &result).map(|it| format!("{name} {it}")));
             check_warnings(&name, &result.after, tries);
             has_cure |= meets_all_slos(&name, &result.after);
         }
         assert!(has_cure, "{}: no try meets every SLO", preset.id);
     }
+    assert!(misquotes.is_empty(), "{}", misquotes.join("\n"));
 }
 
 #[test]
