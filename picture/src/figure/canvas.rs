@@ -156,6 +156,12 @@ impl Canvas {
         self.layers[(self.layer as usize).max(Layer::Text as usize)].push(element);
     }
 
+    /// Moves the text so far above the tokens.
+    pub(crate) fn raise_text(&mut self) {
+        let text = std::mem::take(&mut self.layers[Layer::Text as usize]);
+        self.layers[Layer::Labels as usize].extend(text);
+    }
+
     pub(crate) fn draw_rect(&mut self, paint: Paint, rect: Rect, radius: f64) {
         let [x, y, width, height] =
             [rect.x, rect.y, rect.width, rect.height].map(snap_to_half_pixel);

@@ -344,7 +344,7 @@ fn draw_marks(canvas: &mut Canvas, plot: &Plot<'_>) {
     canvas.stroke(Paint::Line(Style::Bad), crosses, (canvas.em * 0.14).max(1.5));
 }
 
-/// Dims the time after the cursor and moves the messages. Once the picture is complete, a ring or an underline highlights its last failure.
+/// Dims the shapes after the cursor, but not their text, and moves the messages. Once the picture is complete, a ring or an underline highlights its last failure.
 fn draw_playhead(
     canvas: &mut Canvas,
     drawing: &Drawing,
@@ -352,6 +352,7 @@ fn draw_playhead(
     tracks: &[(&Bar, [Point; 2])],
     whole: Rect,
 ) {
+    canvas.raise_text();
     canvas.layer = Layer::Tokens;
     let (now, x) = (drawing.now, plot.x(drawing.now));
     if now >= 1.0 {
