@@ -64,7 +64,7 @@ export const tests = {
     assert.ok(panel && goals && goals.y + goals.height <= panel.y + panel.height);
   },
 
-  "the gallery opens on moving pictures, shows progress and loads no wasm": async (world) => {
+  "the gallery opens on its learning paths, shows progress and loads no wasm": async (world) => {
     world.moves = true;
     const page = await world.open();
     await page.evaluate(() => localStorage.setItem("netsplit.completed", "retry-jitter bulkhead"));
@@ -74,6 +74,8 @@ export const tests = {
     gallery.on("request", (request) => urls.push(request.url()));
     await gallery.goto(new URL("labs/", world.address()).href);
     await shows(gallery.locator(".progress").first(), "2 of 8 done");
+    const [paths, featured] = await Promise.all([".paths", ".featured"].map((part) => gallery.locator(part).boundingBox()));
+    assert.ok(paths && featured && paths.y < featured.y);
     const widths = await gallery.$$eval(".featured img", (all) => all.map((one) => /** @type {HTMLImageElement} */ (one).naturalWidth));
     assert.deepEqual(widths.map(Boolean), [true, true, true, true]);
     assert.deepEqual(urls.filter((url) => url.endsWith(".wasm")), []);

@@ -2,6 +2,7 @@
 
 use netsplit_model::link::DEFAULT_LAB;
 use netsplit_model::presets::{LEARNING_PATHS, LearningPath};
+use netsplit_session::internal::SUBJECTS;
 use yew::prelude::*;
 
 use super::{loading, progress};
@@ -34,6 +35,12 @@ pub(crate) fn open_lab_on_click(id: &str, dispatch: &Dispatch) -> Callback<Mouse
 
 pub(super) fn lab_url(id: &str) -> String {
     format!("{}?lab={id}", address::base())
+}
+
+/// The home page's links to the main subjects.
+pub(crate) fn subject_links(dispatch: &Dispatch) -> Html {
+    let link = |(name, id): (&str, &str)| html! { <a href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ name }</a> };
+    html! { <nav class="subjects" aria-label="Subjects">{ for SUBJECTS.map(link) }</nav> }
 }
 
 /// The position of a lab on its path, with a link to each lab of the path.
