@@ -1,9 +1,10 @@
 //! The controls of the simple view, and a lab's precomputed slider curves.
 
 use js_sys::futures::spawn_local;
+use netsplit_base::params::Kind;
 use netsplit_base::summary::{Metric, Summary};
-use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::internal::{Curve, coarse_scale, is_immune, is_slider, slider_paths};
+use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
+use netsplit_session::internal::{Curve, Scale, coarse_scale, is_immune, is_slider, slider_paths};
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
@@ -22,6 +23,7 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     html! {
         <Controls controls={state.shown_controls()} original={state.settings.original().clone()} entries={state.edits.field_inputs().clone()} target={state.pending_target()}
             curves={[state.sliders.curves().clone(), state.sliders.previous_curves().clone()]} metrics={state.shown_metrics().into_iter().cloned().collect::<Vec<_>>()} is_race={state.race.is_active()}
+            in_use={state.slider_in_use()} extra={state.extra_sliders()} shows_extra={state.view.shows_extra_sliders()}
             design={state.design().clone()} summary={state.runs.summary().cloned()} dispatch={state.dispatcher()} />
     }
 }
@@ -34,6 +36,11 @@ struct ControlsProps {
     summary: Option<Shared<Summary>>,
     entries: Shared<Vec<FieldInput>>,
     target: Option<Target>,
+    /// The name of the slider that shows its curve.
+    in_use: Option<String>,
+    /// The sliders that a click adds. If `shows_extra`, they are also the last of `controls`.
+    extra: Vec<ControlState>,
+    shows_extra: bool,
     /// The current curves, and the curves from before the last gesture.
     curves: [Shared<Vec<Curve>>; 2],
     /// The metrics on display.
@@ -57,27 +64,51 @@ fn inactive_reason(
     reason
 }
 
+/// The track of a slider, with its curve if the slider is in use.
+fn track(props: &ControlsProps, control: &ControlState, kind: Kind, scale: &Scale) -> Html {
+    if props.is_race {
+        return curve::plain_track(Html::default());
+    }
+    let ends = curve::end_labels(kind, scale);
+    if props.in_use.as_ref() != Some(&control.name) {
+        return curve::plain_track(ends);
+    }
+    let [current, previous] = props.curves.each_ref().map(|curves| {
+        SliderSamples::of(curves.iter().find(|curve| curve.control == control.name), kind, scale)
+    });
+    let position = match control.editor {
+        Editor::Slider { magnitude: Some(value), .. } => scale.position(value),
+        _ => scale.last(),
+    };
+    let is_immune = is_immune(&props.original, control);
+    curve::draw([&current, &previous], &props.metrics, position, is_immune, ends)
+}
+
+/// The button that shows and hides the extra sliders.
+fn extra_button(props: &ControlsProps) -> Html {
+    let has = |slider| props.extra.iter().any(|control| control.standard == Some(slider));
+    let label = match (has(StandardSlider::Latency), has(StandardSlider::Loss)) {
+        (true, true) => "Latency and packet loss",
+        (true, false) => "Latency",
+        (false, _) => "Packet loss",
+    };
+    let dispatch = props.dispatch.clone();
+    let is_shown = props.shows_extra;
+    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowExtraSliders(!is_shown));
+    html! { <button key="+" type="button" class="c-extra" aria-expanded={is_shown.to_string()} {onclick}>{ label }</button> }
+}
+
 #[component]
 fn Controls(props: &ControlsProps) -> Html {
-    let mut previous_metric = None;
     let faults = FaultList::of(&props.design);
     let fields = props.controls.iter().map(|control| {
         let inactive_reason = inactive_reason(props, &faults, control);
         let curve = coarse_scale(&props.original, control).map(|(kind, scale)| {
-            if props.is_race {
-                return (scale, html! { <div class="c-curve"><div class="c-track" /></div> });
-            }
-            if let Some(reason) = inactive_reason {
-                return (scale, html! { <div class="c-curve" data-points="0"><div class="c-track" /><p class="c-note">{ reason }</p></div> });
-            }
-            let curve_index = |curves: &'_ [Curve]| curves.iter().position(|curve| curve.control == control.name);
-            let [current, previous] = props.curves.each_ref().map(|curves| SliderSamples::of(curve_index(curves).map(|index| &curves[index]), kind, &scale));
-            let position = match control.editor {
-                Editor::Slider { magnitude: Some(value), .. } => scale.position(value),
-                _ => scale.last(),
+            let track = match inactive_reason {
+                Some(reason) => curve::plain_track(html! { <p class="c-note">{ reason }</p> }),
+                None => track(props, control, kind, &scale),
             };
-            let curve_html = curve::draw([&current, &previous], &props.metrics, position, is_immune(&props.original, control), &mut previous_metric);
-            (scale, curve_html)
+            (scale, track)
         });
         let target = props.target.as_ref().and_then(|target| target.value_of(control));
         let field = html! {
@@ -85,7 +116,11 @@ fn Controls(props: &ControlsProps) -> Html {
         };
         html! { <div key={control.name.clone()} class={classes!(inactive_reason.map(|_| "is-inactive"))}>{ lock::disable_if_locked(&props.original, &control.name, field) }</div> }
     });
-    let fields: Vec<_> = fields.collect();
+    let mut fields: Vec<_> = fields.collect();
+    if !props.extra.is_empty() {
+        let own_count = fields.len() - if props.shows_extra { props.extra.len() } else { 0 };
+        fields.insert(own_count, extra_button(props));
+    }
     html! { if !fields.is_empty() { <section class="controls c-controls" aria-label="Controls">{ for fields }</section> } }
 }
 

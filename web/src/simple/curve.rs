@@ -1,4 +1,4 @@
-//! The curve behind a slider, which shows a metric's value at each position and the positions at which a check fails.
+//! The curve behind the slider in use, which shows a metric's value at each position and the positions at which a check fails.
 
 use netsplit_base::params::Kind;
 use netsplit_base::summary::Metric;
@@ -6,25 +6,11 @@ use netsplit_session::internal::{Curve, Point, Scale, is_clear_change};
 use yew::prelude::*;
 
 use super::plot::{self, Series, ValueRange};
-use crate::ui::fitted::Fitted;
 
 /// The positions of a slider that have been run, in ascending order.
 pub(super) struct SliderSamples<'a> {
     points: Vec<(u32, &'a str, &'a Point)>,
     last_position: u32,
-    /// The slider's lowest and highest value.
-    end_labels: [String; 2],
-}
-
-/// A slider position at which a check starts or stops failing.
-#[derive(PartialEq, Debug)]
-struct FailureBoundary<'a> {
-    check: &'a str,
-    /// The position on the failing side of the boundary.
-    position: u32,
-    value_text: &'a str,
-    /// The label's suffix, if the check also fails at all higher or all lower positions.
-    extent: &'static str,
 }
 
 impl<'a> SliderSamples<'a> {
@@ -34,11 +20,7 @@ impl<'a> SliderSamples<'a> {
             let (text, point) = curve?.points.iter().find(|(value, _)| *value == text)?;
             Some((position, text.as_str(), point))
         };
-        Self {
-            points: (0..=scale.last()).filter_map(point).collect(),
-            last_position: scale.last(),
-            end_labels: [0, scale.last()].map(|position| kind.print(scale.value(position))),
-        }
+        Self { points: (0..=scale.last()).filter_map(point).collect(), last_position: scale.last() }
     }
 
     fn track_fraction(&self, position: f64) -> f64 {
@@ -55,27 +37,21 @@ impl<'a> SliderSamples<'a> {
         values.collect()
     }
 
-    fn failure_boundaries(&self) -> Vec<FailureBoundary<'a>> {
+    /// The positions at which the checks start or stop failing, each on the failing side and with its label.
+    fn failure_boundaries(&self) -> Vec<(u32, String)> {
+        let fails = |sample: &(u32, &str, &Point)| !sample.2.failed.is_empty();
         let mut boundaries = Vec::new();
-        for (index, &(position, text, point)) in self.points.iter().enumerate() {
+        for (index, sample) in self.points.iter().enumerate().filter(|(_, sample)| fails(sample)) {
             let (below, above) = (&self.points[..index], &self.points[index + 1..]);
-            for check in &point.failed {
-                let fails = |other: &(u32, &str, &Point)| other.2.failed.contains(check);
-                let sides = [(below.last(), above, " or more"), (above.first(), below, " or less")];
-                // Next to a position that has not been run, the exact boundary is unknown.
-                let is_passing_neighbour =
-                    |other: &(u32, &str, &Point)| other.0.abs_diff(position) == 1 && !fails(other);
-                for (_, beyond, extent) in sides
-                    .into_iter()
-                    .filter(|(neighbour, ..)| neighbour.is_some_and(is_passing_neighbour))
-                {
+            // Next to a position that has not been run, the exact boundary is unknown.
+            let is_passing_neighbour =
+                |other: &(u32, &str, &Point)| other.0.abs_diff(sample.0) == 1 && !fails(other);
+            let sides = [(below.last(), above, "from"), (above.first(), below, "up to")];
+            for (neighbour, beyond, extent) in sides {
+                if neighbour.is_some_and(is_passing_neighbour) {
                     let fails_beyond = !beyond.is_empty() && beyond.iter().all(fails);
-                    boundaries.push(FailureBoundary {
-                        check,
-                        position,
-                        value_text: text,
-                        extent: if fails_beyond { extent } else { "" },
-                    });
+                    let extent = if fails_beyond { extent } else { "at" };
+                    boundaries.push((sample.0, format!("A check fails {extent} {}", sample.1)));
                 }
             }
         }
@@ -126,14 +102,9 @@ impl<'a> SliderSamples<'a> {
 
 /// The label of the failure boundary nearest to `position`, and its offset on the track.
 fn nearest_boundary_label(current: &SliderSamples<'_>, position: u32) -> Option<(String, f64)> {
-    let boundary = current
-        .failure_boundaries()
-        .into_iter()
-        .min_by_key(|boundary| boundary.position.abs_diff(position))?;
-    Some((
-        format!("{} at {}{}", boundary.check, boundary.value_text, boundary.extent),
-        current.track_fraction(boundary.position.into()),
-    ))
+    let boundaries = current.failure_boundaries().into_iter();
+    let (boundary, label) = boundaries.min_by_key(|(boundary, _)| boundary.abs_diff(position))?;
+    Some((label, current.track_fraction(boundary.into())))
 }
 
 /// The index of the first metric whose values clearly vary across the current and previous curves.
@@ -147,28 +118,51 @@ fn first_varying_metric(curves: [&SliderSamples<'_>; 2], metrics: &[Metric]) -> 
     })
 }
 
-/// Renders the plot, track and note of a slider at `position`. `previous_metric` is the index of the metric that the previous slider plots; it avoids
-/// repeating the headline metric's name.
+/// Names the metric and its range, in the quarter of the plot that has the fewest points.
+fn legend(metric: &Metric, is_headline: bool, range: ValueRange, series: &Series) -> Html {
+    let point_count = |corner: &(bool, bool)| {
+        let quarters = series.iter().map(|(x, y)| (*x < 0.5, range.fraction_from_top(*y) < 0.5));
+        quarters.filter(|quarter| quarter == corner).count()
+    };
+    let corners = [(false, false), (false, true), (true, false), (true, true)];
+    let (is_left, is_above) = corners.into_iter().min_by_key(point_count).unwrap_or_default();
+    let [low, high] = [range.0, range.1].map(|end| plot::format_axis_value(metric.unit, end));
+    html! {
+        <span class={classes!("c-legend", is_headline.then_some("is-headline"), is_left.then_some("is-left"), is_above.then_some("is-above"))} aria-hidden="true">
+            <span>{ &metric.name }{ ", " }</span>{ format!("{low} to {high}") }
+        </span>
+    }
+}
+
+/// The slider's lowest and highest value.
+pub(super) fn end_labels(kind: Kind, scale: &Scale) -> Html {
+    let label = |position| html! { <span>{ kind.print(scale.value(position)) }</span> };
+    html! { <p class="c-ends" aria-hidden="true">{ label(0) }{ label(scale.last()) }</p> }
+}
+
+/// Renders a track without a curve, above `caption`.
+pub(super) fn plain_track(caption: Html) -> Html {
+    html! { <div class="c-curve"><div class="c-track" />{ caption }</div> }
+}
+
+/// Renders the plot and track of a slider at `position`, above a note or else the labels `ends`.
 pub(super) fn draw(
     [samples, old_samples]: [&SliderSamples<'_>; 2],
     metrics: &[Metric],
     position: u32,
     is_immune: bool,
-    previous_metric: &mut Option<usize>,
+    ends: Html,
 ) -> Html {
     let varying_index = first_varying_metric([samples, old_samples], metrics);
     let index = varying_index.unwrap_or(0);
-    let shows_legend = previous_metric.replace(index) != Some(index) || index > 0;
     let plot = metrics.get(index).map(|metric| {
         let (current, earlier) = (samples.series(metric), old_samples.series(metric));
         let range = ValueRange::covering(metric.unit, metric.better, [&current, &earlier]);
         let has_points = !current.is_empty() || !earlier.is_empty();
-        let ends_low = current.last().is_some_and(|(_, value)| range.fraction_from_top(*value) > 0.5);
         html! {
             <>
                 { plot::draw(&current, &earlier, range) }
-                if has_points { { range.draw_labels(metric.unit) } }
-                if has_points && shows_legend { <span class={classes!("c-legend", (index == 0).then_some("is-headline"), ends_low.then_some("is-above"))} aria-hidden="true">{ &metric.name }</span> }
+                if has_points { { legend(metric, index == 0, range, &current) } }
                 <span class="unseen">{ samples.describe(metric) }</span>
             </>
         }
@@ -179,14 +173,13 @@ pub(super) fn draw(
         && samples.points.len() > samples.last_position as usize;
     let note = note.or_else(|| is_flat.then(|| "Has almost no effect here".to_owned()));
     html! {
-        <div class="c-curve" data-points={samples.points.len().to_string()}>
+        <div class="c-curve" data-points={samples.points.len().to_string()} style={at.map(|at| format!("--at:{at:.4}"))}>
             { plot.unwrap_or_default() }
             <div class="c-track">
                 { samples.draw_track() }
-                if let Some(at) = at { <b style={format!("--at:{at:.4}")} /> }
+                if at.is_some() { <b /> }
             </div>
-            if let Some(note) = note { <Fitted class="c-note">{ note }</Fitted> }
-            <p class="c-ends" aria-hidden="true"><span>{ &samples.end_labels[0] }</span><span>{ &samples.end_labels[1] }</span></p>
+            if let Some(note) = note { <p class="c-note">{ note }</p> } else { { ends } }
         </div>
     }
 }
@@ -216,10 +209,10 @@ mod tests {
 
     #[test]
     fn a_failure_note_covers_only_simulated_positions() {
-        assert_eq!(note_text("..xxx", 0).unwrap(), "Stale reads at 3 or more");
-        assert_eq!(note_text("xx...", 4).unwrap(), "Stale reads at 2 or less");
-        assert_eq!(note_text(".x.xx", 0).unwrap(), "Stale reads at 2");
-        assert_eq!(note_text(".x.xx", 4).unwrap(), "Stale reads at 4 or more");
+        assert_eq!(note_text("..xxx", 0).unwrap(), "A check fails from 3");
+        assert_eq!(note_text("xx...", 4).unwrap(), "A check fails up to 2");
+        assert_eq!(note_text(".x.xx", 0).unwrap(), "A check fails at 2");
+        assert_eq!(note_text(".x.xx", 4).unwrap(), "A check fails from 4");
         for pattern in [".??xx", "xxxxx", "x?x?x", "....."] {
             assert_eq!(note_text(pattern, 0), None);
         }

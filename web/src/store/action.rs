@@ -59,6 +59,8 @@ pub enum Action {
     EnterSlider(ActiveSlider),
     /// The slider of this name is no longer in use.
     LeaveSlider(String),
+    /// Shows or hides the latency and failure-rate sliders that the simple view lacks.
+    ShowExtraSliders(bool),
     /// Opens or closes the workspace.
     Editor(bool),
     /// Shows or hides the text in the workspace.

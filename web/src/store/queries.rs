@@ -133,6 +133,15 @@ impl State {
 
     /// The controls of the simple view, with their current values.
     pub(crate) fn shown_controls(&self) -> Vec<ControlState> {
+        let mut controls = self.own_controls();
+        if self.view.shows_extra_sliders() {
+            controls.extend(self.extra_sliders());
+        }
+        controls
+    }
+
+    /// The controls that the step, the link or the scenario chooses.
+    pub(super) fn own_controls(&self) -> Vec<ControlState> {
         let step_controls = self.settings.step_controls(2, &self.view);
         let (options, is_lab) = (self.view.options(), self.settings.lab().is_some());
         let by_path =

@@ -7,6 +7,7 @@ use netsplit_session::internal::{Curve, Update};
 use netsplit_session::session::{Intention, Response};
 
 use super::change::PendingChange;
+use super::comparison::PendingReference;
 use super::figure::FigureRules;
 use super::message::{
     AddressMessage, ComparisonMessage, EditsMessage, Effects, ErrorsMessage, FiguresMessage,
@@ -125,6 +126,7 @@ impl State {
             Action::EndGesture => enqueue(PendingChange::EndGesture),
             Action::EnterSlider(slider) => effects![SlidersMessage::Enter(slider)],
             Action::LeaveSlider(name) => effects![SlidersMessage::Leave(name)],
+            Action::ShowExtraSliders(is_shown) => effects![ViewMessage::ShowExtraSliders(is_shown)],
             Action::Editor(is_open) => effects![WorkspaceMessage::Toggle(is_open)],
             Action::ShowText(is_shown) => effects![WorkspaceMessage::ShowText(is_shown)],
             Action::Edit(edit) => amend(Intention::Edit(edit)),
@@ -147,9 +149,7 @@ impl State {
             Action::Updated(update) => effects![update],
             Action::Diagnosed(run, parts) => effects![FindingsMessage::Diagnosed(run, parts)],
             Action::Curves(lab, curves) => effects![SlidersMessage::LabCurves(lab, curves)],
-            Action::PathControls(design, controls) => {
-                effects![SlidersMessage::Paths(design, controls)]
-            }
+            Action::PathControls(design, found) => effects![SlidersMessage::Paths(design, found)],
             Action::WorkerFailed(reason) => effects![RunsMessage::WorkerFailed(reason)],
             Action::Rerun => enqueue(PendingChange::Rerun),
             Action::Seek(at) => effects![PlaybackMessage::Scrub(at)],
@@ -207,7 +207,15 @@ impl State {
         let Intervention { edit, cursor, request_to_trace: request } = intervention;
         let is_affected = |drawing: &&Drawing| drawing.now < 1.0 || cursor < self.playback.cursor();
         let drawn_request = request.or_else(|| self.drawing().filter(is_affected)?.focus);
+        let reference =
+            super::finding::comparison_run(self).filter(|_| !self.comparison.is_pinned());
+        let reference = reference.map(|run| PendingReference {
+            design: run.design.clone(),
+            seed: run.seed,
+            is_pinned: false,
+        });
         effects![
+            PlaybackMessage::SaveScreen(reference),
             PlaybackMessage::Fault(cursor, drawn_request),
             EditsMessage::Enqueue(PendingChange::Amend(edit, HistoryMode::Push))
         ]
@@ -220,8 +228,10 @@ impl State {
             if self.playback.is_playing() && drawing.step_time(cursor, forward).is_none() {
                 cursor = if forward { 0.0 } else { self.settings.duration() };
             }
+            // A sequence diagram already draws all its messages, although they may serve several requests.
+            let message = drawing.adjacent_message(cursor, forward);
             let request =
-                drawing.adjacent_message(cursor, forward).and_then(|message| message.request);
+                message.filter(|_| drawing.arrows.is_empty()).and_then(|message| message.request);
             Some(effects![
                 PlaybackMessage::Play(false),
                 PlaybackMessage::Seek(drawing.step_time(cursor, forward)?),

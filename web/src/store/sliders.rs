@@ -3,11 +3,15 @@
 use netsplit_base::params::Kind;
 use netsplit_model::link::{DEFAULT_LAB, DEFAULT_SEED};
 use netsplit_model::scenario::{ControlState, Editor};
-use netsplit_session::internal::{Curve, DefaultCurves, HOME_CURVES, Point, Scale};
+use netsplit_session::internal::{
+    Curve, DefaultCurves, HOME_CURVES, Point, Scale, missing_sliders,
+};
 use netsplit_session::session::Design;
 
+use super::State;
 use super::runs::Runs;
 use super::settings::Settings;
+use super::target::Target;
 use crate::ui::shared::Shared;
 
 #[derive(Clone, PartialEq, Debug, Default)]
@@ -161,6 +165,27 @@ impl Sliders {
             }
             None => curves.push(new_curve),
         }
+    }
+}
+
+impl State {
+    /// The name of the one slider that shows its curve: the slider that is hovered or focused, or else the last one moved, or else the step's target.
+    pub(crate) fn slider_in_use(&self) -> Option<String> {
+        let active = self.sliders.active().map(|slider| slider.name.as_str());
+        let target = || match self.pending_target()? {
+            Target::Control(control) => Some(control.name),
+            Target::Part(_) => None,
+        };
+        active.or(self.sliders.last_moved()).map(str::to_owned).or_else(target)
+    }
+
+    /// The latency and failure-rate sliders that one click adds to the simple view. An embed, or a link that lists its controls, keeps its author's
+    /// choice.
+    pub(crate) fn extra_sliders(&self) -> Vec<ControlState> {
+        if self.view.is_embed() || self.view.options().controls.is_some() || self.race.is_active() {
+            return Vec::new();
+        }
+        missing_sliders(self.design(), &self.own_controls()).into_iter().cloned().collect()
     }
 }
 

@@ -49,6 +49,8 @@ pub(crate) struct View {
     is_simple: bool,
     /// True once the reader has used a control or a step, or has opened a link that sets one. Until then, the simple view prefetches no runs.
     has_acted: bool,
+    /// True if the reader has asked for the latency and failure-rate sliders that the simple view lacks.
+    shows_extra_sliders: bool,
     dialog: Option<Dialog>,
     preferences: Preferences,
     options: Shared<ViewOptions>,
@@ -65,6 +67,7 @@ pub(super) enum ViewMessage {
     /// Opens Explore for something that the simple view cannot show.
     RequireExplore,
     Acted,
+    ShowExtraSliders(bool),
     ShowDialog(Option<Dialog>),
     Theme(Theme),
 }
@@ -76,6 +79,7 @@ impl View {
         Self {
             is_simple: options.is_embed,
             has_acted: options.shows_change || !options.is_embed && !options.is_unchanged(),
+            shows_extra_sliders: false,
             dialog: None,
             preferences,
             options,
@@ -118,6 +122,7 @@ impl View {
                 }
             }
             ViewMessage::Acted => self.has_acted = true,
+            ViewMessage::ShowExtraSliders(is_shown) => self.shows_extra_sliders = is_shown,
             ViewMessage::ShowDialog(dialog) => self.dialog = dialog,
             ViewMessage::Theme(theme) => self.preferences.theme = theme,
         }
@@ -130,6 +135,10 @@ impl View {
 
     pub(crate) fn has_acted(&self) -> bool {
         self.has_acted
+    }
+
+    pub(crate) fn shows_extra_sliders(&self) -> bool {
+        self.shows_extra_sliders
     }
 
     pub(crate) fn dialog(&self) -> Option<Dialog> {

@@ -4,7 +4,7 @@ use super::*;
 use crate::store::target::Target;
 use crate::store::{Environment, Preferences};
 
-fn open_simple_view(query: &str) -> Rc<State> {
+pub(super) fn open_simple_view(query: &str) -> Rc<State> {
     let environment = Environment {
         preferences: Preferences { simple: true, ..Preferences::default() },
         ..Environment::default()

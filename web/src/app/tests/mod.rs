@@ -1,6 +1,8 @@
+mod actions;
 mod introduction;
 mod links;
 mod playground;
+mod sliders;
 mod source;
 mod steps;
 mod studies;
