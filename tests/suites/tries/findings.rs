@@ -119,6 +119,23 @@ impl Screen {
     }
 }
 
+/// Beside a written answer, the page saves the other seeds. It must still show the same cause.
+fn answered_problem(
+    finder: &mut Finder,
+    lab: &Document,
+    index: u32,
+    screen: &Screen,
+) -> Option<String> {
+    let settings = &lab.scenario().expect("a lab").story.tries.0[index as usize].set;
+    let document = changed(lab, settings).expect("valid");
+    let brief = Brief { step: Some(index), is_answered: true, ..Brief::default() };
+    let answered = finder
+        .find(&document, &screen.run, step_comparison(lab, index).as_ref(), &brief)
+        .expect("valid");
+    let [found, expected] = [&answered.cause, &screen.finding.cause];
+    (found != expected).then(|| format!("beside its answer it shows {found:?}, not {expected:?}"))
+}
+
 /// The problems of a lab's opening screen, which is step 0, and of its steps.
 fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
     let mut finder = Finder::default();
@@ -135,6 +152,7 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
                 finding.cause, finding.says
             ));
         }
+        problems.extend(answered_problem(&mut finder, lab, index, &screen));
         if step.at.is_some_and(|at| (at.as_secs() - finding.clip.range.0).abs() > 1e-9) {
             problems.push(format!(
                 "the loop {:?} does not start at the step's time",
