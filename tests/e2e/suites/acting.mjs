@@ -122,6 +122,20 @@ export const tests = {
     await reader.shares(world, /refund is stuck.*\$9,900/);
   },
 
+  "a lost message stays with its write through a drag, and Undo returns to the introduction": async (world) => {
+    const reader = new Reader(await world.open("?lab=quorum", PAUSED));
+    const { page } = reader;
+    const [story, [first]] = [await page.locator(".because").innerText(), await reader.messages()];
+    await reader.act(/^“write v/, "Lose this message");
+    await shows(page.locator(".because"), /“write v\d+” from .* was lost.* This (write|read) /);
+    await shows(page.locator(".step-text"), /Message from .* lost/);
+    assert.ok((await reader.messages()).includes(first));
+    await afterRun(page, () => slider(page, "r").press("Home"));
+    await shows(page.locator(".c-actions"), /“write v\d+” .* It does not arrive/);
+    for (const _ of ["drag", "loss"]) await afterRun(page, () => button(page, BUTTON.undo).click());
+    await page.locator(".because", { hasText: story }).waitFor();
+  },
+
   "a blocked two-phase commit": async (world) => {
     const reader = new Reader(await world.open("?lab=two-phase-commit", PAUSED));
     const [first] = await reader.messages();
@@ -154,6 +168,7 @@ export const tests = {
 
   "a failed check leads to its witness, and its list closes": async (world) => {
     const reader = new Reader(await world.open("?lab=quorum", PAUSED));
+    await reader.page.locator("[data-go=skip]").click();
     const [outcome, list] = ["summary", "ul"].map((part) => reader.page.locator(`.c-checks ${part}`));
     const showExample = async () => {
       // Another stale read stays on screen until the worker has found the check's witness.
@@ -225,14 +240,6 @@ export const tests = {
     assert.equal(await answer.isVisible(), false, "the lost message has replaced the question");
     await afterRun(page, () => spread.press("Control+z"));
     await answer.press("Enter");
-    await shows(page.locator(".answer"), /vote/);
-  },
-
-  "a step's answer offers to restore its settings": async (world) => {
-    const page = await world.open("?lab=raft-election&step=1&t=1.5s");
-    await afterRun(page, () => slider(page, "spread").press("End"));
-    await page.locator(".step-details summary").press("Enter");
-    await afterRun(page, () => button(page, /^Apply them/).press("Enter"));
     await shows(page.locator(".answer"), /vote/);
   },
 

@@ -1,7 +1,8 @@
 //! The fault menu's choices that depend on the run: losing a message, crashing its receiver, partitioning a pair of replicas, and ending a fault.
 
 use netsplit_base::time::Span;
-use netsplit_model::internal::drawing::{self, Delivery, Message};
+use netsplit_model::internal::drawing::{self, Delivery, Drawing, Message};
+use netsplit_session::internal::MessageTiming;
 use netsplit_session::session::Intention;
 use serde_json::{Value, json};
 
@@ -10,9 +11,6 @@ use crate::store::{FaultList, Intervention};
 
 /// The maximum number of buttons in a row.
 const MAX_BUTTONS: usize = 6;
-
-/// The resolution of the time of a fault in a link.
-const LINK_RESOLUTION_SECONDS: f64 = 1e-6;
 
 /// A row of the menu: a leading label, buttons and a trailing note.
 #[derive(Default)]
@@ -28,17 +26,17 @@ impl MenuRow {
     }
 }
 
-/// An intervention that injects `fault` at time `at`, and moves the cursor to an instant at which `message` is in flight.
-fn message_intervention(message: &Message, fault: String, at: f64) -> Intervention {
+/// An intervention that aims `fault` at `message`, and moves the cursor to an instant at which the message is in flight.
+fn message_intervention(
+    (message, drawing): (&Message, &Drawing),
+    fault: &Value,
+    timing: MessageTiming,
+) -> Intervention {
     Intervention {
-        edit: Intention::Intervene(fault, at),
+        edit: timing.aim(fault.clone(), message, drawing),
         cursor: message.stop().as_secs(),
         request_to_trace: message.request,
     }
-}
-
-fn inject_before_arrival(message: &Message, fault: &str) -> Intervention {
-    message_intervention(message, fault.to_owned(), message.stop().as_secs())
 }
 
 fn partition_fault(from: &[&str], to: &[&str], duration: Option<&str>) -> Value {
@@ -49,17 +47,20 @@ fn partition_fault(from: &[&str], to: &[&str], duration: Option<&str>) -> Value 
 pub(super) fn message_rows(
     run: &DisplayedRun,
     message: &Message,
-    crash: Option<&str>,
+    crash: Option<&Value>,
     duration: Option<&str>,
 ) -> Vec<MenuRow> {
+    let Some(drawing) = run.figure.as_deref().map(drawing::of) else {
+        return Vec::new();
+    };
     let [from, to] = message.ends.map(|process| run.process_name(process));
-    let (at, length) = message.loss();
+    let (_, length) = message.loss();
     let mut loss = partition_fault(&[from], &[to], Some(&length.to_string()));
     loss["one_way"] = true.into();
     let loss_row = |note| {
         MenuRow::with_one_button(
             "Lose this message",
-            message_intervention(message, loss.to_string(), at.as_secs()),
+            message_intervention((message, drawing), &loss, MessageTiming::Loss),
             note,
         )
     };
@@ -71,14 +72,19 @@ pub(super) fn message_rows(
         Delivery::Untraced => MenuRow::default(),
     }];
     let label = format!("Crash {}", message.labels[1]);
-    rows.extend(crash.map(|crash| {
-        MenuRow::with_one_button(&label, inject_before_arrival(message, crash), "before it arrives")
-    }));
+    let before_arrival = |fault: &Value| {
+        message_intervention((message, drawing), fault, MessageTiming::BeforeArrival)
+    };
+    rows.extend(
+        crash.map(|crash| {
+            MenuRow::with_one_button(&label, before_arrival(crash), "before it arrives")
+        }),
+    );
     if from != to {
-        let fault = partition_fault(&[from], &[to], duration).to_string();
+        let fault = partition_fault(&[from], &[to], duration);
         rows.push(MenuRow::with_one_button(
             "Partition",
-            inject_before_arrival(message, &fault),
+            before_arrival(&fault),
             "cuts this link both ways",
         ));
     }
@@ -86,21 +92,21 @@ pub(super) fn message_rows(
 }
 
 /// Buttons that crash a process just before it receives a message or sends a reaction: one button for the first message of each kind in the sequence diagram.
-pub(super) fn timed_crash_row(run: &DisplayedRun, part: &str, crash: &str) -> Option<MenuRow> {
+pub(super) fn timed_crash_row(run: &DisplayedRun, part: &str, crash: &Value) -> Option<MenuRow> {
     let mut row = MenuRow { lead: "Crash just before it", ..MenuRow::default() };
-    let arrows = &drawing::of(run.figure.as_ref()?).arrows;
-    for message in arrows.iter().filter_map(|arrow| arrow.message.as_ref()) {
+    let drawing = drawing::of(run.figure.as_ref()?);
+    for message in drawing.arrows.iter().filter_map(|arrow| arrow.message.as_ref()) {
         let [from, to] = message.ends.map(|process| run.process_name(process));
-        let (verb, at) = if to == part && message.delivery != Delivery::Lost {
-            ("receives", message.stop().as_secs())
+        let (verb, timing) = if to == part && message.delivery != Delivery::Lost {
+            ("receives", MessageTiming::BeforeArrival)
         } else if from == part && !row.buttons.is_empty() {
-            ("sends", message.sent.as_secs() - LINK_RESOLUTION_SECONDS)
+            ("sends", MessageTiming::BeforeSending)
         } else {
             continue;
         };
         let label = format!("{verb} \u{201c}{}\u{201d}", message.name);
         if row.buttons.len() < MAX_BUTTONS && row.buttons.iter().all(|(other, _)| *other != label) {
-            row.buttons.push((label, message_intervention(message, crash.to_owned(), at)));
+            row.buttons.push((label, message_intervention((message, drawing), crash, timing)));
         }
     }
     (!row.buttons.is_empty()).then_some(row)

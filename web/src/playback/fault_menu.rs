@@ -4,6 +4,7 @@ use netsplit_base::frame::Frame;
 use netsplit_base::summary::Summary;
 use netsplit_model::figures::Figure;
 use netsplit_model::internal::drawing::Message;
+use netsplit_model::scenario::read_json;
 use netsplit_session::session::Design;
 use web_sys::HtmlDialogElement;
 use yew::prelude::*;
@@ -154,7 +155,8 @@ fn menu_contents(
     let crash = fault_options
         .iter()
         .find(|option| option.kind == "crash")
-        .map(|option| option.faults[**duration].as_str());
+        .and_then(|option| read_json(option.faults[**duration].as_bytes()).ok());
+    let crash = crash.as_ref();
     let draw =
         |rows: Vec<MenuRow>| rows.into_iter().map(|row| draw_row(row, on_action)).collect::<Html>();
     if let Some(message) = &target.message {

@@ -13,7 +13,7 @@ use super::message::{
     effects,
 };
 use super::settings::{EditInput, Settings};
-use super::{LoadError, Selection, Step};
+use super::{FaultList, LoadError, Selection, Step};
 use crate::ui::shared::Shared;
 
 /// An entered value that is pending or was rejected.
@@ -109,6 +109,10 @@ impl PendingEdits {
                 self.sent_count += 1;
                 return Effects::new();
             }
+            PendingChange::Seed(_) if FaultList::of(settings.design()).depends_on_seed() => {
+                self.sent_count += 1;
+                return Effects::new();
+            }
             PendingChange::Write(text, Err(error)) => {
                 SettingsMessage::Write(text.clone(), Err(Issue::whole(error).into())).into()
             }
@@ -160,6 +164,12 @@ impl PendingEdits {
             }
             (PendingChange::Write(text, _), Amended::Refused(issues)) => {
                 effects![SettingsMessage::Write(text.clone(), Err(issues))]
+            }
+            (PendingChange::Seed(seed), Amended::Changed(design)) => {
+                effects![SettingsMessage::Replace(design.into(), *seed)]
+            }
+            (PendingChange::Seed(seed), _) => {
+                effects![SettingsMessage::Replace(settings.design().clone(), *seed)]
             }
             (PendingChange::Approach(index), amended) => {
                 effects![EditsMessage::Prepend(PendingChange::after_approach(*index, amended))]
@@ -304,7 +314,12 @@ impl PendingEdits {
 
     /// The worker request for the first queued change. It must be sent whenever `PendingEdits::sent_count` increases.
     pub(crate) fn next_request(&self, settings: &Settings) -> Option<Reading> {
+        let mut seed = settings.seed();
         let intention = match &**self.queue.first()? {
+            PendingChange::Seed(new_seed) => {
+                seed = *new_seed;
+                Intention::Change(Vec::new())
+            }
             PendingChange::Amend(intention, _) => {
                 settings.resolve_fault_slider(intention).unwrap_or_else(|| intention.clone())
             }
@@ -325,7 +340,7 @@ impl PendingEdits {
             intention,
             scenario: scenario.text().to_owned(),
             original: original.text().to_owned(),
-            seed: settings.seed(),
+            seed,
         })
     }
 

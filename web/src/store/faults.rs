@@ -2,11 +2,23 @@
 //!
 //! Each of these sliders edits a named fault that lasts for the whole run. The fault exists only while the slider is above zero.
 
-use netsplit_base::params::Kind;
+use netsplit_base::params::{Kind, capital};
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_model::scenario::{ControlState, Editor, read_json};
+use netsplit_session::internal::{is_message_fault, readers_fault};
 use netsplit_session::session::{Design, Intention};
 use serde_json::{Value, json};
+
+use super::State;
+
+impl State {
+    /// The reader's last fault in a few words, such as "Database 1 crashes".
+    pub(crate) fn action_label(&self) -> Option<String> {
+        let (at, _) = self.playback.injected_fault()?;
+        let span = FaultList::of(self.design()).started_at(at, self.runs.summary()?)?;
+        Some(capital(&span.label))
+    }
+}
 
 /// The faults of a design, as raw JSON.
 #[derive(Debug, Default)]
@@ -29,6 +41,16 @@ impl FaultList {
     /// False if the fault is switched off.
     pub fn is_enabled(&self, index: usize) -> bool {
         self.0.get(index).is_some_and(|fault| fault["enabled"] != false)
+    }
+
+    /// The fault that the reader has started with the cursor at `at`.
+    pub(super) fn started_at<'a>(&self, at: f64, summary: &'a Summary) -> Option<&'a FaultSpan> {
+        readers_fault(summary, &self.0, at)
+    }
+
+    /// True if the worker must find a message again for another seed.
+    pub(super) fn depends_on_seed(&self) -> bool {
+        self.0.iter().any(is_message_fault)
     }
 
     pub(crate) fn is_partition(&self, index: usize) -> bool {

@@ -99,7 +99,7 @@ impl<'a> Links<'a> {
         let at = (self.state.playback.cursor() * 1e6 - 1e-4).ceil() / 1e6;
         let at = (has_time && self.include_time()).then_some(at);
         let (playback, mut params) = (&self.state.playback, params.to_vec());
-        let fault = playback.injected_fault().filter(|_| has_time && self.state.view.is_simple());
+        let fault = playback.linked_fault().filter(|_| has_time && self.state.view.is_simple());
         params.extend(fault.map(|fault| param(ACTED, &write_acted(fault))));
         params.extend(
             at.and(playback.followed_request())

@@ -1,5 +1,6 @@
 //! The playback state: the cursor, the speed and the simple view's loop.
 
+mod faults;
 mod marks;
 
 use netsplit_base::frame::Frame;
@@ -7,12 +8,14 @@ use netsplit_model::internal::{ACTED, FOLLOW, Focus, Query, read_acted, read_fol
 use netsplit_session::internal::{Brief, Clip, introduction};
 use netsplit_session::session::{Design, Opened, SpeedProfile};
 
+use super::comparison::PendingReference;
 use super::message::{Effects, PanelMessage, RunsMessage, effects};
 use super::opening::{linked_run, view_param};
 use super::runs::Runs;
 use super::view::View;
 use super::{MAX_SPEED, MIN_SPEED, Step};
 use crate::ui::shared::Shared;
+use faults::EarlierScreen;
 
 /// The time of the last fault that the reader injected, and the request that the figure showed at that time.
 type InjectedFault = Option<(f64, Option<Focus>)>;
@@ -43,6 +46,7 @@ pub struct Playback {
     injected_fault: InjectedFault,
     /// The value of `injected_fault` for each earlier list of faults, for undo and redo.
     earlier_faults: Shared<Vec<(String, InjectedFault)>>,
+    earlier_screens: Shared<Vec<EarlierScreen>>,
     /// The request that stays in the figure until the next seek, or until a finding's loop plays.
     followed_request: Option<Focus>,
     /// The metric or verdict of the failed check whose witness the reader has asked for in this run.
@@ -78,6 +82,8 @@ pub(super) enum PlaybackMessage {
         clip: Clip,
         moves_cursor: bool,
     },
+    /// Remembers the screen and the run that it is compared with, for undoing the fault that follows.
+    SaveScreen(Option<PendingReference>),
     /// The reader has started or ended a fault. The fields are the time and the request that the figure shows.
     Fault(f64, Option<Focus>),
     ForgetFault,
@@ -131,6 +137,7 @@ impl Playback {
             introduction_page: None,
             injected_fault: fault,
             earlier_faults: Shared::default(),
+            earlier_screens: Shared::default(),
             followed_request: view_param(link, FOLLOW)
                 .and_then(read_follow)
                 .or(drawn_request.flatten()),
@@ -172,7 +179,8 @@ impl Playback {
                 return self.adopt_loop(clip, moves_cursor, design, view);
             }
             PlaybackMessage::Fault(at, request) => return self.start_fault(at, request, design),
-            PlaybackMessage::RecallFault => self.recall_fault(design),
+            PlaybackMessage::SaveScreen(reference) => self.save_screen(reference, design),
+            PlaybackMessage::RecallFault => return self.recall_fault(design),
             PlaybackMessage::Follow(request) => self.followed_request = request,
             PlaybackMessage::ForgetFault => self.injected_fault = None,
             PlaybackMessage::ShowCheck(subject) => self.show_check(subject),
@@ -269,21 +277,6 @@ impl Playback {
         }
     }
 
-    fn start_fault(&mut self, at: f64, drawn_request: Option<Focus>, design: &Design) -> Effects {
-        // This seek is not a choice of time that should outlast the fault.
-        self.seeks_at_rest += 1;
-        let effects = self.seek(at, design);
-        self.shown_check = None;
-        (self.injected_fault, self.followed_request, self.loop_state) =
-            (Some((at, drawn_request)), drawn_request, LoopState::Provisional);
-        self.is_held = !self.is_playing;
-        if drawn_request.is_none() || drawn_request != self.clip.focus {
-            self.clip =
-                Shared::new(Clip::provisional(design, &self.finding_constraints(self.step)));
-        }
-        effects
-    }
-
     fn set_playing(&mut self, should_play: bool, design: &Design, runs: &Runs) -> Effects {
         if self.is_playing {
             self.seeks_at_rest = self.seek_count;
@@ -295,18 +288,6 @@ impl Playback {
             return self.seek(self.bounds().0, design);
         }
         Effects::new()
-    }
-
-    fn recall_fault(&mut self, design: &Design) {
-        let entry = self.earlier_faults.iter().find(|(list, _)| *list == design.fault_list);
-        self.injected_fault = entry.and_then(|(_, fault)| *fault);
-    }
-
-    fn remember_fault(&mut self, design: &Design) {
-        let history = self.earlier_faults.change();
-        history.retain(|(list, _)| *list != design.fault_list);
-        history
-            .extend(self.injected_fault.map(|_| (design.fault_list.clone(), self.injected_fault)));
     }
 
     /// Stops following a fixed request once the loop plays, so that the loop chooses the request to show.
@@ -341,6 +322,9 @@ impl Playback {
         design: &Design,
         view: &View,
     ) -> Effects {
+        if let Some(at) = clip.message_time {
+            return self.follow_message(clip, at, design);
+        }
         let ((from, to), still_time) = (clip.range, clip.still);
         let can_continue = !clip.has_slow_motion() || clip.focus == self.clip.focus;
         let is_requested = self.shown_check.is_some() && self.is_loop_provisional() && self.is_held;
@@ -386,23 +370,12 @@ impl Playback {
             return effects;
         }
         // After a seek beyond the loop, the run plays to its end.
-        let (from, to) = (self.clip.range.0, self.loop_end(runs));
+        let (from, to) = (self.clip.range.0, self.loop_end(design, runs));
         if previous_cursor < to && self.cursor >= to || has_ended {
             self.is_playing = from < to.min(self.end_time(design));
             effects.push(PlaybackMessage::Seek(from).into());
         }
         effects
-    }
-
-    /// The time at which the loop restarts. After the reader injects a fault, the run plays to its end to show the recovery, unless the traced
-    /// operation outlasts the fault.
-    fn loop_end(&self, runs: &Runs) -> f64 {
-        let newest_fault =
-            runs.summary().and_then(|summary| summary.faults.iter().max_by_key(|span| span.origin));
-        match self.injected_fault.zip(newest_fault) {
-            Some(((at, _), span)) if !self.clip.follows_until(span.to.max(at)) => f64::INFINITY,
-            _ => self.clip.range.1,
-        }
     }
 
     pub(crate) fn injected_fault(&self) -> InjectedFault {

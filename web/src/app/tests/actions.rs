@@ -1,0 +1,115 @@
+//! Tests that the page stays with the reader's fault: in its headline, its loop, another seed, and undo.
+
+use netsplit_analysis::experiment;
+use netsplit_model::internal::drawing::{self, Drawing};
+use netsplit_model::replay::Replay;
+use netsplit_session::internal::{Finding, MessageTiming, Update};
+
+use super::*;
+use crate::store::{Environment, Intervention, Preferences, finding};
+use crate::ui::shared::Shared;
+
+/// Delivers the real runs and the finding that the page waits for.
+fn settle(mut state: Rc<State>) -> Rc<State> {
+    loop {
+        let reference = state.comparison.pending_reference().map(|run| &run.design);
+        let document = document_of(reference.unwrap_or(state.design()));
+        let run = experiment::run(&document, state.seed()).unwrap();
+        if let Some(key) = finding::wanted_key(&state) {
+            let finding = Finding::of(&document, &run, &key.brief).unwrap();
+            return state.after(Action::Updated(Update::Found(Box::new((key, finding)))));
+        }
+        let frame = Frame { at: state.playback.cursor(), ..Frame::default() };
+        let summary = Box::new(run.summary);
+        let response = Response::Ran { run: state.runs.newest_id(), summary, frame };
+        state = state.after(Action::Received(Box::new(response)));
+    }
+}
+
+fn visit(query: &str) -> Rc<State> {
+    let preferences = Preferences { simple: true, ..Preferences::default() };
+    let environment = Environment { preferences, ..Environment::default() };
+    let opened = Opened::of(&Link::open(query, "")).unwrap();
+    settle(Rc::new(State::start(&opened, environment)).process_requests())
+}
+
+fn drawing_of(state: &State) -> Drawing {
+    let run = experiment::run(&document_of(state.design()), state.seed()).unwrap();
+    let query = state.playback.figure_query("transaction", &state.view);
+    let at = netsplit_base::time::Instant::from_secs(state.playback.cursor());
+    let figure = Replay::new(run.plan, run.recording).figure(&query, at).unwrap();
+    drawing::of(&figure).clone()
+}
+
+/// Loses the first message of the drawn transaction.
+fn lose_first_message(state: Rc<State>) -> Rc<State> {
+    let drawing = drawing_of(&state);
+    let message = &drawing.messages[0];
+    let processes = &state.runs.summary().unwrap().topology.processes;
+    let [from, to] = message.ends.map(|end| processes[end as usize].name.clone());
+    let lasts = message.loss().1.to_string();
+    let loss =
+        json!({ "fault": "cut", "lasts": lasts, "from": [from], "to": [to], "one_way": true });
+    settle(state.after(Action::Intervene(Intervention {
+        edit: MessageTiming::Loss.aim(loss, message, &drawing),
+        cursor: message.stop().as_secs(),
+        request_to_trace: None,
+    })))
+}
+
+#[test]
+fn a_paused_figure_stays_on_the_lost_message_and_the_headline_names_it() {
+    let acted = lose_first_message(visit("lab=saga-orchestration").after(Action::Play(false)));
+    let dragged = settle(Rc::clone(&acted).after(set_control("global.latency", "7ms", false)));
+    let reseeded = settle(Rc::clone(&dragged).after(Action::Seed(2)));
+    let reopened = visit(&address_bar_link(&reseeded));
+    assert_ne!(dragged.playback.cursor(), acted.playback.cursor());
+    assert_ne!(reseeded.playback.cursor(), dragged.playback.cursor());
+    for state in [acted, dragged, reseeded, reopened] {
+        let message = drawing_of(&state).messages.swap_remove(0);
+        assert_eq!(message.delivery, drawing::Delivery::Lost);
+        assert_eq!(message.stop().as_secs(), state.playback.cursor());
+        let [from, to] = &message.labels;
+        assert_eq!(state.action_label(), Some(format!("Message from {from} to {to} lost")));
+    }
+}
+
+#[test]
+fn undo_returns_to_the_page_of_the_introduction() {
+    let before = visit("lab=saga-orchestration").after(Action::Introduce(1));
+    let screen = |state: &State| {
+        let playback = &state.playback;
+        let is_compared = state.comparison.reference_run().is_some();
+        (playback.introduction_page(), playback.cursor(), playback.clip().range, is_compared)
+    };
+    let acted = lose_first_message(Rc::clone(&before));
+    assert_eq!(
+        (before.playback.introduction_page(), acted.playback.introduction_page()),
+        (Some(1), None)
+    );
+    let undone = settle(acted.after(Action::Undo));
+    assert_eq!(screen(&undone), screen(&before));
+    assert!(settle(undone.after(Action::Redo)).action_label().is_some());
+}
+
+#[test]
+fn undo_restores_the_earlier_comparison() {
+    let opened = visit("lab=two-phase-commit&t=1s");
+    let dragged = settle(Rc::clone(&opened).after(set_control("global.latency", "7ms", false)));
+    let undone = settle(lose_first_message(dragged).after(Action::Undo));
+    assert_eq!(*undone.comparison.reference_run().unwrap().design, **opened.design());
+}
+
+#[test]
+fn playback_restarts_before_a_scripted_fault() {
+    let crash = json!({ "fault": "crash", "target": "app/2", "lasts": "1s" }).to_string();
+    let state =
+        settle(visit("lab=start").after(Action::Seek(2.0)).after(Action::InjectFault(crash)));
+    let play_to = |state: Rc<State>, at: f64| {
+        let seeks = state.playback.seek_count();
+        state.after(Action::Tick(Shared::new(Frame { at, ..Frame::default() }), seeks))
+    };
+    let recovered = play_to(state, 11.9);
+    assert_eq!(recovered.playback.cursor(), 11.9);
+    assert!(play_to(recovered, 12.1).playback.cursor() <= 2.0);
+}
