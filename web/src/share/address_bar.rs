@@ -51,11 +51,13 @@ pub(crate) fn use_address(state: &StateHandle) {
     {
         recorded_step.replace(Some(step));
     }
-    // Each lesson step gets its own history entry. A user's saved design reuses the current entry, which identifies the saved version.
-    let update_url = {
+    let settings = (state.address.clone(), state.comparison.run_names().clone(), step, should_sync);
+    let record_settings = {
         let state = state.clone();
+        let recorded_step = recorded_step.clone();
         move || {
             let link = state.links().address_bar_url();
+            // Each lesson step gets its own history entry. A user's saved design reuses the current entry, which identifies the saved version.
             if recorded_step.replace(Some(step)) == Some(step) || state.is_user_design() {
                 address::replace(&link);
             } else {
@@ -63,24 +65,34 @@ pub(crate) fn use_address(state: &StateHandle) {
             }
         }
     };
-    let settings = (state.address.clone(), state.comparison.run_names().clone(), step, should_sync);
-    let write_now = update_url.clone();
     use_effect_with(settings.clone(), move |_| {
         if should_sync {
-            write_now();
+            record_settings();
         }
     });
+    // On a busy page the timer can fire between the render of another step and the effect that cancels it.
+    let record_view = {
+        let state = state.clone();
+        move || {
+            if *recorded_step.borrow() == Some(step) {
+                address::replace(&state.links().address_bar_url());
+            }
+        }
+    };
     let view = (
         state.links().include_time().then_some(state.playback.seek_count()),
         state.playback.is_playing(),
         state.links().view_params(),
     );
+    let debounce_timer = use_mut_ref(|| None);
+    let restarted_timer = debounce_timer.clone();
     use_effect_with((settings, view), move |_| {
-        let debounce_timer = should_sync.then(|| Timeout::new(DEBOUNCE_MS, update_url));
-        move || drop(debounce_timer)
+        restarted_timer.replace(should_sync.then(|| Timeout::new(DEBOUNCE_MS, record_view)));
     });
     let dispatch = state.dispatcher();
     use_listener("popstate", move |_: &web_sys::Event| {
+        // The pending view belongs to the entry that the user has left.
+        debounce_timer.take();
         let (query, fragment) = address::parts();
         loading::fetch_and_open(query, fragment, HistoryMode::Replace, dispatch.clone());
     });
