@@ -197,7 +197,7 @@ fn every_kind_of_drawn_message_stays_lost_after_a_drag_and_in_a_link() {
             match check_loss(&lab, preset.id, drawn) {
                 Ok(still_exists) => outcomes.push(still_exists),
                 Err(problem) => {
-                    problems.push(format!("{} {}: {problem}", preset.id, message.title()))
+                    problems.push(format!("{} {}: {problem}", preset.id, message.title()));
                 }
             }
         }
