@@ -35,7 +35,7 @@ fn visit(query: &str) -> Rc<State> {
 
 fn drawing_of(state: &State) -> Drawing {
     let run = experiment::run(&document_of(state.design()), state.seed()).unwrap();
-    let query = state.playback.figure_query("transaction", &state.view);
+    let query = state.playback.figure_query("transaction:transfer", &state.view);
     let at = netsplit_base::time::Instant::from_secs(state.playback.cursor());
     let figure = Replay::new(run.plan, run.recording).figure(&query, at).unwrap();
     drawing::of(&figure).clone()
@@ -59,7 +59,7 @@ fn lose_first_message(state: Rc<State>) -> Rc<State> {
 
 #[test]
 fn a_paused_figure_stays_on_the_lost_message_and_the_headline_names_it() {
-    let acted = lose_first_message(visit("lab=saga-orchestration").after(Action::Play(false)));
+    let acted = lose_first_message(visit("lab=two-phase-commit&workload.others.rate=0.001/s&t=1s"));
     let dragged = settle(Rc::clone(&acted).after(set_control("global.latency", "7ms", false)));
     let reseeded = settle(Rc::clone(&dragged).after(Action::Seed(2)));
     let reopened = visit(&address_bar_link(&reseeded));
@@ -67,7 +67,7 @@ fn a_paused_figure_stays_on_the_lost_message_and_the_headline_names_it() {
     assert_ne!(reseeded.playback.cursor(), dragged.playback.cursor());
     for state in [acted, dragged, reseeded, reopened] {
         let message = drawing_of(&state).messages.swap_remove(0);
-        assert_eq!(message.delivery, drawing::Delivery::Lost);
+        assert_eq!(message.delivery, drawing::Delivery::Lost, "{}", address_bar_link(&state));
         assert_eq!(message.stop().as_secs(), state.playback.cursor());
         let [from, to] = &message.labels;
         assert_eq!(state.action_label(), Some(format!("Message from {from} to {to} lost")));
@@ -76,7 +76,7 @@ fn a_paused_figure_stays_on_the_lost_message_and_the_headline_names_it() {
 
 #[test]
 fn undo_returns_to_the_page_of_the_introduction() {
-    let before = visit("lab=saga-orchestration").after(Action::Introduce(1));
+    let before = visit("lab=two-phase-commit").after(Action::Introduce(1));
     let screen = |state: &State| {
         let playback = &state.playback;
         let is_compared = state.comparison.reference_run().is_some();
