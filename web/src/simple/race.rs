@@ -58,9 +58,8 @@ fn metric_tiles(state: &State, summary: &Summary) -> Html {
             .collect(),
     };
     let mut failed_checks = checks(summary, &[]);
-    failed_checks.retain(|check| {
-        check.holds == Holds::No && !state.is_decided_later(summary, check)
-    });
+    failed_checks
+        .retain(|check| check.holds == Holds::No && !state.is_decided_later(summary, check));
     let tiles = metrics.into_iter().map(|metric| {
         let is_failing = failed_checks.iter().any(|check| check.subject() == metric.id);
         results::metric_tile(metric, value_with_previous(metric, None, metric.value), is_failing)
