@@ -132,7 +132,9 @@ export const tests = {
     assert.ok((await reader.messages()).includes(first));
     await afterRun(page, () => slider(page, "r").press("Home"));
     await shows(page.locator(".c-actions"), /“write v\d+” .* It does not arrive/);
-    for (const _ of ["drag", "loss"]) await afterRun(page, () => button(page, BUTTON.undo).click());
+    const undo = () => afterRun(page, () => button(page, BUTTON.undo).click());
+    await undo();
+    await undo();
     await page.locator(".because", { hasText: story }).waitFor();
   },
 
