@@ -67,7 +67,7 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     }
     // The names of clients come first, because they cannot be left out.
     for (card, disc) in cards.iter().zip(&discs).rev() {
-        draw_caption(canvas, card, *disc, ring);
+        draw_caption(canvas, card, is_cut_off(card, cards), *disc, ring);
     }
     draw_partition(canvas, cards, &discs, server_count, ring.center());
     let token_position = |token: &Token| {
@@ -229,8 +229,17 @@ fn draw_client(canvas: &mut Canvas, disc: Disc) {
     canvas.draw_path(Paint::Solid(Style::Active), person);
 }
 
+/// True on a smaller side of a partition, unless a leader on that side can commit.
+fn is_cut_off(card: &Card, cards: &[Card]) -> bool {
+    let can_commit = |other: &Card| {
+        other.tag.style == Style::Good
+            && other.notes.get(1).is_some_and(|note| note.style == Style::Good)
+    };
+    card.side > 1 && !cards.iter().any(|other| other.side == card.side && can_commit(other))
+}
+
 /// The name of a client, or the role of a server and its note, on the side that faces outwards.
-fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
+fn draw_caption(canvas: &mut Canvas, card: &Card, is_cut_off: bool, disc: Disc, ring: Rect) {
     let (halo, line) = (disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25)), canvas.em * 1.2);
     let (x, width, anchor) = if disc.center.x < ring.center().x - disc.radius * 0.3 {
         (ring.x - 3.0, halo.x - ring.x + 3.0, Anchor::End)
@@ -257,7 +266,7 @@ fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
         }
     }
     let note = Some(&card.notes[1]).filter(|note| !note.text.is_empty());
-    labels.extend(note.or((card.side > 1).then_some(&cut_off)));
+    labels.extend(note.or(is_cut_off.then_some(&cut_off)));
     let region = Label { style: Style::Network, text: card.region.clone() };
     labels.extend(Some(&region).filter(|region| !region.text.is_empty()));
     let top = disc.center.y - labels.len() as f64 * line / 2.0;

@@ -343,3 +343,13 @@ fn a_callout_counts_the_replicas_that_are_down() {
     assert!(has_text(&pictures.at(15.0, 840.0)[0], "db/4 is down"));
     assert!(has_text(&pictures.at(30.0, 840.0)[0], "2 replicas of db are down"));
 }
+
+#[test]
+fn a_cause_counts_the_replicas_that_are_down() {
+    let app =
+        json!({ "kind": "service", "replicas": 4, "handlers": { "any": [{ "call": "db" }] } });
+    let crash = |target: &str| json!({ "fault": "crash", "target": target, "at": "5s" });
+    let faults = json!([crash("app/1"), crash("app/3")]);
+    let pictures = service_and_store(&app, &json!({ "kind": "store" }), &faults);
+    assert!(has_text(&pictures.at(15.0, 840.0)[0], "2 replicas of app are down, so requests fail"));
+}

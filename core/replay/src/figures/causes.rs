@@ -10,7 +10,7 @@ use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
-use netsplit_engine::vocabulary::{HealthChange, Observed};
+use netsplit_engine::vocabulary::{HealthChange, Observed, Status};
 use netsplit_scenario::internal::cause::words::{self, Extent, callouts, locate, locate_extent};
 use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Place, VacantPeriod, vacancies};
 
@@ -183,13 +183,20 @@ impl Cursor<'_> {
         let (.., cause, is_exact) = ranked.max()?;
         let (shape, phrase) = (&self.plan.shape, callouts::callout(harm, cause.mechanism)?);
         let node = &shape.topology.nodes[usize::from(cause.place.node(shape))];
-        let is_whole_node = node
-            .member_processes()
-            .all(|process| state::is_outage_of(self, cause.mechanism, process) == Some(true));
-        let extent = match (is_whole_node, is_exact) {
+        let is_out =
+            |process: &u32| state::is_outage_of(self, cause.mechanism, *process) == Some(true);
+        let extent = match (node.member_processes().all(|process| is_out(&process)), is_exact) {
             (true, _) => Extent::WholeNode,
             (false, true) => Extent::Process,
             (false, false) => Extent::SomeReplicas,
+        };
+        let has_failed =
+            |process: &u32| !matches!(self.status(*process), Status::Absent | Status::Terminating);
+        let phrase = match node.member_processes().filter(is_out).filter(has_failed).count() {
+            count @ 2.. if !matches!(extent, Extent::WholeNode) => {
+                phrase.replace("* is ", &format!("{count} replicas of @ are "))
+            }
+            _ => phrase,
         };
         Some((cause, locate_extent(&phrase, cause.place, extent, shape)))
     }

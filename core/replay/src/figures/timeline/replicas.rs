@@ -11,7 +11,7 @@ use super::{HISTOGRAM_BINS, MAX_LANES, add_to_histogram, peak_count};
 use crate::figures::axis::{Axis, linear_ticks};
 use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Drawing, Label, Lane, Style};
+use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
 use crate::figures::episode::Episode;
 use crate::figures::history::{History, ProcessState};
 use crate::figures::{Body, Source};
@@ -220,6 +220,9 @@ impl ReplicaTimeline {
                 format!("{} is {}", moment.name(*process), state_label(replica).text),
             ),
             _ if starting > 0 => (Style::Waiting, format!("{up} up, {starting} still starting")),
+            _ if process_states.first().map(node) != process_states.last().map(node) => {
+                (Style::Plain, "Every replica is up".to_owned())
+            }
             _ => (Style::Plain, format!("{} up", netsplit_base::params::counted(up, "replica"))),
         };
         let ((from, to), requests) = (moment.recent_time_range(), &moment.recording.operations);
@@ -271,28 +274,34 @@ fn state_label(process_state: &ProcessState) -> Label {
 
 /// For each failed request, highlights the time range shared by the outages active at its start or end. Returns a summary label.
 fn highlight_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
+    let is_outage_at =
+        |bar: &Bar, x: f64| bar.label.style == Style::Bad && (bar.from..bar.to).contains(&x);
     let overlap = |x: f64| {
         let bars = drawing.lanes.iter().flat_map(|lane| &lane.bars);
-        let outages =
-            bars.filter(|bar| bar.label.style == Style::Bad && (bar.from..bar.to).contains(&x));
-        outages.fold((0_u32, 0.0, 1.0), |(count, from, to), bar| {
+        bars.filter(|bar| is_outage_at(bar, x)).fold((0_u32, 0.0, 1.0), |(count, from, to), bar| {
             (count + 1, bar.from.max(from), bar.to.min(to))
         })
     };
-    let mut min_outages = u32::MAX;
+    // The fewest outages that fail a request, and the start of their overlap.
+    let mut smallest = (u32::MAX, 0.0);
     for request_span in failures {
         let [start, end] = request_span.map(overlap);
         let (count, from, to) = if start.0 < end.0 { end } else { start };
         let band = Style::Bad.label("").bar_over(from, to);
         if count > 0 && !drawing.bands.contains(&band) {
-            min_outages = min_outages.min(count);
+            if count < smallest.0 {
+                smallest = (count, from);
+            }
             drawing.bands.push(band);
         }
     }
-    match min_outages {
+    let is_down = |lane: &&Lane| lane.bars.iter().any(|bar| is_outage_at(bar, smallest.1));
+    match (smallest.0, drawing.lanes.iter().find(is_down)) {
         _ if failures.is_empty() => Style::Good.label("No outage here fails a request"),
-        u32::MAX => Style::Bad.label("Requests fail between outages"),
-        1 => Style::Bad.label("One part down is enough to fail requests"),
+        (u32::MAX, _) => Style::Bad.label("Requests fail between outages"),
+        (1, Some(lane)) => {
+            Style::Bad.label(format!("An outage of {} alone fails requests", lane.name.text))
+        }
         _ => Style::Bad.label("Requests fail when outages overlap"),
     }
 }
