@@ -111,9 +111,11 @@ fn draw_names(canvas: &mut Canvas, plot: &Plot<'_>, left: f64) {
         let row =
             |x: f64, right: f64, height: f64| Rect::new(x, y - height / 2.0, right - x, height);
         let name = row(left + em * 0.1, plot.rect.x - em * 0.7, spacing);
+        let first_text = canvas.taken.len();
         canvas.draw_name_and_region(&lane.name, &lane.region, (name, Anchor::Start));
         if !lane.id.is_empty() {
-            let text_height = canvas.taken.last().map_or(em, |text| text.height);
+            let text_height =
+                canvas.taken[first_text..].iter().map(|text| text.height).sum::<f64>().max(em);
             let height = (text_height + 14.0).min(spacing - 2.0);
             canvas.targets.add_lane(
                 (&lane.id, &lane.name.text),
