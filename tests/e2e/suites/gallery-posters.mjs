@@ -8,6 +8,8 @@ export const tests = {
   "the player draws the frames that a poster's own animation has": async (world) => {
     firefoxCannot("set the colour scheme");
     const page = await world.fresh({ reducedMotion: "no-preference", colorScheme: "dark" });
+    // A bare SVG names no icon, so the browser asks the host for one.
+    world.absent = /\/favicon\.ico$/;
     await page.goto(world.address("posters/start.svg"));
     const expected = await page.evaluate(() => {
       const [animation] = document.getAnimations();
