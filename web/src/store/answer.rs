@@ -16,8 +16,8 @@ impl State {
         self.unfolded_answer().filter(|_| self.is_step_run())
     }
 
-    /// The step's answer, if it can be the statement. That needs its question on screen. A race has no statement, a pinned run has its own, and a
-    /// prediction keeps the outcome back.
+    /// The step's answer, if its question is on screen. The answer stays folded in a race, in a comparison with a pinned run, and in a step that
+    /// asks the reader to predict a check's outcome.
     pub(crate) fn unfolded_answer(&self) -> Option<&str> {
         let answer = self.settings.current_step()?.answer.as_str();
         let shows_question = if self.view.is_embed() {
