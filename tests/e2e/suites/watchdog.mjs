@@ -30,9 +30,8 @@ function slowDevice(halts) {
   performance.now = () => now() * 1000;
   self.postMessage = (...message) => {
     post(...message);
-    if (!halts || typeof message[0].progress !== "number") return;
-    performance.now = () => 0;
-    MessagePort.prototype.postMessage = () => {};
+    // Closing also discards a slice that is already scheduled, which would complete the run.
+    if (halts && typeof message[0].progress === "number") self.close();
   };
 }
 
