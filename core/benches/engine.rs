@@ -87,7 +87,8 @@ fn main() {
     println!("|---|---|---|---|---|");
     for name in LABS.iter().chain(&[BUSY]) {
         let recording = record(&plan(name));
-        let (events, requests) = (recording.events, recording.operations.len());
+        let events = recording.events;
+        let requests = recording.operations.len();
         let events_per_request = events as f64 / requests as f64;
         let entries = recording.entries.len();
         println!("| {name} | {events} | {requests} | {events_per_request:.1} | {entries} |");

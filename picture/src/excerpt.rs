@@ -125,7 +125,8 @@ struct Painter<'a> {
 impl Painter<'_> {
     /// The y coordinate of the top of each lane, followed by the bottom of the last lane.
     fn lane_tops(&self) -> Vec<f64> {
-        let (mut tops, mut end) = (Vec::new(), 0.0);
+        let mut tops = Vec::new();
+        let mut end = 0.0;
         for (number, lane) in self.excerpt.lanes.iter().enumerate() {
             let top = end + self.gap_above(lane, number == 0);
             end = top + lane_height(lane);
@@ -267,8 +268,8 @@ fn draw_curved_arrow(start: Point, end: Point, bow: (f64, f64), number: u32) -> 
         coordinates(controls[1]),
         coordinates(head_base)
     );
-    let (half_width, head_length) =
-        (print(ARROWHEAD_LENGTH * 0.5), print(-ARROWHEAD_LENGTH * bow.1));
+    let half_width = print(ARROWHEAD_LENGTH * 0.5);
+    let head_length = print(-ARROWHEAD_LENGTH * bow.1);
     let tip = format!(
         "M{}l-{half_width} 0l{half_width} {head_length}l{half_width} {}Z",
         coordinates(head_base),

@@ -87,7 +87,8 @@ impl Poster {
             .and_then(|index| step_comparison(&link.document, index));
         let finding = Finder::default().find(worst_design, run, baseline.as_ref(), &brief)?;
         let panels = runs.into_iter().map(|run| Panel::new(run, link, &finding)).collect();
-        let (clip, (from, to)) = (&finding.clip, finding.clip.range);
+        let clip = &finding.clip;
+        let (from, to) = finding.clip.range;
         let autoplays = link.shown("autoplay").map_or(link.at.is_none(), |value| value == "1");
         let instants = if autoplays && from < to {
             clip.speed(&design.outline).instants((from, to), FRAME_COUNT)

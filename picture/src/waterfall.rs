@@ -57,7 +57,8 @@ impl RowPainter {
     }
 
     pub(crate) fn draw(&self, lane: &Lane, top: f64, height: f64) -> Vec<Element> {
-        let (middle, text) = (top + height / 2.0, shown(&lane.text, TEXT_LIMIT));
+        let middle = top + height / 2.0;
+        let text = shown(&lane.text, TEXT_LIMIT);
         let thickness = if lane.calls.is_empty() { 10.0 } else { height };
         let min_text_x = self.axis.left.min(self.left + label_width(lane));
         let fitted_text = Face::Small.fit(&text, self.right() - min_text_x);
@@ -79,10 +80,8 @@ impl RowPainter {
         let mut elements = self.draw_bars(lane, band);
         elements.push(Element::words(class, Face::Small, at, anchor, fitted_text));
         if !lane.label.is_empty() {
-            let (at, label) = (
-                Point::new(self.left + indent(lane), middle + 4.0),
-                shown(&lane.label, TEXT_LIMIT),
-            );
+            let at = Point::new(self.left + indent(lane), middle + 4.0);
+            let label = shown(&lane.label, TEXT_LIMIT);
             let label = Face::Small.fit(&label, self.axis.left - at.x - TEXT_GAP);
             elements.push(Element::words("p-live", Face::Small, at, Anchor::Start, label));
         }

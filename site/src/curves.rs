@@ -22,7 +22,8 @@ pub(crate) fn write_all(folder: &Path) -> Result<(), String> {
     };
     let home_curves = DefaultCurves::of_home(&presets::first().document());
     save_curves(folder, HOME_CURVES, home_curves)?;
-    let (labs, next_index) = (presets::all(), AtomicUsize::new(0));
+    let labs = presets::all();
+    let next_index = AtomicUsize::new(0);
     let run_worker = || {
         let indices = std::iter::repeat_with(|| next_index.fetch_add(1, Ordering::Relaxed));
         indices

@@ -60,7 +60,8 @@ pub(crate) fn search_index(labs: &[Lab]) -> Vec<Entry> {
 
 /// Renders a featured lab as its question above its poster. `static/posters.js` animates the poster.
 fn featured_item(lab: &Lab) -> String {
-    let (id, question) = (&lab.gallery_entry.id, escape_html(&lab.question));
+    let id = &lab.gallery_entry.id;
+    let question = escape_html(&lab.question);
     format!(
         "      <li><a href=\"{id}/\">{question}<netsplit-poster><img src=\"../posters/{id}.svg#still\" alt=\"\"></netsplit-poster></a></li>\n"
     )
@@ -69,7 +70,8 @@ fn featured_item(lab: &Lab) -> String {
 fn render_learning_path(path: &LearningPath, labs: &[Lab]) -> String {
     let find_lab = |id: &&str| labs.iter().find(|lab| lab.gallery_entry.id == *id);
     let lab_item = |lab: &Lab| {
-        let (id, title) = (&lab.gallery_entry.id, escape_html(&lab.gallery_entry.title));
+        let id = &lab.gallery_entry.id;
+        let title = escape_html(&lab.gallery_entry.title);
         format!("<li><a href=\"{id}/\">{title}</a></li>")
     };
     let steps: String = path.labs.iter().filter_map(find_lab).map(lab_item).collect();
@@ -90,7 +92,8 @@ fn family_section(labs: &[Lab]) -> String {
 }
 
 fn render_card(lab: &Lab) -> String {
-    let (id, (width, height)) = (&lab.gallery_entry.id, WIDE_SIZE);
+    let id = &lab.gallery_entry.id;
+    let (width, height) = WIDE_SIZE;
     format!(
         "      <li><a href=\"{id}/\"><picture><source media=\"(prefers-color-scheme: dark)\" srcset=\"{id}.svg#dark\">\
          <img src=\"{id}.svg\" alt=\"\" width=\"{width}\" height=\"{height}\" loading=\"lazy\"></picture>{}</a><p>{}</p></li>\n",

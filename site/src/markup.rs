@@ -39,7 +39,8 @@ pub(crate) fn navigation_bar(folder: &str) -> String {
 
 /// A static page that opens with its title and summary.
 pub(crate) fn titled_page(page_info: &PageInfo<'_>, body: &str) -> String {
-    let (title, description) = (escape_html(page_info.title), escape_html(page_info.description));
+    let title = escape_html(page_info.title);
+    let description = escape_html(page_info.description);
     let main = format!(
         "  <main>\n    <h1>{title}</h1>\n    <p class=\"lead\">{description}</p>\n{body}  </main>\n"
     );
@@ -48,8 +49,10 @@ pub(crate) fn titled_page(page_info: &PageInfo<'_>, body: &str) -> String {
 
 /// A static page: metadata, the navigation bar, then `body`.
 pub(crate) fn html_document(page_info: &PageInfo<'_>, body: &str) -> String {
-    let (title, description) = (escape_html(page_info.title), escape_html(page_info.description));
-    let (root, navigation) = (path_to_root(page_info.folder), navigation_bar(page_info.folder));
+    let title = escape_html(page_info.title);
+    let description = escape_html(page_info.description);
+    let root = path_to_root(page_info.folder);
+    let navigation = navigation_bar(page_info.folder);
     format!(
         r#"<!doctype html>
 <html lang="en">

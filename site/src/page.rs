@@ -91,8 +91,8 @@ fn replace_placeholder(page: &str, name: &str, text: Option<&str>) -> Result<Str
 
 /// Metadata for search engines and other programs.
 fn head_metadata(lab: &Lab) -> String {
-    let (title, claim) =
-        (escape_html(&lab.gallery_entry.title), escape_html(&lab.gallery_entry.claim));
+    let title = escape_html(&lab.gallery_entry.title);
+    let claim = escape_html(&lab.gallery_entry.claim);
     format!(
         "<title>{title} - Netsplit</title>
   <meta name=\"description\" content=\"{claim}\">

@@ -47,7 +47,8 @@ impl SiteUrl {
     /// There is no `og:url`: a preview would link to that address, and lose the settings of the shared link.
     pub(crate) fn preview_tags(&self, lab: &Lab) -> String {
         let root = self.0.as_deref().unwrap_or_default();
-        let (id, title) = (&lab.gallery_entry.id, escape_html(&lab.gallery_entry.title));
+        let id = &lab.gallery_entry.id;
+        let title = escape_html(&lab.gallery_entry.title);
         format!(
             r#"
   <meta property="og:image" content="{root}labs/{id}.png">

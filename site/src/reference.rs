@@ -30,7 +30,8 @@ pub(crate) fn page() -> String {
 
 /// Removes duplicate `id` attributes, keeping the first of each. Duplicates arise because several step variants share a key, such as `call`.
 fn with_unique_anchors(html: &str) -> String {
-    let (mut seen_ids, mut pieces) = (BTreeSet::new(), html.split(" id=\""));
+    let mut seen_ids = BTreeSet::new();
+    let mut pieces = html.split(" id=\"");
     let prefix = pieces.next().unwrap_or_default().to_owned();
     pieces.fold(prefix, |html, piece| match piece.split_once('"') {
         Some((id, rest)) if !seen_ids.insert(id) => html + rest,
@@ -164,7 +165,8 @@ fn variant_entry(choice: &Value, path: &str) -> String {
         return untagged_variant_entry(choice, path, &summary);
     };
     let path = format!("{path}.{word}");
-    let (title, nested_entries) = (escape_html(&title), nested_entries(choice, &path));
+    let title = escape_html(&title);
+    let nested_entries = nested_entries(choice, &path);
     format!(
         "<details id=\"{path}\"><summary><code>{title}</code>{aliases} {summary}</summary>{nested_entries}</details>"
     )

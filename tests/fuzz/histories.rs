@@ -62,10 +62,12 @@ fn generate(choices: &mut Choices<'_>) -> String {
 }
 
 fn random_event_line(format: Format, choices: &mut Choices<'_>) -> String {
-    let (process, kind) = (choices.next_below(4), choices.pick(&EVENT_TYPES));
+    let process = choices.next_below(4);
+    let kind = choices.pick(&EVENT_TYPES);
     let function = choices.pick(&FUNCTIONS);
     let value = random_value(format, function, choices);
-    let (key, time) = (choices.next_below(2), choices.next_below(30));
+    let key = choices.next_below(2);
+    let time = choices.next_below(30);
     match format {
         Format::Json => format!(
             "{{\"process\":{process},\"type\":\"{kind}\",\"f\":\"{function}\",\"key\":{key},\"value\":{value}}}"

@@ -22,7 +22,8 @@ use crate::{fuzz, mutation, replay_regressions, text_mutation};
 const MAX_EVENTS: u64 = 5000;
 
 fn generate(choices: &mut Choices<'_>) -> String {
-    let (is_garbled, is_yaml) = (choices.once_in(8), choices.once_in(3));
+    let is_garbled = choices.once_in(8);
+    let is_yaml = choices.once_in(3);
     let document = mutation::mutated_scenario(choices);
     if is_yaml {
         let text = format_yaml(&document, 0);

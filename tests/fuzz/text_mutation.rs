@@ -50,7 +50,8 @@ pub(crate) fn mutate_text(text: &str, choices: &mut Choices<'_>) -> String {
         if lines.is_empty() {
             break;
         }
-        let (index, other) = (choices.next_below(lines.len()), choices.next_below(lines.len()));
+        let index = choices.next_below(lines.len());
+        let other = choices.next_below(lines.len());
         match choices.next_below(8) {
             0 => drop(lines.remove(index)),
             1 => lines.insert(index, lines[other].clone()),

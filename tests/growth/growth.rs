@@ -74,7 +74,8 @@ fn assert_growth(factor: f64, once: &Value, twice: &Value) {
 
 /// Like [`assert_growth`], with separate factors for simulating and checking.
 fn assert_growth_by_phase(running: f64, judging: f64, once: &Value, twice: &Value) {
-    let ((ran, judged), (ran_more, judged_more)) = (steps(once), steps(twice));
+    let (ran, judged) = steps(once);
+    let (ran_more, judged_more) = steps(twice);
     assert_within("running", running, ran, ran_more, twice);
     assert_within("judging", judging, judged, judged_more, twice);
 }
@@ -402,7 +403,8 @@ fn scales_with_node_count() {
         let mut scenario = service(1, 1, 5);
         let app = scenario["nodes"]["app"].clone();
         for pair in 0..pairs {
-            let (users, served) = (format!("users{pair}"), format!("app{pair}"));
+            let users = format!("users{pair}");
+            let served = format!("app{pair}");
             scenario["nodes"][&users] = json!({ "kind": "client" });
             scenario["nodes"][&served] = app.clone();
             scenario["workload"][&users] = json!({ "loop": "open", "to": served, "rate": "100/s" });

@@ -269,7 +269,8 @@ impl ArchitectureBuilder {
                 json!({ "async": [callee] })
             }
             4 => {
-                let (callee, other) = (self.rng.pick(callees), self.rng.pick(callees));
+                let callee = self.rng.pick(callees);
+                let other = self.rng.pick(callees);
                 self.configure_call(name, &callee);
                 self.configure_call(name, &other);
                 json!({ "try": [{ "call": callee }, { "work": self.random_duration() }], "else": [{ "call": other }] })

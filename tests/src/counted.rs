@@ -30,7 +30,8 @@ const FUNCTION_RECORD_BYTES: u64 = 64;
 /// If the test fails, or this binary was compiled without counters.
 pub fn steps_of(test: &str, variable: &str, value: &str) -> u64 {
     // Include the thread id in the file name, because tests run on several threads of one process.
-    let (process, thread) = (process::id(), thread::current().id());
+    let process = process::id();
+    let thread = thread::current().id();
     let file = env::temp_dir().join(format!("netsplit-{process}-{thread:?}.profraw"));
     let executable = env::current_exe().expect("a test has a binary");
     let run = Command::new(executable)

@@ -61,7 +61,8 @@ fn other_value(param: &Param, current: &Value) -> Value {
 fn key_change_cases() -> Vec<(String, Document, Document)> {
     let mut cases = Vec::new();
     for (index, limit) in Limit::WORDS.iter().enumerate() {
-        let (before, mut params) = (all_policies_document(limit), Vec::new());
+        let before = all_policies_document(limit);
+        let mut params = Vec::new();
         let scenario = before.scenario().unwrap();
         scenario.list("", &mut params);
         let scenario_json = scenario.write();
@@ -116,7 +117,9 @@ fn mentions_key(text: &str, key: &str) -> bool {
 
 #[test]
 fn the_cases_cover_the_schema() {
-    let (schema, mut keys, cases) = (scenario::annotated_schema(), Vec::new(), key_change_cases());
+    let schema = scenario::annotated_schema();
+    let mut keys = Vec::new();
+    let cases = key_change_cases();
     schema_keys(&schema["properties"]["calls"]["additionalProperties"], "", &mut keys);
     assert!(keys.len() > 80, "{keys:?}");
     keys.retain(|key| cases.iter().all(|(covered, ..)| covered != key));
@@ -157,8 +160,8 @@ fn every_key_is_merged_or_listed() {
     ];
     let mut dropped_keys = Vec::new();
     for text in files {
-        let (format, import) =
-            (detect(text).unwrap(), import_with(text, &ImportOptions::default()).unwrap());
+        let format = detect(text).unwrap();
+        let import = import_with(text, &ImportOptions::default()).unwrap();
         for (key, before, after) in key_change_cases() {
             let [before, after] = [before, after]
                 .map(|document| WholeCall::of(&document.scenario().unwrap(), "web->shop"));

@@ -59,10 +59,8 @@ fn each_path_has_three_challenges_and_ends_in_the_workspace() {
         for (index, (id, title)) in path.challenges.iter().enumerate() {
             let challenge =
                 challenges.next().expect("the challenge and its solution are valid").document();
-            let (scenario, locks) = (
-                challenge.scenario().expect("the challenge and its solution are valid"),
-                Locks::of(&challenge).expect("the challenge and its solution are valid"),
-            );
+            let scenario = challenge.scenario().expect("the challenge and its solution are valid");
+            let locks = Locks::of(&challenge).expect("the challenge and its solution are valid");
             assert_eq!((scenario.id.as_deref(), &*scenario.title), (Some(*id), *title));
             assert_eq!(locks.in_workspace, index == 2, "{id}");
             assert!(
@@ -84,7 +82,8 @@ fn only_solutions_pass_when_their_links_are_graded() {
     let max_cases = if netsplit_tests::is_full() { usize::MAX } else { 1 };
     let mut mismatches = Vec::new();
     for preset in presets::challenges() {
-        let (id, challenge) = (preset.id, preset.document());
+        let id = preset.id;
+        let challenge = preset.document();
         assert!(
             !grade_solution(&challenge, &challenge)
                 .expect("the challenge and its solution are valid")

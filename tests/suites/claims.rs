@@ -66,7 +66,8 @@ fn every_lab_has_a_claim_about_its_fix() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_claim_of_every_preset_holds_over_its_seeds() {
-    let (labs, max_seeds) = (selected_labs(), netsplit_tests::seeds(DEFAULT_SEEDS));
+    let labs = selected_labs();
+    let max_seeds = netsplit_tests::seeds(DEFAULT_SEEDS);
     let screening_seeds = if max_seeds > DEFAULT_SEEDS { max_seeds } else { SCREENING_SEEDS };
     let mut groups = Vec::new();
     for (lab, preset) in labs.iter().enumerate() {

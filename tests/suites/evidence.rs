@@ -107,8 +107,8 @@ fn healthy_design(seed: u32) -> Value {
             format!("lognormal(p50={}us, p99={}ms)", mean * 800, mean * 4),
         ]);
         millis += mean + 1;
-        let (name, threads) =
-            (format!("tier{tier}"), rate * millis / 10 / dice.between(30, 80) + 1);
+        let name = format!("tier{tier}");
+        let threads = rate * millis / 10 / dice.between(30, 80) + 1;
         nodes[&name] = json!({ "kind": "service", "concurrency": threads, "handlers": { "any": [{ "work": work }, call] } });
         call = json!({ "call": name });
     }
@@ -160,7 +160,8 @@ fn a_sampled_run_counts_every_request() {
         let ratio = metric_value(&sampled, id) / metric_value(&full, id);
         assert!((1.0..1.02).contains(&ratio), "{id}: {ratio}");
     }
-    let (availability, verdict) = (&sampled.objectives[0], &sampled.objectives[1]);
+    let availability = &sampled.objectives[0];
+    let verdict = &sampled.objectives[1];
     assert_eq!((availability.holds, verdict.holds), (Holds::No, Holds::Undecided));
     assert!(verdict.says.contains("sampling"), "{}", verdict.says);
 }
@@ -238,7 +239,8 @@ fn a_backlog_grows_at_its_rate_whenever_it_starts() {
 
 /// A design that keeps its defaults: stores in every mode, in one region or two, and sagas. Some have no warm-up, or no SLO.
 fn design_with_defaults(seed: u32) -> Value {
-    let (mut dice, mut design) = (Dice::new(u64::from(seed) << 20), healthy_design(seed));
+    let mut dice = Dice::new(u64::from(seed) << 20);
+    let mut design = healthy_design(seed);
     let mode = dice.pick(&[
         "single",
         "raft",

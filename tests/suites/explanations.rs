@@ -53,8 +53,8 @@ fn broker_design(mut topic: Value, handler: &Value) -> Value {
 
 /// For each kind of step that calls a node, a design in which `app` reaches `target` by that step.
 fn one_design_per_step() -> Vec<(&'static str, Value)> {
-    let (simple_service, store) =
-        (service(&json!([{ "work": "1ms" }])), json!({ "kind": "store" }));
+    let simple_service = service(&json!([{ "work": "1ms" }]));
+    let store = json!({ "kind": "store" });
     let work = json!([{ "work": "1ms" }]);
     let designs = [
         design(&json!([{ "call": "target" }]), &simple_service),

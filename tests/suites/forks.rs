@@ -229,7 +229,8 @@ fn record_with_budget(document: &Document) -> Recording {
 #[test]
 fn a_prefix_digest_covers_exactly_the_events_before_the_cursor() {
     let baseline = Baseline::new(&presets::all()[0]);
-    let (at, later) = (Instant::from_secs(5.0), Instant::from_secs(9.0));
+    let at = Instant::from_secs(5.0);
+    let later = Instant::from_secs(9.0);
     let fault = &faults(&baseline.servers_by_throughput()[0], 5.0)[0];
     let mut document = baseline.document.clone();
     document.intervene(fault.fault.clone());

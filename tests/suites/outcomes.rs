@@ -68,7 +68,8 @@ fn audit_verdicts(name: &str, document: &Document) -> (Vec<String>, Vec<String>)
 fn no_verdict_decides_on_empty_truncated_or_unfinished_input() {
     let audits = presets::all().par_iter();
     let audits: Vec<_> = audits.map(|lab| audit_verdicts(lab.id, &lab.document())).collect();
-    let (mut covered_ids, mut wrong_results) = (BTreeSet::new(), Vec::new());
+    let mut covered_ids = BTreeSet::new();
+    let mut wrong_results = Vec::new();
     for (passed, problems) in audits {
         covered_ids.extend(passed);
         wrong_results.extend(problems);
@@ -241,7 +242,8 @@ fn studies_take_no_number_from_a_truncated_run() {
     scenario_json["objectives"] = json!([{ "want": "availability >= 99%" }]);
     let document = labs::document(scenario_json);
     let run_once = |document: &Document| [Design::new(document).expect("a design").run(1)];
-    let (complete, truncated) = (run_once(&document), run_once(&with_event_limit(&document, 500)));
+    let complete = run_once(&document);
+    let truncated = run_once(&with_event_limit(&document, 500));
     let count = |answers: &[_], outcome| seeds::count(answers, "availability >= 99%", outcome);
     assert_eq!((count(&complete, Holds::No), count(&truncated, Holds::Undecided)), (1, 1));
     assert_eq!(seeds::compare(&complete, &truncated), []);

@@ -12,7 +12,8 @@ const SEED_COUNT: u32 = 4;
 fn resharding_scenario(mode: &Value) -> Value {
     let store =
         json!({ "kind": "store", "replication": mode, "read": "exp(2ms)", "write": "exp(4ms)" });
-    let (read, write) = (json!({ "keys": 12 }), json!({ "keys": 12, "does": "write" }));
+    let read = json!({ "keys": 12 });
+    let write = json!({ "keys": 12, "does": "write" });
     let set_active_shards = |at, value| json!({ "fault": "set", "at": at, "path": "nodes.router.active", "value": value });
     let call_policy = json!({ "timeout": "150ms" });
     json!({

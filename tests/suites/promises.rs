@@ -214,7 +214,8 @@ impl FaultKind {
     fn generate(self, rng: &mut Dice, processes: &[String]) -> Vec<Value> {
         let starts = [500, 1500, 2500].map(|start| start + rng.between(0, 400));
         let fault_at = |start: u32| {
-            let (at, duration) = (format!("{start}ms"), format!("{}ms", rng.between(100, 700)));
+            let at = format!("{start}ms");
+            let duration = format!("{}ms", rng.between(100, 700));
             let target = rng.pick(processes);
             let fault = match self {
                 Self::None => return None,
@@ -222,7 +223,8 @@ impl FaultKind {
                     json!({ "fault": "loss", "share": format!("{}%", rng.between(5, 60)) })
                 }
                 Self::Clock => {
-                    let (offset_ms, rate_tenths) = (rng.between(0, 2000), rng.between(5, 20));
+                    let offset_ms = rng.between(0, 2000);
+                    let rate_tenths = rng.between(5, 20);
                     json!({ "fault": "clock", "target": target, "offset": format!("{offset_ms}ms"), "rate": f64::from(rate_tenths) / 10.0 })
                 }
                 Self::Process => json!({ "fault": "crash", "target": target, "scope": "process" }),

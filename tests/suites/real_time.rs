@@ -49,7 +49,8 @@ fn anomalies_have_the_names_that_elle_gives_them() {
     let has_anomaly = |code, transactions: &[_]| {
         real_time_anomaly(ListAppend, &transaction_steps(transactions)).contains(code)
     };
-    let (append_1, append_2) = ("[:append x 1]", "[:append x 2]");
+    let append_1 = "[:append x 1]";
+    let append_2 = "[:append x 2]";
     assert!(has_anomaly(
         "(G0-realtime)",
         &[(0, 1, append_1), (2, 3, append_2), (4, 5, "[:r x [2 1]]")]

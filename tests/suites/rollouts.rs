@@ -20,7 +20,8 @@ fn run_rollout(min_available: u32, seed: u32) -> (usize, usize) {
         seed,
     );
     let mut serving = [false; 6];
-    let (mut replaced_count, mut min_serving) = (0, 5);
+    let mut replaced_count = 0;
+    let mut min_serving = 5;
     for observation in &recording.observations {
         if let Observed::Startup(change) = observation.what {
             serving[observation.process as usize] = change == StartupChange::Done;

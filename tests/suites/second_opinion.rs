@@ -63,7 +63,8 @@ fn generate_history(
     tester: &mut impl ConsistencyTester<usize, Registers>,
 ) -> String {
     let rng = &mut Dice::new(seed);
-    let (mut text, mut states) = (String::new(), vec![Registers::default()]);
+    let mut text = String::new();
+    let mut states = vec![Registers::default()];
     let mut in_flight: [Option<Vec<Access>>; 3] = Default::default();
     for _ in 0..18 {
         let client = rng.between(0, 2) as usize;

@@ -41,11 +41,13 @@ fn slider_problems(document: &Document) -> Vec<String> {
             continue;
         };
         let runs_at = |position| -> Vec<Summary> {
-            let (mut changed, text) = (document.clone(), kind.print(scale.value(position)));
+            let mut changed = document.clone();
+            let text = kind.print(scale.value(position));
             apply(&mut changed, &control.name, &text).expect("the slider offers this value");
             (1..=SEED_COUNT).map(|seed| labs::run(&changed, seed).summary).collect()
         };
-        let (min_runs, max_runs) = (runs_at(0), runs_at(scale.last()));
+        let min_runs = runs_at(0);
+        let max_runs = runs_at(scale.last());
         let has_effect = any_metric_changes(&min_runs, &max_runs) || {
             let middle_runs = runs_at(scale.last() / 2);
             any_metric_changes(&min_runs, &middle_runs)

@@ -6,7 +6,8 @@ use std::error::Error;
 use wasm_bindgen_cli_support::Bindgen;
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let (mut bindgen, mut folder) = (Bindgen::new(), None);
+    let mut bindgen = Bindgen::new();
+    let mut folder = None;
     bindgen.typescript(true).omit_default_module_path(false);
     for argument in std::env::args().skip(1) {
         match argument.split_once('=').unwrap_or((&argument, "")) {

@@ -58,7 +58,8 @@ fn publishable_packages() -> TaskResult<Vec<Package>> {
     let members = metadata["packages"].as_array().into_iter().flatten();
     let packages = members.filter(|member| member["publish"].is_null());
     let package = |member: &Value| {
-        let (name, version) = (member["name"].as_str()?, member["version"].as_str()?);
+        let name = member["name"].as_str()?;
+        let version = member["version"].as_str()?;
         Some(Package { name: name.to_owned(), folder: format!("{name}-{version}") })
     };
     Ok(packages.filter_map(package).collect())

@@ -18,7 +18,8 @@ const COMMAND_GROUPS: [(&str, &[&str]); 7] = [
 /// Replaces the flat command list in the program's help with the groups.
 pub(super) fn with_grouped_help(program: Command) -> Command {
     let styles = program.get_styles();
-    let (header, literal) = (styles.get_header(), styles.get_literal());
+    let header = styles.get_header();
+    let literal = styles.get_literal();
     let name_lengths = program.get_subcommands().map(|command| command.get_name().len());
     let name_width = name_lengths.max().unwrap_or_default();
     let mut template = "{about-with-newline}\n{usage-heading} {usage}\n".to_owned();

@@ -103,7 +103,8 @@ fn test_claims(
         |(group, seed): &(&ClaimGroup, u32)| progress.run_step(|| run_claims(group, *seed));
     let (runs, caveats): (Vec<_>, Vec<_>) = tasks.par_iter().map(run_task).unzip();
     drop(progress);
-    let (runs, claims) = (runs.concat(), &document.scenario()?.claims);
+    let runs = runs.concat();
+    let claims = &document.scenario()?.claims;
     let results = claim_results(claims, &runs);
     for (claim, result) in results.iter().enumerate().filter(|(_, result)| !result.holds) {
         let is_failure = |run: &&ClaimRun| run.claim == claim && run.holds == Holds::No;

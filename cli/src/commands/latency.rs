@@ -32,8 +32,9 @@ pub(super) fn import_latency(latency: &Latency) -> Result<bool, Issues> {
         text += "\n percentile   measured       fitted\n";
         for (quantile, span) in &measurements.points {
             let fitted_quantile = distribution.quantile(*quantile);
-            let (percent, span, fitted) =
-                (quantile * 100.0, span.to_string(), fitted_quantile.to_string());
+            let percent = quantile * 100.0;
+            let span = span.to_string();
+            let fitted = fitted_quantile.to_string();
             let _ = writeln!(text, "{percent:>7.3} % {span:>12} {fitted:>12}");
         }
     }

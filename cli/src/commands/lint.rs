@@ -239,7 +239,8 @@ fn advice_text((assessment, similar): &AdviceGroup) -> String {
         let paths: Vec<_> = similar.iter().map(|advice| advice.path.as_str()).collect();
         lines.push(format!("Also found at {}. Use --all for the details.", paths.join(", ")));
     }
-    let (path, lines) = (standard_path(path), lines.join("\n  "));
+    let path = standard_path(path);
+    let lines = lines.join("\n  ");
     format!("\n{path} [{rule}]: {problem}.\n  {lines}\n")
 }
 

@@ -70,7 +70,8 @@ fn collect_files(source: &str, skipped_files: &mut Vec<String>) -> Result<Vec<St
     entries.sort_by_key(fs::DirEntry::file_name);
     let mut paths = Vec::new();
     for entry in entries {
-        let (path, name) = (entry.path(), entry.path().display().to_string());
+        let path = entry.path();
+        let name = entry.path().display().to_string();
         let extension = path.extension().unwrap_or_default();
         if entry.file_type().is_ok_and(|kind| kind.is_dir()) {
             paths.extend(collect_files(&name, skipped_files)?);
@@ -113,7 +114,8 @@ fn fit_report_lines(report: &FitReport) -> Vec<String> {
     );
     add_section("Addresses that match no Kubernetes Service", indented(&report.unknown_addresses));
     for entry in &report.entries {
-        let (traces, rate) = (counted(entry.traces, "trace"), Unit::PerSecond.print(entry.rate));
+        let traces = counted(entry.traces, "trace");
+        let rate = Unit::PerSecond.print(entry.rate);
         add_section(&format!("Latency of {} ({traces}, {rate})", entry.name), latency_table(entry));
     }
     add_section("Notes", indented(&report.notes));

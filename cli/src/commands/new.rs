@@ -23,7 +23,8 @@ pub(super) fn new(new: &New) -> Result<bool, Issues> {
         output::print(&table.text())?;
         return Ok(true);
     }
-    let (mut title, mut answers) = ("My design".to_owned(), Answers::new());
+    let mut title = "My design".to_owned();
+    let mut answers = Answers::new();
     for (index, argument) in new.wanted.iter().enumerate() {
         match argument.split_once('=') {
             Some((question, answer)) => {

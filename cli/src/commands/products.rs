@@ -24,7 +24,8 @@ pub(super) fn list_products(products: &Products) -> Result<bool, Issues> {
         not_modelled: default.not_modelled,
     });
     let mut table = Table::new(0..0);
-    let (mut explanations, mut differences) = (Vec::new(), Vec::new());
+    let mut explanations = Vec::new();
+    let mut differences = Vec::new();
     for policy in policies().into_iter().chain(node_policies).filter(matches_name) {
         let product = format!("{} {}", policy.product, policy.version);
         let value = policy.value.as_str().map(str::to_owned);

@@ -91,7 +91,8 @@ fn draw(args: &Render, link: &Link, run: &Run, times: &RenderTimes) -> Result<St
     let height = args.height.map(|height| height - footer_height);
     let renderer = Renderer::new(&link.document, run, args.width, height)?;
     let finding = compute_finding(args, link, run)?;
-    let (subject, clip) = (choose_picture(args, link, run, &finding), &finding.clip);
+    let subject = choose_picture(args, link, run, &finding);
+    let clip = &finding.clip;
     let still_time = times.cursor.unwrap_or(clip.still).clamp(times.range.0, times.range.1);
     let scene_at = |at: Option<f64>| match subject {
         PictureChoice::Figure(id) => {

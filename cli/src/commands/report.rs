@@ -115,7 +115,8 @@ fn print_text<'a>(
             .filter(|caveat| (caveat.code == CaveatCode::Assumption) == is_assumption);
         print_section(title, &section_caveats.map(ToString::to_string).collect::<Vec<_>>(), None)?;
     }
-    let (mut notes, mut omitted_link_note) = (report.notes.clone(), None);
+    let mut notes = report.notes.clone();
+    let mut omitted_link_note = None;
     for (rank, entry) in (1..).zip(entries) {
         let title = format!("{rank}. {}: {}", entry.finding.weakness.label(), entry.finding.title);
         let link = match &entry.link {

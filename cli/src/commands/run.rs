@@ -29,7 +29,8 @@ const EVENTS_PER_SLICE: u32 = 100_000;
 /// # Errors
 /// If the scenario is invalid.
 pub(super) fn run(run: &Run) -> Result<bool, Issues> {
-    let (junit, markdown) = (run.junit.as_deref(), run.markdown.as_deref());
+    let junit = run.junit.as_deref();
+    let markdown = run.markdown.as_deref();
     files::check_outputs(&run.selection.source, &[("--junit", junit), ("--markdown", markdown)])?;
     let link = run.selection.load()?;
     let scenario = link.document.scenario()?;

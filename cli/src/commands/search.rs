@@ -50,7 +50,8 @@ fn save_failing_scenario(finding: &Finding, file: &Path) -> Result<String, Issue
     let name = file.to_string_lossy();
     // Pass the file on standard input if `run` would mistake its name for a flag, a lab or a link.
     let redirect = if name.starts_with('-') || !source::is_file(&name) { "- < " } else { "" };
-    let (name, seed) = (shlex::try_quote(&name).unwrap_or_default(), finding.link.seed);
+    let name = shlex::try_quote(&name).unwrap_or_default();
+    let seed = finding.link.seed;
     Ok(format!("\nSaved: netsplit run {redirect}{name} --seed {seed}\n"))
 }
 
@@ -109,7 +110,8 @@ fn no_finding_text(search: &Search) -> String {
             format_count(search.tried())
         ),
     };
-    let (mut passed_checks, mut never_checked) = (Vec::new(), Vec::new());
+    let mut passed_checks = Vec::new();
+    let mut never_checked = Vec::new();
     for check in search.wants() {
         match search.passed_for(check) {
             0 => never_checked.push(check.clone()),
@@ -137,7 +139,8 @@ fn no_finding_text(search: &Search) -> String {
 
 /// Lists the inconclusive runs, grouped by reason.
 fn inconclusive_text(search: &Search) -> String {
-    let (total, runs) = (format_count(search.tried()), format_count(search.inconclusive().runs));
+    let total = format_count(search.tried());
+    let runs = format_count(search.inconclusive().runs);
     let heading = format!("Inconclusive runs, which do not count as passing: {runs} of {total}");
     format_section(&heading, &search.inconclusive().lines())
 }

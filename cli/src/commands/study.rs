@@ -40,7 +40,8 @@ pub(super) fn print_seed_notices(designs: impl Iterator<Item = (String, Vec<Cave
 
 /// Prints each distinct notice once, with the name of the first affected design unless all designs are affected.
 fn print_grouped(designs: impl Iterator<Item = (String, Vec<Caveat>)>, scope: &str) {
-    let (mut notices, mut design_count) = (BTreeMap::new(), 0);
+    let mut notices = BTreeMap::new();
+    let mut design_count = 0;
     for (name, caveats) in designs {
         design_count += 1;
         for notice in caveats {
@@ -90,7 +91,8 @@ pub(super) fn print_caveats(document: &Document) {
 /// Returns the distinct caveats that only a run reveals. Omits assumptions and truncation, which the caller reports, and small samples, because the
 /// caller may run more seeds.
 fn run_only_caveats(plan: &Plan, caveats: &[Caveat]) -> Vec<Caveat> {
-    let (static_caveats, mut new_caveats) = (plan_caveats(plan), Vec::new());
+    let static_caveats = plan_caveats(plan);
+    let mut new_caveats = Vec::new();
     for caveat in caveats {
         let notice = caveat.code.with(caveat.text.clone());
         let is_reported = matches!(

@@ -40,7 +40,8 @@ impl Fences {
             while let Some((Event::Text(part), _)) = events.next() {
                 body.push_str(&part);
             }
-            let (line, last_line) = (line_at(range.start), line_at(range.end - 1));
+            let line = line_at(range.start);
+            let last_line = line_at(range.end - 1);
             match classify_fence(&info) {
                 FenceKind::Block => {
                     let content = Found::Text(without_options(&body));
@@ -124,7 +125,8 @@ pub(super) fn without_options(body: &str) -> String {
 /// indentation. `MyST` colon fences become tilde fences.
 fn to_commonmark(document: &str) -> String {
     const CONTAINER_PREFIXES: [&str; 6] = ["!!! ", "??? ", "???+ ", "=== \"", "===! \"", "===+ \""];
-    let (mut text, mut in_colon_fence) = (String::new(), false);
+    let mut text = String::new();
+    let mut in_colon_fence = false;
     for line in document.lines() {
         let (indentation, rest) = line.split_at(line.len() - line.trim_start().len());
         if let Some((prefix, delimiter, info)) = parse_opening_fence(line) {

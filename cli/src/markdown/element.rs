@@ -27,7 +27,8 @@ pub(super) fn extract_embeds(rest: &mut String) -> Vec<Embed> {
                 || name.starts_with("aria-")
         };
         let has_overrides = attributes.iter().any(|(name, _)| !is_neutral(name));
-        let (line, end) = (line_at(rest, start), start + OPEN_TAG.len() + tag_length + inner.len());
+        let line = line_at(rest, start);
+        let end = start + OPEN_TAG.len() + tag_length + inner.len();
         let content = if attribute("lab").or(attribute("link")).is_some() {
             continue;
         } else if let Some(path) = attribute("src") {
@@ -59,7 +60,8 @@ pub(super) fn extract_embeds(rest: &mut String) -> Vec<Embed> {
 /// Parses a start tag after its name, and returns the attributes and the length consumed. Returns `None` if the tag contains a template or JSX
 /// expression.
 fn parse_attributes(tag: &str) -> Option<(Vec<(&str, &str)>, usize)> {
-    let (mut pairs, mut rest) = (Vec::new(), tag);
+    let mut pairs = Vec::new();
+    let mut rest = tag;
     loop {
         rest = rest.trim_start_matches([' ', '\t', '\n', '/']);
         if let Some(after) = rest.strip_prefix('>') {

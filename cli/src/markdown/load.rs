@@ -29,7 +29,8 @@ pub(crate) struct LoadedBlock {
 /// # Errors
 /// The errors of all blocks, or if there is none.
 pub(crate) fn load_blocks(files: &[String]) -> Result<LoadedDocuments, Issues> {
-    let (mut document, mut issues) = (LoadedDocuments::default(), Issues::default());
+    let mut document = LoadedDocuments::default();
+    let mut issues = Issues::default();
     for file in files {
         for embed in find_embeds(file, &source::read_file_text(file)?) {
             let line = embed.line;

@@ -96,7 +96,8 @@ fn without_code_spans(line: &str) -> String {
 
 /// The ranges from each `open` to the next `close`, including both delimiters.
 fn delimited_ranges(text: &str, open: &str, close: &str) -> Vec<Range<usize>> {
-    let (mut ranges, mut end) = (Vec::new(), 0);
+    let mut ranges = Vec::new();
+    let mut end = 0;
     while let Some(start) = text[end..].find(open).map(|at| end + at)
         && let Some(length) = text[start + open.len()..].find(close)
     {

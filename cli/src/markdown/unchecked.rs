@@ -11,7 +11,8 @@ pub(super) fn find_unchecked_blocks(rest: &str, examples: &[usize]) -> Vec<Embed
         lookalikes.pop_if(|last| last.line == line);
         lookalikes.push(Embed { line, content: Content::Unknown(has_expect) });
     };
-    let (mut markup_line, mut scenario_line) = (None, None);
+    let mut markup_line = None;
+    let mut scenario_line = None;
     for (number, line) in (1..).zip(rest.lines()) {
         if is_netsplit_markup(line) || examples.contains(&number) {
             // Enclosing tags may put the Netsplit markup up to two lines below the start of an example.

@@ -41,7 +41,8 @@ fn run_case(case: &Value, folder: &Path) -> Vec<CliOutput> {
 
 /// The first expectation that a case does not meet.
 fn first_failure(case: &Value, folder: &Path) -> Option<String> {
-    let (runs, expected_exit) = (run_case(case, folder), &case["exit"]);
+    let runs = run_case(case, folder);
+    let expected_exit = &case["exit"];
     let allowed_codes =
         expected_exit.as_array().map_or(std::slice::from_ref(expected_exit), Vec::as_slice);
     if let Some(run) = runs.iter().find(|run| !allowed_codes.contains(&run.exit_code.into())) {

@@ -163,8 +163,8 @@ fn the_unset_default_notice_follows_the_main_cause() {
             "calls.users->app.retry.base=100ms",
         ),
     ] {
-        let (text, (path, _)) =
-            (scenario_yaml(&nodes, extra_yaml), setting.split_once('=').unwrap());
+        let text = scenario_yaml(&nodes, extra_yaml);
+        let (path, _) = setting.split_once('=').unwrap();
         let (parent_path, key) = path.rsplit_once('.').unwrap();
         let notice = caveat_messages(&run(&text, &["--json"]).json(), "unset-default");
         assert!(

@@ -44,8 +44,8 @@ fn assert_manifest(file: &str, report: &Value, expected: &Value) {
     if let Some(services) = expected.get("services") {
         assert_eq!(&report["selectors"], services, "{file}");
     }
-    let (actual, expected_workloads) =
-        (object_entries(&report["workloads"]), object_entries(&expected["workloads"]));
+    let actual = object_entries(&report["workloads"]);
+    let expected_workloads = object_entries(&expected["workloads"]);
     assert!(actual.keys().eq(expected_workloads.keys()), "{file}");
     for (name, workload) in expected_workloads {
         assert_eq!(actual[name]["replicas"], workload["replicas"], "{name}");
@@ -91,8 +91,8 @@ fn shared_data_manifests_keep_the_fit_to_the_traces() {
         &["bookinfo/traces.jaeger.json.gz", "bookinfo/app.k8s.yaml", "bookinfo/istio.k8s.yaml"][..],
         &["train-ticket/healthy.otlp.jsonl.gz", "train-ticket/app.k8s.yaml"],
     ] {
-        let ((_, traces_only), (scenario, with_manifests)) =
-            (run_model(&files[..1]), run_model(files));
+        let (_, traces_only) = run_model(&files[..1]);
+        let (scenario, with_manifests) = run_model(files);
         assert!(scenario.contains("declared"), "{files:?}");
         for quantile in 0..2 {
             let latency = |report: &Value| {

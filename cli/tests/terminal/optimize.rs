@@ -33,7 +33,8 @@ fn erlang_response_time(servers: u32, load: f64) -> f64 {
     if idle_servers <= 0.0 {
         return f64::INFINITY;
     }
-    let (mut term, mut sum) = (1.0, 0.0);
+    let mut term = 1.0;
+    let mut sum = 0.0;
     for busy in 1..=servers {
         sum += term;
         term *= load / f64::from(busy);
@@ -89,8 +90,8 @@ fn assert_matches_exhaustive_search(scenario: &Value, over: &str) -> Vec<bool> {
         assert_eq!(expected[0][name], *value, "{name}");
     }
     // An exhaustive search needs only the shared seeds: half of the sweep.
-    let (runs, exhaustive_runs) =
-        (result["runs"]["total"].as_u64().expect("runs are counted"), rows.len() as u64 / 2);
+    let runs = result["runs"]["total"].as_u64().expect("runs are counted");
+    let exhaustive_runs = rows.len() as u64 / 2;
     assert_eq!(result["runs"]["exhaustive"], exhaustive_runs);
     assert!(runs * 5 <= exhaustive_runs, "{runs} of {exhaustive_runs}");
     rows.chunks(40).map(all_pass).collect()

@@ -204,7 +204,8 @@ fn lint_reports_whether_a_scenario_is_valid() {
 fn run_writes_junit_and_markdown_reports() {
     let folder = std::env::temp_dir().join(format!("netsplit-reports-{}", std::process::id()));
     std::fs::create_dir_all(&folder).expect("a folder");
-    let (junit, markdown) = (folder.join("a.xml"), folder.join("a.md"));
+    let junit = folder.join("a.xml");
+    let markdown = folder.join("a.md");
     let mut failing_design = small_scenario();
     failing_design["title"] = json!("Shop | <b>");
     failing_design["objectives"] =
@@ -216,7 +217,8 @@ fn run_writes_junit_and_markdown_reports() {
     );
     assert_eq!(output.exit_code, 1, "{}", output.stderr);
     let read = |file| std::fs::read_to_string(file).expect("it is written");
-    let (xml, text) = (read(&junit), read(&markdown));
+    let xml = read(&junit);
+    let text = read(&markdown);
     assert!(xml.contains(r#"<testsuite name="Shop | &lt;b&gt;: objectives" tests="2""#), "{xml}");
     assert!(xml.contains("failures=\"1\"") && xml.contains("p99 latency is"), "{xml}");
     assert!(text.starts_with("## Shop \\| \\<b>\n"), "{text}");

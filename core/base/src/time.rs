@@ -218,7 +218,8 @@ impl fmt::Display for Span {
             .find(|(_, size)| self.0 >= *size && self.0.is_multiple_of((*size / 1000).max(1)))
             .or_else(|| DISPLAY_UNITS.into_iter().find(|(_, size)| self.0.is_multiple_of(*size)))
             .unwrap_or(("ns", 1));
-        let (whole_units, remainder) = (self.0 / size, self.0 % size);
+        let whole_units = self.0 / size;
+        let remainder = self.0 % size;
         if remainder == 0 {
             return write!(f, "{whole_units}{unit}");
         }
@@ -247,7 +248,8 @@ impl FromStr for Span {
 /// Parses a duration such as `1h30m` into nanoseconds. The units must be in descending order.
 fn parse_nanos(mut text: &str) -> Option<u64> {
     let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
-    let (mut total_nanos, mut previous_unit) = (0_u64, u64::MAX);
+    let mut total_nanos = 0_u64;
+    let mut previous_unit = u64::MAX;
     loop {
         let (number, rest) = text.split_at(text.find(|c| !is_numeric(c))?);
         let (unit_name, rest) = rest.split_at(rest.find(is_numeric).unwrap_or(rest.len()));

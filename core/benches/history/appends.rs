@@ -45,7 +45,8 @@ impl Lists {
             (0..length).map(|index| ordinal * u64::from(MAX_OPERATIONS) + u64::from(index));
         let (invoked, completed): (Vec<_>, Vec<_>) = indices.map(|index| self.step(index)).unzip();
         let line = |kind: &str, steps: &[String]| {
-            let (client, steps) = (timing.client, steps.join(", "));
+            let client = timing.client;
+            let steps = steps.join(", ");
             format!(
                 "{{\"process\": {client}, \"type\": \"{kind}\", \"f\": \"txn\", \"value\": [{steps}]}}\n"
             )

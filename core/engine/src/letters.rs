@@ -121,7 +121,8 @@ mod tests {
     #[test]
     fn a_message_is_taken_once_and_only_as_its_own_type() {
         let mut letters = Letters::default();
-        let (text_handle, number_handle) = (letters.post("vote"), letters.post(7_u64));
+        let text_handle = letters.post("vote");
+        let number_handle = letters.post(7_u64);
         let copy = letters.copy(text_handle).expect("it is on its way");
         assert_eq!(letters.count(), 3);
         assert_eq!(letters.open::<u64>(text_handle), None, "of another type");

@@ -39,7 +39,8 @@ impl Client {
     /// Makes a call with retries. Each attempt needs a permit, so an open breaker also stops the retries.
     fn call(&mut self) -> Result {
         let rng = Luck::new(Seed(fastrand::u64(..)));
-        let (mut attempt, mut delay) = (0, Span::ZERO);
+        let mut attempt = 0;
+        let mut delay = Span::ZERO;
         loop {
             let permit = self.breaker.allow(self.now())?;
             let Err(failure) = get(self.server) else {

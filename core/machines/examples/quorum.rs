@@ -49,7 +49,8 @@ fn recover(folder: &Path, replica_id: u32) -> Result<(Wal, Quorum<Caller>)> {
         ..QuorumSettings::default()
     };
     let (mut wal, log) = Wal::open(folder, replica_id)?;
-    let (mut incarnation, mut records) = (0, Vec::new());
+    let mut incarnation = 0;
+    let mut records = Vec::new();
     for record in log {
         match record {
             LogRecord::Started => incarnation += 1,
@@ -63,7 +64,9 @@ fn recover(folder: &Path, replica_id: u32) -> Result<(Wal, Quorum<Caller>)> {
 /// Runs the event loop of one replica.
 fn serve(folder: &Path, replica_id: u32) -> Result {
     let (mut wal, mut quorum) = recover(folder, replica_id)?;
-    let (mut timers, mut peers, mut out) = (Timers::new(), Peers::default(), Vec::new());
+    let mut timers = Timers::new();
+    let mut peers = Peers::default();
+    let mut out = Vec::new();
     let inbox = network::listen(folder, replica_id)?;
     quorum.start(&mut out);
     loop {
@@ -115,7 +118,9 @@ fn request(folder: &Path, coordinator: u32, packet: &Packet) -> io::Result<Quoru
 
 fn main() -> Result {
     let folder = tempfile::tempdir()?;
-    let (folder, key, value) = (folder.path(), KEY, 42);
+    let folder = folder.path();
+    let key = KEY;
+    let value = 42;
     start(folder, 0)?;
     start(folder, 1)?;
     let QuorumReply::Written(version) = request(folder, 0, &Packet::Write { key, value })? else {

@@ -45,7 +45,8 @@ fn drive(
 ) -> Result<(SagaOutcome, [i64; 2])> {
     let mut banks = [open_bank(folder, 0)?, open_bank(folder, 1)?];
     let (mut wal, log) = Wal::open(folder, ORCHESTRATOR)?;
-    let (mut timers, mut out) = (Timers::new(), Vec::new());
+    let mut timers = Timers::new();
+    let mut out = Vec::new();
     let (replies, inbox) = mpsc::channel();
     let mut orchestrator = Orchestrator::recover(SagaSettings::default(), &log, &mut out);
     if let Some(begin) = begin {
@@ -59,7 +60,8 @@ fn drive(
                     after_record();
                 }
                 Output::Send { to, message } => {
-                    let ((wal, bank), mut effects) = (&mut banks[to as usize], Vec::new());
+                    let (wal, bank) = &mut banks[to as usize];
+                    let mut effects = Vec::new();
                     bank.step(ORCHESTRATOR, message, true, &mut effects);
                     for effect in effects {
                         if let Output::Persist(entry) = effect {

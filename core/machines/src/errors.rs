@@ -26,7 +26,9 @@ impl Display for Illegal {
             Self::NoSuchRule(transition) => (transition, "is not allowed"),
             Self::TooEarly(transition) => (transition, "precedes the end of the open period"),
         };
-        let (from, to, at) = (transition.from, transition.to, transition.at);
+        let from = transition.from;
+        let to = transition.to;
+        let at = transition.at;
         write!(f, "transition from {from:?} to {to:?} at {at} {problem}")
     }
 }

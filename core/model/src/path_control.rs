@@ -33,7 +33,8 @@ pub fn path_control(document: &Document, original: &Document, path: &str) -> Opt
 
 /// Bisects for the largest count that the scenario allows, such as the number of replicas for a quorum.
 fn largest_valid(document: &Document, path: &str, mut valid: f64, limit: f64) -> f64 {
-    let (mut count, mut invalid) = (limit, limit + 1.0);
+    let mut count = limit;
+    let mut invalid = limit + 1.0;
     while count > valid {
         let mut candidate = document.clone();
         if apply(&mut candidate, path, &Kind::Count.print(count)).is_ok()

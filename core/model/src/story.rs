@@ -32,7 +32,8 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     let (Ok(scenario), Ok(plan)) = (document.scenario(), runner::plan(document)) else {
         return;
     };
-    let (story, path) = (&scenario.story, Path::root().child("story"));
+    let story = &scenario.story;
+    let path = Path::root().child("story");
     if let Some(expected) = figure_list_if_unknown(&story.figure, &plan) {
         issues.add(&path.child("figure"), mismatch_message(&expected, &story.figure));
     }
@@ -70,7 +71,8 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
     let mut sliders = states.clone();
     sliders.retain(|state| matches!(state.editor, Editor::Slider { .. }));
     for (key, max) in [(SLIDERS, MAX_SLIDERS), (IMMUNE_TO, usize::MAX)] {
-        let (names, path) = (slider_names(document, key), Path::root().child(key));
+        let names = slider_names(document, key);
+        let path = Path::root().child(key);
         check_control_names(&names, ("slider", max), &sliders, &path, issues);
     }
     for (index, control) in scenario.controls.iter().enumerate() {
@@ -79,7 +81,9 @@ pub fn check_story(document: &Document, issues: &mut Issues) {
         if let Some(slot) = control.replaces
             && let Some(earlier) = earlier_controls.find(|earlier| earlier.replaces == Some(slot))
         {
-            let (slot, first_name, second_name) = (slot.word(), &earlier.name, &control.name);
+            let slot = slot.word();
+            let first_name = &earlier.name;
+            let second_name = &control.name;
             let problem = format!(
                 "expected at most one control that replaces the built-in slider {slot}, found {first_name} and {second_name}"
             );

@@ -75,7 +75,8 @@ impl Document {
         let Some(challenge) = self.challenge() else {
             return Ok(());
         };
-        let (mut changes, mut limits) = (Issues::default(), Issues::default());
+        let mut changes = Issues::default();
+        let mut limits = Issues::default();
         let original_locked = locked_part(self, &challenge.editable, None)?;
         let solution_locked = locked_part(solution, &challenge.editable, Some(&mut limits))?;
         report_differences(&original_locked, &solution_locked, "", &mut changes);
@@ -98,7 +99,8 @@ fn locked_part(
 ) -> Result<Value, Issues> {
     let scenario = &*document.scenario()?;
     let mask = EditableMask { document, scenario, rules };
-    let (mut full, default_call) = (scenario.write(), WholeCall::default().write());
+    let mut full = scenario.write();
+    let default_call = WholeCall::default().write();
     // A call without an entry has the default policies, which must be within the limits too.
     for (name, node) in &scenario.nodes {
         for callee in node_kinds::of(node).callees(Site::new(scenario, name, node_kinds::of)) {
@@ -132,7 +134,8 @@ impl EditableMask<'_> {
             let (parent, key) = rule.path.rsplit_once('.').unwrap_or_default();
             removed_keys.push((parent, key));
             if let Some(issues) = issues.as_mut().filter(|_| matches_path(parent, path)) {
-                let (path, found) = (join_path(path, key), map.get(key).unwrap_or(&Value::Null));
+                let path = join_path(path, key);
+                let found = map.get(key).unwrap_or(&Value::Null);
                 let check_result = self.check_range(rule, &path, found);
                 if let Err(problem) = check_result.and_then(|()| self.check_values(rule, found)) {
                     issues.0.push(Issue { path, problem });
@@ -166,7 +169,8 @@ impl EditableMask<'_> {
         if (min..=max).contains(&param.kind.magnitude(found).unwrap_or(f64::INFINITY)) {
             return Ok(());
         }
-        let (range, found) = (rule.range_text(), input_text(found));
+        let range = rule.range_text();
+        let found = input_text(found);
         Err(format!("expected {range} in this challenge, found {found}"))
     }
 
@@ -185,8 +189,8 @@ impl EditableMask<'_> {
             return Err(format!("this challenge does not allow this change to {}", rule.path));
         }
         let texts: Vec<_> = values.iter().map(input_text).collect();
-        let (allowed, found) =
-            (listed(texts.iter().map(String::as_str)), shorten(&input_text(found)));
+        let allowed = listed(texts.iter().map(String::as_str));
+        let found = shorten(&input_text(found));
         Err(format!("expected one of {allowed} in this challenge, found {found}"))
     }
 

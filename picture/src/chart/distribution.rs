@@ -240,7 +240,8 @@ impl PlotArea {
     }
 
     fn draw_tick(&self, tick: f64, occupied_ranges: &mut Vec<(f64, f64)>) -> Vec<Element> {
-        let (x, base) = (self.x(tick), self.plot.bottom());
+        let x = self.x(tick);
+        let base = self.plot.bottom();
         let text = format_with_unit(self.unit, tick);
         let half_width = Face::Small.width(&text) / 2.0;
         let is_free = occupied_ranges

@@ -22,7 +22,8 @@ const MARKERS: [(Status, usize, usize); 4] = [
 
 /// Plots an optimization's Pareto frontier and winning design, with cost on the x axis and latency on the y axis.
 pub fn frontier(outcome: &Outcome, width: f64, height: f64) -> Scene {
-    let ((cost, cost_unit), (latency, unit)) = (&outcome.cost_metric, &outcome.latency_metric);
+    let (cost, cost_unit) = &outcome.cost_metric;
+    let (latency, unit) = &outcome.latency_metric;
     let designs = outcome.frontier_with_winner();
     let points = designs.iter().filter_map(|design| design.point());
     let (costs, latencies): (Vec<_>, Vec<_>) = points.unzip();

@@ -39,7 +39,8 @@ pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
     let mut scene = Scene::new("p-chart", width, height);
     scene.label = format!("{} at each pair of values", name(data.metric));
     scene.interactive = true;
-    let (columns, rows) = (data.across.len().max(1), data.up.len().max(1));
+    let columns = data.across.len().max(1);
+    let rows = data.up.len().max(1);
     let cell_size = (
         (width - LEFT_MARGIN).max(1.0) / columns as f64,
         (height - BOTTOM_MARGIN).max(1.0) / rows as f64,
@@ -51,7 +52,8 @@ pub fn map(data: &Map<'_>, width: f64, height: f64) -> Scene {
     scene.elements.extend(axis_labels(data, cell_size, corner));
     let darkness = shade_scale(data);
     for (index, mean) in data.means.iter().enumerate() {
-        let (column, row) = (index % columns, index / columns);
+        let column = index % columns;
+        let row = index / columns;
         let at = corner(column, row);
         let bounds = Rect::new(at.x + 1.0, at.y + 1.0, cell_size.0 - 2.0, cell_size.1 - 2.0);
         let shade = mean.map(|mean| darkness(mean.mean));
@@ -102,7 +104,8 @@ fn cell_button(
     mean: Option<Estimate>,
     level: Option<u8>,
 ) -> Element {
-    let (column_value, row_value) = (&data.across[column], &data.up[row]);
+    let column_value = &data.across[column];
+    let row_value = &data.up[row];
     let print = |mean: Estimate| data.unit.print(mean.mean);
     let mean_text = mean.map_or_else(|| "not measured yet".to_owned(), print);
     let fails_slo =

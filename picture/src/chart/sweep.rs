@@ -117,7 +117,8 @@ impl<'a> PlotArea<'a> {
         let mut elements = Vec::new();
         for (index, value) in self.data.values.iter().enumerate() {
             let text = name(value);
-            let (x, half_width) = (self.x(index as f64), Face::Small.width(&text) / 2.0);
+            let x = self.x(index as f64);
+            let half_width = Face::Small.width(&text) / 2.0;
             if x - half_width >= next_free_x && x + half_width <= self.plot.right() + RIGHT {
                 let at = Point::new(x, self.plot.bottom() + 15.0);
                 elements.push(Element::words("p-faint", Face::Small, at, Anchor::Middle, text));
@@ -218,7 +219,9 @@ impl<'a> PlotArea<'a> {
         let print = |value| self.data.unit.print(value);
         let metric = name(self.data.metric);
         if let Some((low, high)) = mean.clipped(domain(self.data.unit)) {
-            let (mean, low, high) = (print(mean.mean), print(low), print(high));
+            let mean = print(mean.mean);
+            let low = print(low);
+            let high = print(high);
             return format!("{metric} {mean} ({low} to {high})");
         }
         format!("{metric} {} \u{b1} {}", print(mean.mean), print(margin_of_error(&mean)))

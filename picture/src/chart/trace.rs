@@ -194,7 +194,9 @@ fn area_path(runs: &[Vec<Point>], base: f64) -> String {
     for run in runs {
         if let [first, .., last] = run.as_slice() {
             path_data.push_str(&polyline_path(std::slice::from_ref(run)));
-            let (base, last, first) = (print(base), print(last.x), print(first.x));
+            let base = print(base);
+            let last = print(last.x);
+            let first = print(first.x);
             let _ = write!(path_data, "L{last} {base}L{first} {base}Z");
         }
     }
@@ -223,12 +225,16 @@ pub(super) fn marker(line: usize, color: usize, center: Point) -> Element {
         0 => Element::circle(class, center, 3.2),
         1 => Element::rect(class, Rect::around(center, 6.0, 6.0), 0.0),
         2 => {
-            let (top, right) = (corner(0.0, -4.4), corner(4.4, 0.0));
-            let (bottom, left) = (corner(0.0, 4.4), corner(-4.4, 0.0));
+            let top = corner(0.0, -4.4);
+            let right = corner(4.4, 0.0);
+            let bottom = corner(0.0, 4.4);
+            let left = corner(-4.4, 0.0);
             Element::path(class, format!("M{top}L{right}L{bottom}L{left}Z"))
         }
         _ => {
-            let (top, right, left) = (corner(0.0, -4.4), corner(4.2, 3.2), corner(-4.2, 3.2));
+            let top = corner(0.0, -4.4);
+            let right = corner(4.2, 3.2);
+            let left = corner(-4.2, 3.2);
             Element::path(class, format!("M{top}L{right}L{left}Z"))
         }
     }

@@ -212,7 +212,8 @@ impl<'a> CardLayout<'a> {
 
     /// The point of a stop. The serial number of a request selects its thread, and its callee selects the row.
     pub(super) fn stop_position(&self, stop: Stop, serial: u32, callee: Option<u32>) -> Point {
-        let (rect, center) = (self.rect, self.rect.center());
+        let rect = self.rect;
+        let center = self.rect.center();
         let rows = || self.card.rows.iter().zip(&self.rows);
         let is_queued = matches!(stop, Stop::QueueTail | Stop::QueueHead);
         let chosen = rows().find(|(row, _)| {
@@ -274,7 +275,8 @@ impl<'a> CardLayout<'a> {
 
     /// Draws the name, after the icon of its node kind if both fit.
     fn draw_title(&self, canvas: &mut Canvas) {
-        let (em, mut rect) = (canvas.em, self.name_area);
+        let em = canvas.em;
+        let mut rect = self.name_area;
         let font = canvas.label_font(Style::Plain);
         let lines = font.wrap(&self.card.name.text, rect.width - em * ICON_WIDTH_EMS);
         let fits = font.max_line_width(&lines) + em * ICON_WIDTH_EMS <= rect.width
@@ -293,7 +295,8 @@ impl<'a> CardLayout<'a> {
 
     /// Draws the box, the name and the content.
     pub(super) fn draw(&self, canvas: &mut Canvas, longest_log: usize) {
-        let (card, corner) = (self.card, (canvas.em * 0.75).min(self.rect.height / 3.0));
+        let card = self.card;
+        let corner = (canvas.em * 0.75).min(self.rect.height / 3.0);
         if self.is_absent() {
             return canvas.draw_rect(Paint::Class("f-absent"), self.rect, corner);
         }

@@ -30,10 +30,8 @@ impl Canvas {
         let is_placed = !segments.is_empty() && place(self);
         self.segments = segments;
         if let Some(text) = self.taken.last().filter(|_| is_placed) {
-            let (patch, added_count) = (
-                Rect::around(text.center(), text.width + 3.0, text.height),
-                self.element_count() - before,
-            );
+            let patch = Rect::around(text.center(), text.width + 3.0, text.height);
+            let added_count = self.element_count() - before;
             for paint in [Paint::Class("p-ground")].into_iter().chain(tint.map(Paint::Wash)) {
                 self.draw_rect(paint, patch, 2.0);
             }
@@ -45,7 +43,9 @@ impl Canvas {
 
 /// True if a segment meets a rectangle: their bounds overlap, and the corners are not all on one side of the segment.
 fn crosses([from, to]: [Point; 2], rect: Rect) -> bool {
-    let (dx, dy, center) = (to.x - from.x, to.y - from.y, rect.center());
+    let dx = to.x - from.x;
+    let dy = to.y - from.y;
+    let center = rect.center();
     let distance = (center.x - from.x) * dy - (center.y - from.y) * dx;
     Rect::around(from.towards(to, 0.5), dx.abs(), dy.abs()).overlaps(&rect)
         && 2.0 * distance.abs() < rect.width * dy.abs() + rect.height * dx.abs()

@@ -33,7 +33,8 @@ impl Disc {
 }
 
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
-    let (cards, em) = (&drawing.cards, canvas.em);
+    let cards = &drawing.cards;
+    let em = canvas.em;
     let server_count = cards.iter().filter(|card| !card.rows.is_empty()).count();
     let (ring, table) = split_area(canvas, area, server_count as f64);
     let discs = lay_out_discs(em, ring, server_count, cards.len() - server_count);
@@ -88,7 +89,8 @@ fn split_area(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
             Rect { y: area.bottom() - height, height, ..area },
         )
     } else {
-        let (width, gap) = (area.width * 0.56, area.width * 0.02);
+        let width = area.width * 0.56;
+        let gap = area.width * 0.02;
         (
             Rect { width, ..area },
             Rect { x: area.x + width + gap, width: area.width - width - gap, ..area },
@@ -98,8 +100,8 @@ fn split_area(canvas: &Canvas, area: Rect, servers: f64) -> (Rect, Rect) {
 
 /// The clients share the leftmost place, and the servers follow clockwise.
 fn lay_out_discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Disc> {
-    let (places, room) =
-        (servers as f64 + 1.0, ring.width - 2.0 * em * (CAPTION_WIDTH + HALO_WIDTH));
+    let places = servers as f64 + 1.0;
+    let room = ring.width - 2.0 * em * (CAPTION_WIDTH + HALO_WIDTH);
     let radius = (ring.height.min(room * 1.2) * 0.62 / places.max(5.0)).clamp(em * 0.8, em * 2.3);
     let unit = |place: usize| on_circle(Point::default(), 1.0, 0.75 + place as f64 / places);
     let highest = (1..=servers).map(|place| unit(place).y).fold(0.5, f64::max);
@@ -124,7 +126,8 @@ fn lay_out_discs(em: f64, ring: Rect, servers: usize, clients: usize) -> Vec<Dis
 
 /// Shades each group that a partition cuts off from the largest group.
 fn shade_partitions(canvas: &mut Canvas, drawing: &Drawing, discs: &[Disc]) {
-    let (mut bridges, em) = (Path::default(), canvas.em);
+    let mut bridges = Path::default();
+    let em = canvas.em;
     for wire in &drawing.wires {
         let ends = [0, 1].map(|end| wire.ends[end] as usize);
         let [from, to] = ends.map(|card| drawing.cards[card].side);
@@ -218,7 +221,8 @@ fn draw_server(canvas: &mut Canvas, card: &Card, disc: Disc, number: usize) {
 
 /// A rounded square with a head and shoulders.
 fn draw_client(canvas: &mut Canvas, disc: Disc) {
-    let (Disc { center, radius }, mut person) = (disc, Path::default());
+    let Disc { center, radius } = disc;
+    let mut person = Path::default();
     canvas.draw_rect(Paint::Tint(Style::Active), disc.rect().grown(-radius * 0.06), radius * 0.5);
     canvas.draw_circle(
         Paint::Solid(Style::Active),
@@ -240,7 +244,8 @@ fn is_cut_off(card: &Card, cards: &[Card]) -> bool {
 
 /// The name of a client, or the role of a server and its note, on the side that faces outwards.
 fn draw_caption(canvas: &mut Canvas, card: &Card, is_cut_off: bool, disc: Disc, ring: Rect) {
-    let (halo, line) = (disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25)), canvas.em * 1.2);
+    let halo = disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25));
+    let line = canvas.em * 1.2;
     let (x, width, anchor) = if disc.center.x < ring.center().x - disc.radius * 0.3 {
         (ring.x - 3.0, halo.x - ring.x + 3.0, Anchor::End)
     } else {

@@ -40,7 +40,8 @@ pub(super) fn draw(canvas: &mut Canvas, gates: &[(&Gate, Point, f64)]) {
 
 impl<'a> Painter<'a> {
     fn new(canvas: &'a mut Canvas, (gate, center, length): (&'a Gate, Point, f64)) -> Self {
-        let (em, is_vertical) = (canvas.em, canvas.is_vertical);
+        let em = canvas.em;
+        let is_vertical = canvas.is_vertical;
         let bar_half_length = canvas.token_radius() * if is_vertical { 1.2 } else { 1.7 };
         let available_width = if is_vertical {
             canvas.sheet.width / 2.0 - bar_half_length - em * 0.3 - 2.0
@@ -58,7 +59,8 @@ impl<'a> Painter<'a> {
             Style::Plain => (Style::Idle, 0.7),
             style => (style, 0.7),
         };
-        let (em, mut path) = (self.canvas.em, Path::default());
+        let em = self.canvas.em;
+        let mut path = Path::default();
         let at = |part: f64| {
             if self.canvas.is_vertical {
                 self.center.shifted(part * self.bar_half_length * 0.75, 0.0)
@@ -92,7 +94,9 @@ impl<'a> Painter<'a> {
 
     /// Draws the name above the states. Depending on the space, the states form a row or a stack, or only the current state is shown.
     fn draw_heading(&mut self) -> Option<Rect> {
-        let (em, font, gate) = (self.canvas.em, self.canvas.label_font(Style::Plain), self.gate);
+        let em = self.canvas.em;
+        let font = self.canvas.label_font(Style::Plain);
+        let gate = self.gate;
         let padding = em * if self.canvas.is_vertical { 0.7 } else { 1.4 };
         let width_of = |state: &Label| font.width(&state.text) + padding;
         let current = gate.states.iter().position(|state| state.style != Style::Idle);
@@ -161,7 +165,8 @@ impl<'a> Painter<'a> {
 
     /// Draws the gauges across the wire from the heading, or else beyond the heading.
     fn draw_gauges(&mut self, heading: Option<Rect>) {
-        let (em, gauges) = (self.canvas.em, &self.gate.gauges);
+        let em = self.canvas.em;
+        let gauges = &self.gate.gauges;
         let width = self.available_width.min(em * 9.5);
         let height = em * GAUGE_HEIGHT * gauges.len() as f64;
         let fallback_box = heading.map(|heading| {

@@ -36,7 +36,8 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
     if state.layout == Layout::Ring {
         return draw_hash_ring(canvas, state, area);
     }
-    let (em, is_moving) = (canvas.em, state.moving > 0);
+    let em = canvas.em;
+    let is_moving = state.moving > 0;
     let count = ((area.width / (em * 1.6)) as usize).min(12);
     let ranges = &state.ranges[..if state.layout == Layout::Modulo {
         count.min(state.ranges.len())
@@ -79,13 +80,15 @@ pub(super) fn draw(canvas: &mut Canvas, state: &Ring, area: Rect) {
 
 /// An arrow marks the keys that change their shard. It is dashed until they have moved.
 fn draw_migration_arrows(canvas: &mut Canvas, ranges: &[KeyRange], area: Rect, height: f64) {
-    let (em, total) = (canvas.em, ranges.last().map_or(1.0, |range| range.end));
+    let em = canvas.em;
+    let total = ranges.last().map_or(1.0, |range| range.end);
     let reach = (area.height * 0.2).max(height * 0.6) - height / 2.0 - 3.0;
     for range in ranges.iter().filter(|range| range.from != range.to && reach > 3.0) {
         let center = area
             .center()
             .shifted(area.width * (f64::midpoint(range.start, range.end) / total - 0.5), 0.0);
-        let (tip, wing) = (center.shifted(0.0, reach), (em * 0.3).min(reach));
+        let tip = center.shifted(0.0, reach);
+        let wing = (em * 0.3).min(reach);
         let mut path = Path::polyline(&[center.shifted(0.0, -reach), tip]);
         path.add_polyline(&[tip.shifted(-wing, -wing), tip, tip.shifted(wing, -wing)]);
         canvas.stroke(
@@ -110,7 +113,8 @@ fn draw_shard_cell(canvas: &mut Canvas, rect: Rect, shard: u16) {
 
 /// The inner band shows the old owners. Keys that move also appear outside it, in the colour of their new owner.
 fn draw_hash_ring(canvas: &mut Canvas, state: &Ring, area: Rect) {
-    let (center, radius) = (area.center(), area.width.min(area.height) / 2.0);
+    let center = area.center();
+    let radius = area.width.min(area.height) / 2.0;
     for shard in 0..state.shards.len() as u16 {
         let [mut old, mut pending, mut moved]: [Path; 3] = Default::default();
         for range in &state.ranges {

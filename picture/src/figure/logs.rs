@@ -27,14 +27,16 @@ fn draw_entry(canvas: &mut Canvas, rect: Rect, (style, term): (Style, u32), text
         canvas.draw_text(font, class, (rect.center(), Anchor::Middle), rect.width, text);
     }
     if style == Style::Bad {
-        let (corner, radius) = (Point::new(rect.right() - 2.0, rect.y + 1.0), canvas.em * 0.36);
+        let corner = Point::new(rect.right() - 2.0, rect.y + 1.0);
+        let radius = canvas.em * 0.36;
         super::symbols::draw_status_disc(canvas, style, corner, radius);
     }
 }
 
 /// Draws a log inside a card. If its entries do not fit on one line, they wrap, and the oldest are left out.
 pub(super) fn draw_in_card(canvas: &mut Canvas, row: &Row, rect: Rect, longest_log: usize) {
-    let (font, count) = (canvas.label_font(Style::Plain), row.chips.len().max(1));
+    let font = canvas.label_font(Style::Plain);
+    let count = row.chips.len().max(1);
     let is_tight = rect.width < font.width("#0000") * 3.0;
     let widest = if is_tight { "0000" } else { "#0000" };
     let columns = ((rect.width / (font.width(widest) + canvas.em * 0.28)) as usize).clamp(1, count);
@@ -93,7 +95,8 @@ impl Grid {
 
 /// Draws the logs of a cluster's servers below their indexes.
 pub(super) fn draw_table(canvas: &mut Canvas, servers: &[Card], table: &LogTable, area: Rect) {
-    let (em, count) = (canvas.em, servers.len() as f64);
+    let em = canvas.em;
+    let count = servers.len() as f64;
     let line_height = (area.height / (count + 3.0))
         .clamp(em * 1.2, em * if canvas.is_narrow() { 1.3 } else { 1.9 });
     let has_legend = area.height >= (count + 2.0) * em * 1.25;
@@ -130,7 +133,8 @@ pub(super) fn draw_table(canvas: &mut Canvas, servers: &[Card], table: &LogTable
 
 /// Writes the log indexes to the right of `corner`, and highlights the marked one.
 fn draw_indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect) {
-    let (font, y) = (canvas.label_font(Style::Plain), corner.center().y);
+    let font = canvas.label_font(Style::Plain);
+    let y = corner.center().y;
     canvas.draw_text(
         font,
         "p-faint",
@@ -141,7 +145,8 @@ fn draw_indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect
     let width = font.width(&(table.first + grid.columns).to_string());
     let stride = ((width + 3.0) / grid.column_rect(0).width).ceil().max(1.0) as u32;
     for column in 0..grid.columns {
-        let (index, rect) = (table.first + column, grid.column_rect(column));
+        let index = table.first + column;
+        let rect = grid.column_rect(column);
         if column.is_multiple_of(stride) {
             canvas.draw_text(
                 font,
@@ -163,7 +168,9 @@ fn draw_indexes(canvas: &mut Canvas, table: &LogTable, grid: &Grid, corner: Rect
 
 /// Draws the entries of a server. Its note takes the place of missing entries, or else stands below.
 fn draw_server_log(canvas: &mut Canvas, card: &Card, grid: &Grid, y: f64) {
-    let (row, note, em) = (&card.rows[0], &card.notes[2], canvas.em);
+    let row = &card.rows[0];
+    let note = &card.notes[2];
+    let em = canvas.em;
     let height = (grid.row_height * 0.84).min(em * 1.9);
     let cell = |column| {
         Rect::around(
@@ -197,11 +204,14 @@ fn draw_legend(
     area: Rect,
     has_footer: bool,
 ) {
-    let (font, em, y) = (canvas.label_font(Style::Plain), canvas.em, area.center().y);
+    let font = canvas.label_font(Style::Plain);
+    let em = canvas.em;
+    let y = area.center().y;
     let title = format!("Entries by {}", table.epoch);
     canvas.draw_text(font, "f-text", (Point::new(area.x, y), Anchor::Start), area.width, &title);
     if let Some((index, copies)) = table.marked.as_ref().filter(|_| !has_footer) {
-        let (end, text) = (Point::new(area.right(), y), format!("entry {index} {}", copies.text));
+        let end = Point::new(area.right(), y);
+        let text = format!("entry {index} {}", copies.text);
         let room = area.width - font.width(&title) - em;
         return canvas.draw_text(
             font,

@@ -54,12 +54,15 @@ pub(crate) fn draw_on(
     let drawing = drawing::of(figure);
     let heights = (sheet.heights.0.max(SMALLEST.1), sheet.heights.1.max(SMALLEST.1));
     let sheet = Sheet { width: sheet.width.max(SMALLEST.0), heights, ..sheet.clone() };
-    let (title, description) = (&figure.name.title, &figure.description);
-    let (mut label, mut margin) = (format!("{title}. {description}"), 0.0);
+    let title = &figure.name.title;
+    let description = &figure.description;
+    let mut label = format!("{title}. {description}");
+    let mut margin = 0.0;
     let mut ring = None;
     match &figure.body {
         Body::Request(trace) => {
-            let (headline, reason) = (&trace.caption.headline, &trace.caption.reason);
+            let headline = &trace.caption.headline;
+            let reason = &trace.caption.reason;
             (label, margin) =
                 (format!("{title}. {headline}. {reason} {description}"), STEPPER_WIDTH);
         }

@@ -62,7 +62,8 @@ impl Grid {
 
     /// Draws runs of dots, out of `whole`, and returns their number of cells.
     fn draw_dot_runs(&self, canvas: &mut Canvas, runs: &[(u32, Style)], whole: u32) -> u32 {
-        let (mut sum, mut next) = (0, 0);
+        let mut sum = 0;
+        let mut next = 0;
         for &(count, style) in runs {
             sum += count;
             let end = self.scaled_cell_count(sum, whole);
@@ -110,7 +111,8 @@ impl RowLayout {
 
     /// Writes each caption just above its dots, or else at its end of the row.
     pub(super) fn draw_captions(&self, canvas: &mut Canvas, row: &Row) {
-        let (slots, middle) = (self.slots, self.rect.center().y);
+        let slots = self.slots;
+        let middle = self.rect.center().y;
         let height = self.queue_background.height.max(slots.pitch * f64::from(slots.rows));
         let line = Rect {
             y: middle - height / 2.0 - self.caption_height,

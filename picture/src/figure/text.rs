@@ -116,7 +116,8 @@ impl Canvas {
         width: f64,
         text: &str,
     ) {
-        let (face, text) = (font.face(), lettering::shown(text, LABEL_LIMIT));
+        let face = font.face();
+        let text = lettering::shown(text, LABEL_LIMIT);
         let text = face.fit(&text, (width + 0.01) * face.size() / font.size);
         if !text.is_empty() {
             self.words += word_count(&text);
@@ -171,7 +172,8 @@ impl Canvas {
 
     /// Draws a name in a box, on as many lines as it needs and the box has. A numbered name that does not fit keeps its number.
     pub(crate) fn draw_name(&mut self, name: &Label, place: (Rect, Anchor)) {
-        let (mut font, rect) = (self.name_font(), place.0);
+        let mut font = self.name_font();
+        let rect = place.0;
         let fits = |font: Font, lines: &[String]| {
             font.max_line_width(lines) <= rect.width
                 && (lines.len() < 2 || font.line_height() * lines.len() as f64 <= rect.height + 2.0)
@@ -330,7 +332,8 @@ impl Canvas {
         font.size = (self.em * width / font.width(text).max(1.0))
             .floor()
             .clamp(self.em.max(12.0), (self.em * 1.4).floor());
-        let (mut lines, mut max_lines) = (font.wrap(text, width), 2);
+        let mut lines = font.wrap(text, width);
+        let mut max_lines = 2;
         for is_bold in [true, false] {
             if lines.len() > max_lines {
                 font = Font { size: self.em, is_bold };

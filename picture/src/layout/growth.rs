@@ -82,7 +82,8 @@ const TOPOLOGY_GENERATORS: [TopologyGenerator; 7] = [
 fn twice_the_nodes_take_about_twice_the_steps() {
     for (name, shape) in TOPOLOGY_GENERATORS {
         for direction in [Direction::Across, Direction::Down] {
-            let (small, large) = (shape(200), shape(400));
+            let small = shape(200);
+            let large = shape(400);
             let steps_per_element = |topology: &Topology| {
                 count_layout_steps(topology, direction) as f64 / element_count(topology) as f64
             };
@@ -96,7 +97,8 @@ fn twice_the_nodes_take_about_twice_the_steps() {
 #[ignore = "slow: cargo xtask test"]
 fn layout_cost_scales_on_a_complete_graph() {
     let calls = |n: u32| (0..n).flat_map(move |from| (0..n).map(move |to| (from, to)));
-    let (small, large) = (build_topology(20, 1, calls(20)), build_topology(40, 1, calls(40)));
+    let small = build_topology(20, 1, calls(20));
+    let large = build_topology(40, 1, calls(40));
     let steps_per_element = |topology: &Topology| {
         count_layout_steps(topology, Direction::Across) as f64 / element_count(topology) as f64
     };

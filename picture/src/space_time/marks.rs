@@ -97,7 +97,9 @@ fn event_marker(event: &Happening, at: Point) -> Element {
         Tone::Plain => Element::circle("p-began", at, MARKER_RADIUS - 1.0),
         Tone::Good => Element::circle("p-ended", at, MARKER_RADIUS - 1.0),
         Tone::Busy => {
-            let (x, y, first_edge) = (print(at.x), print(at.y - 6.5), "4.5 6.5");
+            let x = print(at.x);
+            let y = print(at.y - 6.5);
+            let first_edge = "4.5 6.5";
             Element::path("p-did", format!("M{x} {y}l{first_edge}l-4.5 6.5l-4.5 -6.5Z"))
         }
         Tone::Bad => {

@@ -32,9 +32,12 @@ pub(super) fn draw_histogram(diagram: &SpaceTime, plot: Rect) -> Vec<Element> {
         let bar_height = (BAR_HEIGHT - 4.0) * f64::from(*count) / f64::from(peak.max(1));
         if *count > 0 {
             // Even the lowest bar stays visible.
-            let (x, bar_height) = (plot.x + bin as f64 * bin_width, bar_height.max(1.0));
+            let x = plot.x + bin as f64 * bin_width;
+            let bar_height = bar_height.max(1.0);
             let bar_width = (bin_width - 0.6).max(0.5);
-            let (x, y, bar_height) = (print(x), print(base), print(bar_height));
+            let x = print(x);
+            let y = print(base);
+            let bar_height = print(bar_height);
             let _ = write!(path_data, "M{x} {y}v-{bar_height}h{}v{bar_height}Z", print(bar_width));
         }
     }

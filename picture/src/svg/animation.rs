@@ -94,7 +94,8 @@ fn merge_into_tracks<'a>(frames: &[&'a [Element]], start: usize) -> Vec<Track<'a
                 open_tracks.entry(track.markup.clone()).or_default().push(index);
             }
         }
-        let (mut previous_tracks, mut next) = (std::mem::take(&mut merged).into_iter(), 0);
+        let mut previous_tracks = std::mem::take(&mut merged).into_iter();
+        let mut next = 0;
         for shape in *shapes {
             let markup = markup(shape);
             let matching_tracks = open_tracks.get(&markup).map_or(&[][..], Vec::as_slice);

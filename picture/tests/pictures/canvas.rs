@@ -33,10 +33,8 @@ fn assert_valid_layout(system: &SystemBuilder, layout: &Layout) {
     }
     for (route, wire) in system.topology.routes.iter().zip(&layout.wires) {
         for (node, fraction) in [(route.from, 0.0), (route.to, 1.0)] {
-            let (rect, end) = (
-                layout.boxes[node as usize].rect,
-                wire.as_ref().expect("the call has a wire").at(fraction),
-            );
+            let rect = layout.boxes[node as usize].rect;
+            let end = wire.as_ref().expect("the call has a wire").at(fraction);
             assert!(rect.grown(0.1).holds(end) && !rect.grown(-0.1).holds(end));
         }
     }

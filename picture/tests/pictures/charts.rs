@@ -136,7 +136,8 @@ fn the_model_prediction_is_drawn_beside_a_curve() {
 
 #[test]
 fn distribution_labels_stay_in_bounds() {
-    let (data, marks) = (series::histogram(), series::percentile_marks());
+    let data = series::histogram();
+    let marks = series::percentile_marks();
     let extreme_curve = Curve {
         x: Unit::Count,
         unit: Unit::PerSecond,

@@ -38,7 +38,8 @@ fn random_system(seed: u64) -> SystemBuilder {
     }
     if rng.next_below(4) == 0 {
         for node in 0..count as usize {
-            let (column, row) = (rng.next_below(5) as f64, rng.next_below(9) as f64 / 2.0);
+            let column = rng.next_below(5) as f64;
+            let row = rng.next_below(9) as f64 / 2.0;
             system = system.with_position(node, column, row);
         }
     }
@@ -276,7 +277,8 @@ fn wires_approach_their_callee_from_outside_its_box() {
     for (case, system, layout) in undivided_cases() {
         for (route, wire) in wired_routes(case, system, layout) {
             let target = &layout.boxes[route.to as usize].rect;
-            let (end, near_end) = (wire.at(1.0), wire.at(0.97));
+            let end = wire.at(1.0);
+            let near_end = wire.at(0.97);
             assert!(target.distance(end) < 0.5, "{case}: {} ends elsewhere", route.name);
             assert!(target.distance(near_end) > 0.0, "{case}: {} comes from inside", route.name);
             let source = &layout.boxes[route.from as usize].rect;

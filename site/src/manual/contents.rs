@@ -77,7 +77,8 @@ impl ContentsRow {
 
 fn sidebar_link(page: &str, label: &str, current: &str) -> String {
     let aria_current = if page == current { " aria-current=\"page\"" } else { "" };
-    let (root, folder, label) =
-        (path_to_root(current), escape_html(&page_folder(page)), escape_html(label));
+    let root = path_to_root(current);
+    let folder = escape_html(&page_folder(page));
+    let label = escape_html(label);
     format!("<a href=\"{root}docs/{folder}\"{aria_current}>{label}</a>")
 }

@@ -34,9 +34,10 @@ fn lab_catalogue_page() -> String {
         let title = family_title(family);
         writeln!(out, "\n## {title}\n\n| Id | Title | Summary |\n|---|---|---|").unwrap();
         for lab in labs {
-            let (id, scenario) = (lab.id, lab.document().scenario().unwrap());
-            let (title, summary) =
-                (escape_cell(&scenario.title), escape_cell(first_sentence(&scenario.story.claim)));
+            let id = lab.id;
+            let scenario = lab.document().scenario().unwrap();
+            let title = escape_cell(&scenario.title);
+            let summary = escape_cell(first_sentence(&scenario.story.claim));
             writeln!(
                 out,
                 "| `{id}` | [{title}](../core/model/presets/{family}/{id}.json) | {summary} |"
@@ -59,7 +60,9 @@ fn metric_reference_page() -> String {
             Unit::Times => "ratio",
             Unit::Dollars => "US dollars",
         };
-        let (id, name, text) = (metric.id, escape_cell(metric.name), escape_cell(metric.text));
+        let id = metric.id;
+        let name = escape_cell(metric.name);
+        let text = escape_cell(metric.text);
         writeln!(out, "| `{id}` | {name} | {unit} | {text} |").unwrap();
     }
     out += "\n## Verdicts\n\nA verdict is a correctness check whose outcome is passed, failed or inconclusive. A run's report explains what each verdict checked and found.\n\n| Id | Name |\n|---|---|\n";

@@ -32,8 +32,10 @@ impl Page {
         let events = with_live_blocks(Parser::new_ext(markdown, options), path_to_root(name));
         let sections = split_sections(&events);
         let mut anchors = sections.iter().map(|section| section.anchor.as_str());
-        let (mut anchor, mut closing_tag) = ("", "</a>");
-        let (mut links, mut out) = (Vec::new(), Vec::new());
+        let mut anchor = "";
+        let mut closing_tag = "</a>";
+        let mut links = Vec::new();
+        let mut out = Vec::new();
         let raw_html = |text: String| Event::InlineHtml(text.into());
         for mut event in events {
             let mut trailing_html = None;
@@ -99,7 +101,8 @@ const SCROLL_BOX: &str = "<div class=\"scroller\" tabindex=\"0\">";
 
 /// Replaces each `netsplit` block with a `<netsplit-lab>` element and its collapsed source. Adds the embed script if the page has any block.
 fn with_live_blocks<'a>(mut parser: Parser<'a>, root: &str) -> Vec<Event<'a>> {
-    let (mut events, mut script) = (Vec::new(), None);
+    let mut events = Vec::new();
+    let mut script = None;
     while let Some(event) = parser.next() {
         if !matches!(&event, Event::Start(Tag::CodeBlock(CodeBlockKind::Fenced(language))) if &**language == "netsplit")
         {

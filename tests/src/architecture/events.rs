@@ -49,7 +49,8 @@ impl ArchitectureBuilder {
         add_broker_features(&mut broker);
         self.nodes.insert(BROKER.to_owned(), broker);
         let crash = |dice: &mut Dice, target: &str| {
-            let (start, duration) = (dice.between(0, 1500), dice.between(1, 600));
+            let start = dice.between(0, 1500);
+            let duration = dice.between(1, 600);
             json!({ "fault": "crash", "at": format!("{start}ms"), "lasts": format!("{duration}ms"), "target": target })
         };
         let targets = [BROKER, "stock", &subscriber];

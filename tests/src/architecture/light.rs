@@ -55,14 +55,16 @@ impl LightDesign {
             json!({ "v": 1, "duration": "7s", "warm_up": "4s", "cool_down": "500ms" });
         let tiers = dice.between(1, 3);
         for client in 7..7 + dice.between(1, 3) {
-            let (name, to) = (self.node_name(client), self.node_name(0));
+            let name = self.node_name(client);
+            let to = self.node_name(0);
             scenario["nodes"][&name] = json!({ "kind": "client", "zone": CLIENT_ZONE });
             scenario["workload"][&name] =
                 json!({ "loop": "open", "to": to, "rate": "40/s", "mix": { "keys": 1000 } });
             scenario["calls"][format!("{name}->{to}")] = failover_call_policies(&mut dice);
         }
         for tier in 0..tiers {
-            let (name, callee) = (self.node_name(tier), self.node_name(tier + 1));
+            let name = self.node_name(tier);
+            let callee = self.node_name(tier + 1);
             let step = if tier + 1 < tiers {
                 json!({ "call": callee })
             } else {
@@ -79,7 +81,8 @@ impl LightDesign {
 
     /// Adds the backend of the last tier. Returns the step that calls it.
     fn add_backend(&self, scenario: &mut Value, name: &str, dice: &mut Dice) -> Value {
-        let (zones, mut step) = (self.zones, json!({ "call": name }));
+        let zones = self.zones;
+        let mut step = json!({ "call": name });
         let store =
             |replication| json!({ "kind": "store", "zones": zones, "replication": replication });
         let backend = match dice.between(0, 6) {

@@ -62,8 +62,8 @@ impl Design {
     }
 
     fn add_service(&mut self, name: &str) {
-        let (replicas, work) =
-            (self.random_between(3, 4), format!("exp({}ms)", self.random_between(1, 4)));
+        let replicas = self.random_between(3, 4);
+        let work = format!("exp({}ms)", self.random_between(1, 4));
         self.scenario["nodes"][name] = json!({
             "kind": "service", "replicas": replicas, "concurrency": 100, "handlers": { "any": [{ "work": work }] },
         });

@@ -96,7 +96,8 @@ fn every_kind_of_step_has_an_example() {
 fn the_call_of_every_kind_of_step_is_checked() {
     for (steps, callee, has_effect) in [step_examples(), nested_examples()].concat() {
         let Some(callee) = callee else { continue };
-        let (call, is_awaited) = (format!("api->{callee}"), steps[0].get("async").is_none());
+        let call = format!("api->{callee}");
+        let is_awaited = steps[0].get("async").is_none();
         for handlers in [json!({ "any": steps }), json!({ "order": [{ "try": steps }] })] {
             let mut document = with_handlers(&handlers);
             enable_retries(&mut document, &call);

@@ -17,7 +17,8 @@ fn check_against_release(engine: u32, digests: &str, release: &Release) -> Resul
     if engine < release.engine_version {
         return Err(format!("ENGINE is {engine}, but {name} has {}", release.engine_version));
     }
-    let (current, released) = (digests_by_run(digests), release.digests());
+    let current = digests_by_run(digests);
+    let released = release.digests();
     let changed_runs: Vec<_> = digests_by_run(&released)
         .into_iter()
         .filter(|(run, digest)| current.get(run).is_some_and(|now| now != digest))

@@ -40,8 +40,8 @@ fn freeze() {
     let is_new = |line: &&str| previous_digests.lines().all(|old| old != line.trim_end());
     let digests = digests.split_inclusive('\n').filter(is_new).collect();
 
-    let (folder, index) =
-        (release::releases_folder().join(&name), release::releases_folder().join("index.txt"));
+    let folder = release::releases_folder().join(&name);
+    let index = release::releases_folder().join("index.txt");
     fs::create_dir_all(&folder).expect("the folder can be created");
     for (file, text) in [
         (folder.join(release::LAB_CHANGES), labs),

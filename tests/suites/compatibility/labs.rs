@@ -70,7 +70,8 @@ fn revision_instructions(
     last: &Release,
     broken: &[String],
 ) -> String {
-    let (id, engine) = (&lab.id, release.engine_version);
+    let id = &lab.id;
+    let engine = release.engine_version;
     let engine_bump_hint = if engine == release::current_engine() {
         "  and raise ENGINE in core/engine/src/lib.rs, so that new links get the new lab.\n"
     } else {
@@ -108,7 +109,8 @@ fn broken_links(lab: &FrozenLab, engine: u32, follow: LinkOpener<'_>) -> Vec<Str
     }
     settings.extend((lab.step_count > 0).then(|| format!("step={}", lab.step_count)));
     let refusal_for = |setting: &String| Some(format!("{setting}: {}", open(setting).err()?));
-    let (before, now) = (addressable_names(&lab.document), addressable_names(&opened));
+    let before = addressable_names(&lab.document);
+    let now = addressable_names(&opened);
     let gone = before.difference(&now).map(|name| format!("{name} is gone"));
     let refused = settings.iter().filter_map(refusal_for);
     refused.chain(gone).chain(moved_faults(&lab.document, &opened)).collect()

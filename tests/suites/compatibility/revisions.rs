@@ -101,7 +101,8 @@ fn the_page_opens_a_revision_and_shares_it_whole() {
         lab: lab_with_control("current").text(),
         revisions: vec![(1, lab_with_control("older").text())],
     };
-    let (opened, expected) = (source.open().expect("it opens"), open_revised_lab("older=50/s&e=1"));
+    let opened = source.open().expect("it opens");
+    let expected = open_revised_lab("older=50/s&e=1");
     assert_eq!(opened.problems, expected.notices());
     let link_request = WantedLink {
         lab: opened.lab,
@@ -126,7 +127,8 @@ fn every_revision_is_listed_once_and_runs() {
         "REVISIONS, then the files in core/model/revisions"
     );
     for revision in presets::revisions() {
-        let (file, engine) = (revision.file_name(), revision.engine);
+        let file = revision.file_name();
+        let engine = revision.engine;
         assert!(engine < release::current_engine(), "{file}: ENGINE must be higher than {engine}");
         let link = Link::follow(&format!("?lab={}&e={engine}", revision.lab));
         let link = link.unwrap_or_else(|issues| panic!("{file}: {issues}"));

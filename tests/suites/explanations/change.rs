@@ -278,8 +278,8 @@ fn the_sentence_names_what_has_changed_behind_a_harm() {
 /// The explanation that `compare LAB --with SETTING --seeds SEEDS` prints.
 fn explain_means(lab: &str, setting: &str, seeds: u32) -> String {
     let before = presets::find(lab).expect("the case is valid").document();
-    let (mut after, (name, value)) =
-        (before.clone(), setting.split_once('=').expect("the case is valid"));
+    let mut after = before.clone();
+    let (name, value) = setting.split_once('=').expect("the case is valid");
     scenario::apply(&mut after, name, value).expect("the case is valid");
     let runs = [&before, &after].map(|document| {
         let design = Design::new(document).expect("the case is valid");

@@ -143,10 +143,8 @@ fn replication_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
 }
 
 fn workflow_weaknesses(rng: &mut Dice) -> Vec<PlantedWeakness> {
-    let (service, participant) = (
-        super::service(&json!([{ "work": "30ms" }])),
-        json!({ "kind": "participant", "refuse": "3%" }),
-    );
+    let service = super::service(&json!([{ "work": "30ms" }]));
+    let participant = json!({ "kind": "participant", "refuse": "3%" });
     let call_saga = json!({ "kind": "orchestrator", "steps": [{ "call": "sound", "compensate": "sound" }, { "call": "weak" }] });
     let mut transfer =
         json!({ "kind": "orchestrator", "steps": [{ "debit": "sound" }, { "credit": "weak" }] });
@@ -310,8 +308,8 @@ fn reported_effects_of_one_percent_more_load_hold_over_thirty_seeds() {
         .collect();
     let unconfirmed_effects = labs.par_iter().filter_map(|lab| {
         let before = lab.document();
-        let (after, tiles) =
-            (with_setting(&before, "global.load", "1.01"), &before.scenario().unwrap().story.tiles);
+        let after = with_setting(&before, "global.load", "1.01");
+        let tiles = &before.scenario().unwrap().story.tiles;
         let change = ChangeStudy::explain(
             [&before, &after],
             Scope::Runs([1, 1]),

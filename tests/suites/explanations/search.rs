@@ -78,7 +78,8 @@ fn generated_faults_include_zone_outages_and_spare_one_replica_per_node() {
         design(&json!([{ "call": "target" }]), &service(&json!([{ "work": "1ms" }])));
     scenario["nodes"]["app"]["replicas"] = json!(3);
     scenario["nodes"]["app"]["zones"] = json!(["home/a", "home/b", "home/c"]);
-    let (mut zones, mut permanent) = (Vec::new(), Vec::new());
+    let mut zones = Vec::new();
+    let mut permanent = Vec::new();
     for faults in generated_faults(&scenario, 300) {
         let crashes = faults.iter().filter(|fault| fault["fault"] == "crash");
         let target = |fault: &Value| fault["target"].as_str().unwrap().to_owned();

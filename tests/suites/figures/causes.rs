@@ -66,7 +66,8 @@ fn a_callout_blames_a_breaker_until_it_closes() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_replicas_of_a_minority_are_equally_far_behind() {
-    let (replay, mut compared) = (run_lab("raft-partition", &[]).1, 0);
+    let replay = run_lab("raft-partition", &[]).1;
+    let mut compared = 0;
     for tenths in 50..75 {
         let cards = drawing_at(&replay, "consensus", f64::from(tenths) / 10.0).cards;
         let notes = cards.iter().flat_map(|card| &card.notes);

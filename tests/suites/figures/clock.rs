@@ -19,9 +19,11 @@ fn sample_times(from: f64, to: f64) -> impl Iterator<Item = f64> {
 #[test]
 fn a_paused_system_has_the_requests_and_queues_of_that_instant() {
     let (run, replay) = run_lab("start", &[("rate", "500/s")]);
-    let (mut tokens, mut queued) = (0, 0);
+    let mut tokens = 0;
+    let mut queued = 0;
     for seconds in sample_times(1.0, 25.0) {
-        let (drawing, at) = (drawing_at(&replay, "system", seconds), Instant::from_secs(seconds));
+        let drawing = drawing_at(&replay, "system", seconds);
+        let at = Instant::from_secs(seconds);
         for token in drawing.tokens.iter().filter(|token| token.label.style == Style::Active) {
             let request = &run.recording.operations[token.serial as usize];
             assert!((request.arrived..=request.completed).contains(&at), "{seconds}: {token:?}");
@@ -62,7 +64,8 @@ fn no_failure_is_drawn_before_a_crash_or_after_the_restart() {
 
 #[test]
 fn the_raft_figure_matches_the_recorded_messages_and_logs() {
-    let (replay, mut total) = (run_lab("raft-replication", &[]).1, 0);
+    let replay = run_lab("raft-replication", &[]).1;
+    let mut total = 0;
     for at in sample_times(1.0, 2.0).map(Instant::from_secs) {
         let figure = replay.figure("consensus", at).unwrap();
         let (Body::Consensus(state), drawing) = (&figure.body, drawing::of(&figure)) else {

@@ -139,7 +139,8 @@ fn a_proposer_adopts_only_a_value_that_a_promise_reported() {
 fn a_read_is_stale_only_if_its_set_misses_the_write_set() {
     for (nodes, write, read) in [(3, 1, 1), (3, 2, 2), (6, 1, 1), (6, 2, 2)] {
         let replication = json!({ "mode": "quorum", "nodes": nodes, "replicas": 3, "write": write, "read": read });
-        let (mut reads, mut stale) = (0, 0);
+        let mut reads = 0;
+        let mut stale = 0;
         for drawing in
             still_frames(&run_store(&replication, "exp(40ms)", "60%", &json!([])), "replicas")
         {
@@ -221,7 +222,8 @@ fn the_manuals_figure_8_overwrites_an_entry_that_a_majority_held() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn an_acceptor_rejects_only_while_it_shows_a_higher_promise() {
-    let (replay, mut rejections) = (run_lab("paxos", &[]).1, 0);
+    let replay = run_lab("paxos", &[]).1;
+    let mut rejections = 0;
     for seconds in [6.0, 7.3, 9.1, 12.7] {
         let drawing = drawing_at(&replay, "consensus", seconds);
         for arrow in drawing.arrows.iter().filter(|arrow| arrow.bar.label.style == Style::Bad) {

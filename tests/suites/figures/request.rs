@@ -59,7 +59,8 @@ impl RequestFigure {
         let finding = Finder::default()
             .find(document, &run, before, &Brief::default())
             .expect("a lab is valid");
-        let (clip, replay) = (finding.clip, Replay::new(run.plan, run.recording));
+        let clip = finding.clip;
+        let replay = Replay::new(run.plan, run.recording);
         let request_figure =
             Self::at(&replay, &clip.query(&finding.figure, clip.still, false), clip.still);
         assert!(request_figure.1.caption.headline.starts_with(headline), "{:#?}", request_figure.1);
@@ -129,8 +130,8 @@ fn a_retry_commits_twice_unless_its_key_is_known() {
 fn a_lost_update_reads_the_same_value_twice() {
     let lab = "serializable-transfer";
     let request_figure = RequestFigure::on_open(lab, &[], "Lost update");
-    let (reads, commits) =
-        (request_figure.rows_containing("read "), request_figure.rows_containing("commit "));
+    let reads = request_figure.rows_containing("read ");
+    let commits = request_figure.rows_containing("commit ");
     assert_eq!((reads.len(), commits.len(), request_figure.1.requests.len()), (2, 2, 2));
     assert_eq!(reads[0].text, reads[1].text);
     assert!(["checking", "savings"].iter().any(|account| reads[0].text.contains(account)));

@@ -327,7 +327,8 @@ fn raft_replay(faults: &Value) -> Replay {
 
 #[test]
 fn a_role_is_never_written_in_another_card() {
-    let (replay, mut written) = (raft_replay(&json!([])), 0);
+    let replay = raft_replay(&json!([]));
+    let mut written = 0;
     for size in [(624.0, 220.0), (624.0, 260.0), (500.0, 220.0), (840.0, 380.0)] {
         let scene = draw_scene(&replay, "system", 2.0, size);
         let texts = text_boxes(&scene.elements);

@@ -60,7 +60,8 @@ fn check_figure(shown: &Figure, summary: &Summary, place: &str) {
 fn check_run(document: &Document, place: &str) {
     let (run, replay) = run_with_narration(document, 2);
     let summary = &run.summary;
-    let (events, cues) = (narration::events(summary), narration::cues(summary));
+    let events = narration::events(summary);
+    let cues = narration::cues(summary);
     assert!(events.is_sorted_by(|event, next| event.from < next.from), "{place}");
     assert!(cues.iter().all(|cue| events.contains(cue)), "{place}");
     assert!(!events.iter().any(|event| has_impossible_count(&event.says)), "{place}");
@@ -98,7 +99,8 @@ fn texts_agree_with_the_runs_of_story_steps() {
 fn retried_attempts_are_not_failed_requests() {
     for (attempts, tone) in [(1, Tone::Bad), (2, Tone::Busy)] {
         let (_, replay) = run_link(&format!("lab=start&attempts={attempts}"));
-        let (at, retries) = (Instant::from_secs(15.0), attempts > 1);
+        let at = Instant::from_secs(15.0);
+        let retries = attempts > 1;
         let Body::Queue(queue) = replay.figure("queue:app", at).unwrap().body else {
             panic!("expected a queue figure");
         };

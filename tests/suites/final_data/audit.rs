@@ -125,7 +125,8 @@ impl<'a> Audit<'a> {
 
     /// Returns a database's commits by version, excluding read-only transactions.
     fn commits_by_version(&self, name: &str) -> BTreeMap<u32, Commit> {
-        let (mut commits, mut pending_commit) = (BTreeMap::new(), Commit::default());
+        let mut commits = BTreeMap::new();
+        let mut pending_commit = Commit::default();
         for observed in self.node_observations(name) {
             let Observed::Transaction { request, change } = observed else {
                 continue;

@@ -204,8 +204,8 @@ impl DesignGenerator {
 
     /// Adds a counter, and returns the steps of its action and its compensation. An inverse compensation decrements the action's column.
     fn add_counter(&mut self, is_inverse: bool) -> [Value; 2] {
-        let (storage, name) =
-            (self.pick_storage(), format!("c{}", self.design.expected_changes.len()));
+        let storage = self.pick_storage();
+        let name = format!("c{}", self.design.expected_changes.len());
         let undo_column = format!("{name}_undone");
         let mut action = vec![json!({ "write": { &name: format!("{name} + 1") } })];
         if self.rng.chance(0.25) {
@@ -239,7 +239,8 @@ impl DesignGenerator {
         is_inverse: bool,
         used_storage: &mut Vec<String>,
     ) -> String {
-        let (mut action, mut undo) = (Vec::new(), Vec::new());
+        let mut action = Vec::new();
+        let mut undo = Vec::new();
         for _ in 0..self.rng.between(1, 2) {
             let [forward, backward] = self.add_counter(is_inverse);
             let storage = forward["at"].as_str().expect("a name").to_owned();

@@ -90,10 +90,8 @@ fn check_saga_shape(mut design: Design, seed: u32, shape: SagaShape) -> (bool, b
     apply_saga_shape(&mut design.scenario, shape);
     let run = labs::run(&labs::document(design.scenario.clone()), seed);
     let findings = audit::audit(&design, seed, &run.recording);
-    let ((holds, message), violation) = (
-        find_verdict(&run.summary, ATOMICITY_VERDICT_ID),
-        findings.violations.get(ATOMICITY_VERDICT_ID),
-    );
+    let (holds, message) = find_verdict(&run.summary, ATOMICITY_VERDICT_ID);
+    let violation = findings.violations.get(ATOMICITY_VERDICT_ID);
     let is_wrong = matches!(
         compare_with_audit(ATOMICITY_VERDICT_ID, holds, &findings),
         Agreement::FalsePass | Agreement::FalseAlarm

@@ -78,8 +78,8 @@ fn random_store_scenario(seed: u32) -> Value {
         }
     }
     if rng.chance(0.3) {
-        let (target, at) =
-            (rng.pick(fault_targets), millis(rng.between(1500, TRAFFIC_END_MS - 50)));
+        let target = rng.pick(fault_targets);
+        let at = millis(rng.between(1500, TRAFFIC_END_MS - 50));
         let lost_host = json!({ "fault": "crash", "scope": "host", "target": target, "at": at });
         push(faults, lost_host);
     }
@@ -132,7 +132,8 @@ fn compare_with_audit(holds: Holds, [judged, audit]: [&Recording; 2], mode: &Val
             final_values.entry(request.key).or_default().insert(request.value);
         }
     }
-    let (mut is_lost, mut is_unknown) = (false, false);
+    let mut is_lost = false;
+    let mut is_unknown = false;
     for write in write_requests(judged).filter(|write| write.is_success()) {
         let is_only_write =
             write_requests(audit).filter(|other| other.key == write.key).count() == 1;

@@ -12,7 +12,8 @@ use super::watchdog::with_timeout;
 
 /// Opens a link and asserts that it yields a valid scenario, whatever the link contains.
 fn open_link(query: &str, fragment: &str) -> Link {
-    let (owned_query, owned_fragment) = (query.to_owned(), fragment.to_owned());
+    let owned_query = query.to_owned();
+    let owned_fragment = fragment.to_owned();
     let name = format!("{query}#{fragment}").chars().take(100).collect::<String>();
     let link = with_timeout(&name, move || Link::open(&owned_query, &owned_fragment));
     link.problems.iter().for_each(check_sentence);

@@ -53,7 +53,8 @@ fn every_listed_invalid_scenario_is_refused() {
 
 #[test]
 fn invalid_names_are_refused() {
-    let (markup, long_name) = ("<script>alert(1)</script>", "a".repeat(5000));
+    let markup = "<script>alert(1)</script>";
+    let long_name = "a".repeat(5000);
     for name in
         [markup, "a\u{7}b", "a\nb", "", &long_name, "App", "ap p", "\u{202e}app", "app\u{0}"]
     {

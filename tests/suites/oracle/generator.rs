@@ -61,7 +61,8 @@ fn random_index(rng: &mut Dice, len: usize) -> usize {
 
 /// Generates transactions without read results; [`execute_serially`] fills those in.
 pub(super) fn random_workload(rng: &mut Dice, model: Model, values: ValueUniqueness) -> History {
-    let (count, key_count) = (rng.between(2, 6), rng.pick(&[1, 2, 2, MAX_KEYS]));
+    let count = rng.between(2, 6);
+    let key_count = rng.pick(&[1, 2, 2, MAX_KEYS]);
     let mut counters = [0; MAX_KEYS];
     let mut transactions = Vec::new();
     for timing in schedule::random_timings(rng, count) {

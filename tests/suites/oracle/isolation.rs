@@ -224,7 +224,8 @@ impl Execution<'_> {
 
     /// Whether the read includes its transaction's earlier writes, and no value that only the transaction's later writes produce.
     fn follows_program_order(&self, read: &Read<'_>) -> bool {
-        let (model, key) = (self.history.model, read.key);
+        let model = self.history.model;
+        let key = read.key;
         let mut local_writes = Vec::new();
         values_written_to(read.earlier_ops, key)
             .for_each(|value| model.write(&mut local_writes, value));

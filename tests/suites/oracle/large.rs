@@ -45,10 +45,13 @@ type VersionsByKey = BTreeMap<u32, Vec<(u32, u32)>>;
 
 impl Database {
     fn generate_history(self, seed: u64) -> String {
-        let (mut rng, mut text) = (Dice::new(seed), String::new());
+        let mut rng = Dice::new(seed);
+        let mut text = String::new();
         let mut clients: Vec<_> = (0..self.process_count).map(|_| ClientState::Idle).collect();
-        let (mut versions, mut commits, mut last_value, mut completed) =
-            (VersionsByKey::new(), 0, 0, 0);
+        let mut versions = VersionsByKey::new();
+        let mut commits = 0;
+        let mut last_value = 0;
+        let mut completed = 0;
         while completed < self.transaction_count {
             let process = rng.between(0, self.process_count - 1) as usize;
             let mut log_event = |kind: &str, value: &str| {

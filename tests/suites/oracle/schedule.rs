@@ -85,7 +85,8 @@ pub(super) struct EdnOperation {
 pub(super) fn to_edn(entries: impl IntoIterator<Item = EdnOperation>) -> String {
     let mut events = Vec::new();
     for entry in entries {
-        let (timing, function) = (entry.timing, entry.function);
+        let timing = entry.timing;
+        let function = entry.function;
         let line = |kind: &str, value: &str| {
             let process = timing.process;
             format!("{{:process {process}, :type :{kind}, :f :{function}, :value {value}}}\n")

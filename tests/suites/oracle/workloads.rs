@@ -64,7 +64,10 @@ fn reads_match_inserts(inserts: &[(Timing, u32)], reads: &[(Timing, Vec<u32>)]) 
 
 /// Generates a counter history. It is valid if each read lies between the smallest and largest sum of the additions it could have observed.
 fn counter_case(rng: &mut Dice) -> GeneratedHistory {
-    let (mut entries, mut adds, mut reads, mut sum) = (Vec::new(), Vec::new(), Vec::new(), 0);
+    let mut entries = Vec::new();
+    let mut adds = Vec::new();
+    let mut reads = Vec::new();
+    let mut sum = 0;
     for timing in linearized_timings(rng) {
         if rng.chance(0.55) {
             let delta: i64 = rng.pick(&[1, 1, 2, 5, -1, -3]);
@@ -96,7 +99,9 @@ fn counter_case(rng: &mut Dice) -> GeneratedHistory {
 
 /// Generates a set history. The final read must contain every acknowledged or observed element; earlier reads may be stale.
 fn set_case(rng: &mut Dice) -> GeneratedHistory {
-    let (mut entries, mut adds, mut reads) = (Vec::new(), Vec::new(), Vec::new());
+    let mut entries = Vec::new();
+    let mut adds = Vec::new();
+    let mut reads = Vec::new();
     let mut state = Vec::new();
     for (timing, element) in linearized_timings(rng).into_iter().chain([FINAL_TIMING]).zip(0..) {
         if timing.process != FINAL_TIMING.process && rng.chance(0.65) {
@@ -127,8 +132,11 @@ fn set_case(rng: &mut Dice) -> GeneratedHistory {
 
 /// Generates a queue history. Every acknowledged element must be delivered at least once, in any order, by the end of the final drain.
 fn queue_case(rng: &mut Dice) -> GeneratedHistory {
-    let (mut entries, mut enqueues, mut deliveries) = (Vec::new(), Vec::new(), Vec::new());
-    let (mut state, mut unknown_dequeues) = (Vec::new(), 0);
+    let mut entries = Vec::new();
+    let mut enqueues = Vec::new();
+    let mut deliveries = Vec::new();
+    let mut state = Vec::new();
+    let mut unknown_dequeues = 0;
     for (timing, element) in linearized_timings(rng).into_iter().zip(0..) {
         if state.is_empty() || rng.chance(0.5) {
             state.extend(timing.takes_effect(rng).then_some(element));
@@ -169,12 +177,15 @@ fn queue_case(rng: &mut Dice) -> GeneratedHistory {
 
 /// Generates a bank history. It is valid if all reads have the same total and no negative balance.
 fn bank_case(rng: &mut Dice) -> GeneratedHistory {
-    let (mut entries, mut reads, mut balances) = (Vec::new(), Vec::new(), [2_i64; 3]);
+    let mut entries = Vec::new();
+    let mut reads = Vec::new();
+    let mut balances = [2_i64; 3];
     let mut has_transfer = false;
     for timing in linearized_timings(rng) {
         let from = rng.between(0, 2) as usize;
         if rng.chance(0.4) {
-            let (to, amount) = ((from + 1) % 3, rng.pick(&[1, 1, 2, 3]));
+            let to = (from + 1) % 3;
+            let amount = rng.pick(&[1, 1, 2, 3]);
             if timing.takes_effect(rng) {
                 balances[from] -= amount;
                 balances[to] += amount;
@@ -209,7 +220,8 @@ fn bank_case(rng: &mut Dice) -> GeneratedHistory {
 /// Generates a long-fork history with one write per key. It is valid if the writes can be ordered so that every read observes a prefix.
 fn long_fork_case(rng: &mut Dice) -> GeneratedHistory {
     let mut keys: Vec<u32> = (0..rng.between(2, 3)).collect();
-    let (mut entries, mut reads) = (Vec::new(), Vec::new());
+    let mut entries = Vec::new();
+    let mut reads = Vec::new();
     for key in &keys {
         // The writes overlap all reads, so a read may see any of them.
         let timing = Timing {

@@ -106,7 +106,8 @@ fn a_fan_out_cancels_the_calls_that_it_no_longer_needs() {
             utilisation(&summary, "mirror")
         };
         // Without cancellation, each of the three calls takes 10 ms on average. With it, all stop with the fastest, after a third of that time.
-        let (without_cancel, with_cancel) = (mirror_utilisation(false), mirror_utilisation(true));
+        let without_cancel = mirror_utilisation(false);
+        let with_cancel = mirror_utilisation(true);
         assert!((without_cancel - 0.6).abs() < 0.03, "{without_cancel}");
         assert!((with_cancel - 0.2).abs() < 0.03, "{with_cancel}");
     }

@@ -119,7 +119,8 @@ fn failing_request_types(mut template: Value, zone: &Value, scope: &str) -> Vec<
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn every_template_survives_the_loss_of_each_zone() {
-    let (guide, mut cases) = (guide(), Vec::new());
+    let guide = guide();
+    let mut cases = Vec::new();
     for path in &guide.paths {
         let template = design(&guide, &path.title, &path.answers).expect("a template");
         let zones = template.value()["nodes"]["app"]["zones"].as_array();

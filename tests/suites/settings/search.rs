@@ -94,7 +94,8 @@ fn generalise_path(with_defaults: &Document, path: &str) -> String {
 fn sites_by_key(scenarios: &[Document]) -> BTreeMap<String, Vec<KeySite<'_>>> {
     let mut by_key = BTreeMap::<_, Vec<KeySite<'_>>>::new();
     for document in scenarios {
-        let (scenario, mut params) = (document.scenario().expect("it was planned"), Vec::new());
+        let scenario = document.scenario().expect("it was planned");
+        let mut params = Vec::new();
         scenario.list("", &mut params);
         let with_defaults = labs::document(scenario.write());
         for (path, param) in params {
@@ -179,7 +180,8 @@ fn measure_key_effect(document: &Document, site: &KeySite<'_>) -> Option<(bool, 
 
 /// Returns the missing or wrong notices for one key, or `None` if the key affects no run.
 fn find_notice_problems(key: &str, sites: &[KeySite<'_>]) -> Option<Vec<String>> {
-    let (mut findings, mut is_silent) = (Vec::new(), BTreeMap::new());
+    let mut findings = Vec::new();
+    let mut is_silent = BTreeMap::new();
     let effects =
         sites.iter().filter_map(|site| Some((site, measure_key_effect(site.document, site)?)));
     let witnesses: Vec<_> =

@@ -26,8 +26,8 @@ fn expect_str(value: &Value) -> &str {
 
 impl Design {
     fn new(name: &str, variant: &Value, composition: &Value) -> Self {
-        let (mut scenario, system) =
-            (composition["scenario"].clone(), expect_str(&variant["system"]));
+        let mut scenario = composition["scenario"].clone();
+        let system = expect_str(&variant["system"]);
         for (section, source) in [("nodes", "systems"), ("calls", "calls")] {
             for (name, value) in object_entries(&composition[source][system]) {
                 scenario[section][name] = value.clone();
@@ -74,7 +74,8 @@ impl Design {
 
     /// Adds errors and a host loss to the measurement window, because retry budgets, circuit breakers and failovers act only under faults.
     pub(super) fn under_faults(&self) -> Document {
-        let (mut document, node) = (self.document.clone(), self.node_under_test());
+        let mut document = self.document.clone();
+        let node = self.node_under_test();
         let crash = |target| json!({ "fault": "crash", "scope": "host", "at": "35s", "lasts": "2s", "target": target });
         inject_first_valid(
             &mut document,
@@ -136,8 +137,8 @@ pub(super) fn call_policies() -> Vec<(String, Value)> {
 
 /// Returns a design for each node kind and variant, followed by one for each call policy.
 pub(super) fn sampled_designs(sample: Sample) -> Vec<Design> {
-    let (composition, data) =
-        (read_fixture("composition.json"), read_fixture("steady_state/designs.json"));
+    let composition = read_fixture("composition.json");
+    let data = read_fixture("steady_state/designs.json");
     let kinds = object_entries(&composition["kinds"]).map(|(name, kind)| {
         (
             name,

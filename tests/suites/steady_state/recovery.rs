@@ -89,7 +89,8 @@ fn recovery_case(
 }
 
 fn results_return_to_normal_after_a_short_fault(sample: Sample) {
-    let (designs, policies) = (designs::sampled_designs(sample), designs::call_policies());
+    let designs = designs::sampled_designs(sample);
+    let policies = designs::call_policies();
     let pairs =
         designs.iter().flat_map(|design| (0..FAULT_KIND_COUNT).map(move |kind| (design, kind)));
     let seeded_pairs = pairs.flat_map(|pair| {

@@ -38,7 +38,8 @@ fn pick_other_value(parameter: &ControlState, rng: &mut Dice) -> Option<String> 
 
 /// Returns the design under faults. Randomly adds load to reach the design's limits, and an early fault that may overlap the `set`.
 fn stressed_scenario(design: &Design, rng: &mut Dice) -> Document {
-    let (mut document, node) = (design.under_faults(), design.node_under_test());
+    let mut document = design.under_faults();
+    let node = design.node_under_test();
     if design.path_under_test.starts_with("calls") && rng.chance(0.5) {
         document.set("workload.users.rate", json!("50/s")).expect("a valid path");
     }
@@ -54,7 +55,8 @@ fn stressed_scenario(design: &Design, rng: &mut Dice) -> Document {
 /// Changes a parameter to another value, or back from it. `None` if that value contradicts another setting.
 fn live_change_case(design: &Design, parameter: &ControlState, seed: u32) -> Option<ScenarioPair> {
     let mut rng = Dice::new(u64::from(seed));
-    let (path, original) = (&parameter.name, stressed_scenario(design, &mut rng));
+    let path = &parameter.name;
+    let original = stressed_scenario(design, &mut rng);
     let mut texts = [parameter.text.clone(), pick_other_value(parameter, &mut rng)?];
     let mut documents = [original.clone(), original];
     apply(&mut documents[1], path, &texts[1]).ok()?;

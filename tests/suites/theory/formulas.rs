@@ -207,7 +207,8 @@ fn retry_chain_replica_and_fan_out_references_match_their_formulas() {
 /// With W = R = 1, a read misses the latest write if it reaches another replica while that write is still replicating.
 #[test]
 fn minimal_quorum_staleness_matches_its_formula() {
-    let (write_rate, propagation_rate) = (20.0, 1.0 / 0.02);
+    let write_rate = 20.0;
+    let propagation_rate = 1.0 / 0.02;
     let stale_label = "stale reads";
     for replicas in [2, 3, 5] {
         let other_replica_ratio = f64::from(replicas - 1) / f64::from(replicas);

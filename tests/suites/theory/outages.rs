@@ -53,7 +53,8 @@ fn failure_count(run: &Run, process: u32) -> f64 {
 }
 
 fn uptime_ratio(run: &Run, process: u32) -> f64 {
-    let (mut uptime, mut last_change) = (0.0, 0.0);
+    let mut uptime = 0.0;
+    let mut last_change = 0.0;
     for (at, status) in status_changes(run, process) {
         uptime += if status == Status::Up { 0.0 } else { at - last_change };
         last_change = at;

@@ -41,7 +41,8 @@ impl Screen {
         let finding = finder
             .find(document, &run, before, &Brief { step, ..Brief::default() })
             .expect("valid");
-        let (clip, replay) = (&finding.clip, Replay::new(run.plan.clone(), run.recording.clone()));
+        let clip = &finding.clip;
+        let replay = Replay::new(run.plan.clone(), run.recording.clone());
         let design = Opened::of(&Link::to(document.clone())).expect("valid").first.0;
         measure_causes(&replay, &run);
         let mut cut_callouts = Vec::new();
@@ -99,7 +100,8 @@ impl Screen {
     }
 
     fn problems(&self) -> Vec<String> {
-        let (finding, mut problems) = (&self.finding, self.cut_callouts.clone());
+        let finding = &self.finding;
+        let mut problems = self.cut_callouts.clone();
         problems.dedup();
         if finding.cause.is_some() && !self.draws_witness() {
             problems.push("the loop does not draw the witness".to_owned());
@@ -142,9 +144,10 @@ fn lab_problems(id: &str, lab: &Document) -> Vec<String> {
     let opening_screen = Screen::new(&mut finder, lab, None, None);
     let mut by_step = vec![opening_screen.problems()];
     for (step, index) in lab.scenario().expect("a lab").story.tries.0.iter().zip(0..) {
-        let (screen, taught) =
-            (Screen::of_step(&mut finder, lab, index), Lesson::of(lab, index as usize).cause);
-        let (finding, mut problems) = (&screen.finding, screen.problems());
+        let screen = Screen::of_step(&mut finder, lab, index);
+        let taught = Lesson::of(lab, index as usize).cause;
+        let finding = &screen.finding;
+        let mut problems = screen.problems();
         println!("{id}, step {}: {}", index + 1, finding.says);
         if finding.cause != taught {
             problems.push(format!(

@@ -39,7 +39,9 @@ fn numbered_terms(text: &str) -> Vec<String> {
 
 /// The names of the messages that travel during a loop, and all that the figure says meanwhile.
 fn clip_messages_and_text(replay: &Replay, figure: &str, clip: &Clip) -> (Vec<String>, String) {
-    let ((from, to), mut names, mut sentences) = (clip.range, Vec::new(), Vec::new());
+    let (from, to) = clip.range;
+    let mut names = Vec::new();
+    let mut sentences = Vec::new();
     for frame in 0..FRAME_COUNT {
         let at = from + (to - from) * f64::from(frame) / f64::from(FRAME_COUNT);
         let figure = replay
@@ -71,7 +73,8 @@ fn a_page_names_its_message_and_only_values_of_the_run() {
     let mut problems = Vec::new();
     for id in LABS_WITH_INTRODUCTION {
         let document = presets::find(id).expect("a lab").document();
-        let (run, pages) = (labs::run(&document, 1), Clip::introduction(&document));
+        let run = labs::run(&document, 1);
+        let pages = Clip::introduction(&document);
         assert!((3..=6).contains(&pages.len()), "{id}");
         let request = pages[0]
             .1
@@ -79,8 +82,8 @@ fn a_page_names_its_message_and_only_values_of_the_run() {
             .and_then(|focus| focus.within(&run.recording).request)
             .expect("a request");
         assert!(run.recording.operations[request as usize].is_success(), "{id}");
-        let (replay, scenario) =
-            (Replay::new(run.plan, run.recording), document.scenario().expect("a lab"));
+        let replay = Replay::new(run.plan, run.recording);
+        let scenario = document.scenario().expect("a lab");
         let mut introduced_labs = Vec::new();
         for (text, clip) in pages {
             let (names, said) = clip_messages_and_text(&replay, &scenario.story.figure, &clip);

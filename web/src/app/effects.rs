@@ -35,7 +35,8 @@ use crate::workers::session::{Report, SessionClient};
 pub(crate) fn use_session(state: &StateHandle, client: &SessionClient, is_visible: bool) {
     let player = use_mut_ref(|| None::<Player>);
     use_memo((), |()| {
-        let (player, dispatch) = (Rc::clone(&player), state.dispatcher());
+        let player = Rc::clone(&player);
+        let dispatch = state.dispatcher();
         client.set_listener(Callback::from(move |report| {
             route_report(report, &player, &dispatch);
         }));

@@ -61,14 +61,17 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
         Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
     };
     let cycle_theme = {
-        let (dispatch, next_theme) = (props.dispatch.clone(), props.theme.next());
+        let dispatch = props.dispatch.clone();
+        let next_theme = props.theme.next();
         Callback::from(move |_: MouseEvent| {
             next_theme.store();
             dispatch.dispatch(Action::Theme(next_theme));
         })
     };
-    let (base, menu) = (address::base(), use_state_eq(|| false));
-    let (setter, is_open) = (menu.setter(), *menu);
+    let base = address::base();
+    let menu = use_state_eq(|| false);
+    let setter = menu.setter();
+    let is_open = *menu;
     let toggle = Callback::from(move |_: MouseEvent| setter.set(!is_open));
     let setter = menu.setter();
     let close = move |_: MouseEvent| setter.set(false);

@@ -63,8 +63,9 @@ pub(crate) struct AppProps {
 #[component]
 pub(crate) fn App(props: &AppProps) -> Html {
     let state = use_reducer(|| effects::initial_state(props.opening.clone()));
-    let (client, is_embed, is_simple) =
-        (props.opening.client.clone(), state.view.is_embed(), state.view.is_simple());
+    let client = props.opening.client.clone();
+    let is_embed = state.view.is_embed();
+    let is_simple = state.view.is_simple();
     let (node_ref, (_, height)) = use_size();
     let paint_stage = use_paint_stage(state.runs.summary().is_some());
     let is_drawn = paint_stage == PaintStage::Complete;
@@ -87,7 +88,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
     let outdated_class = (is_outdated || is_unfinished || state.is_stale()).then_some("outdated");
     let label = pending::outdated_label(is_outdated, progress);
     let on_write = {
-        let (state, client) = (state.clone(), client.clone());
+        let state = state.clone();
+        let client = client.clone();
         Callback::from(move |format| effects::request_export(&state, &client, format))
     };
     let on_step = use_step(&state, client);
@@ -131,8 +133,8 @@ pub(crate) fn App(props: &AppProps) -> Html {
 #[hook]
 fn use_step(state: &StateHandle, client: SessionClient) -> Callback<bool> {
     let view = (state.view.is_simple(), state.stage().drawn_figure().is_some());
-    let (dependencies, state) =
-        ((state.runs.shown_id(), state.playback.cursor(), view), state.clone());
+    let dependencies = (state.runs.shown_id(), state.playback.cursor(), view);
+    let state = state.clone();
     use_callback(dependencies, move |forward, _| {
         requests::step_to_event(&state, &client, forward);
     })

@@ -29,7 +29,8 @@ pub(crate) type SheetHandle = UseStateHandle<Option<Sheet>>;
 #[hook]
 pub(crate) fn use_sheet(state: &StateHandle) -> SheetHandle {
     let sheet = use_state_eq(|| None);
-    let (setter, selection) = (sheet.setter(), state.inspector.selection().cloned());
+    let setter = sheet.setter();
+    let selection = state.inspector.selection().cloned();
     use_effect_with(selection, move |selection| {
         // The open sheet would cover the inspector.
         if selection.is_some() {
@@ -89,7 +90,8 @@ pub(crate) fn open_sheet_class(open_sheet: &SheetHandle) -> Option<&'static str>
 /// The buttons that toggle the sheets.
 pub(crate) fn toggle_buttons(open: &SheetHandle) -> Html {
     let button = |(sheet, name, class): (Sheet, &'static str, &'static str)| {
-        let (is_open, open) = (**open == Some(sheet), open.clone());
+        let is_open = **open == Some(sheet);
+        let open = open.clone();
         let toggle = move |_: MouseEvent| open.set((!is_open).then_some(sheet));
         html! { <button key={class} type="button" data-sheet={class} aria-expanded={is_open.to_string()} onclick={toggle}>{ name }</button> }
     };

@@ -62,7 +62,8 @@ impl ControlProps {
 
     /// A callback that sets a value.
     fn set_on_click(&self, text: String) -> Callback<MouseEvent> {
-        let (name, dispatch) = (self.control.name.clone(), self.dispatch.clone());
+        let name = self.control.name.clone();
+        let dispatch = self.dispatch.clone();
         Callback::from(move |_| {
             dispatch.dispatch(Action::Set {
                 name: name.clone(),
@@ -95,7 +96,8 @@ pub(crate) fn with_percent_sign(control: &ControlState, typed: String) -> String
 #[component]
 pub(crate) fn Control(props: &ControlProps) -> Html {
     let control = &props.control;
-    let (is_changed, original) = (control.is_changed(), control.label_of(&control.original));
+    let is_changed = control.is_changed();
+    let original = control.label_of(&control.original);
     let field = match &control.editor {
         Editor::Slider { .. } | Editor::Text => html! { <ValueField ..props.clone() /> },
         Editor::Flag => flag_switch(props),
@@ -146,7 +148,8 @@ fn ValueField(props: &ControlProps) -> Html {
         Callback::from(move |event: InputEvent| draft.set(Some(input_value(&event))))
     };
     let commit = {
-        let (draft, props) = (draft.clone(), props.clone());
+        let draft = draft.clone();
+        let props = props.clone();
         Callback::from(move |_: Event| {
             if let Some(text) = (*draft).clone() {
                 props.set_value(props.value_for_label(text), false);
@@ -194,7 +197,9 @@ fn Slider(props: &SliderProps) -> Html {
     };
     let position = dragged_to.borrow().filter(is_pending).unwrap_or(position);
     let activate_slider = {
-        let (scale, kind, control) = (scale.clone(), *kind, control.clone());
+        let scale = scale.clone();
+        let kind = *kind;
+        let control = control.clone();
         move |to: u32| {
             control.dispatch.dispatch(Action::EnterSlider(ActiveSlider {
                 name: control.control.name.clone(),
@@ -206,8 +211,10 @@ fn Slider(props: &SliderProps) -> Html {
         }
     };
     let move_slider = {
-        let (scale, kind, control, enter) =
-            (scale.clone(), *kind, control.clone(), activate_slider.clone());
+        let scale = scale.clone();
+        let kind = *kind;
+        let control = control.clone();
+        let enter = activate_slider.clone();
         move |position: u32, dragging| {
             dragged_to.replace(Some(position));
             control.set_value(kind.print(scale.value(position)), dragging);
@@ -276,7 +283,8 @@ fn target_mark(control: &ControlProps, kind: Kind, scale: &Scale) -> Html {
 /// the slider.
 #[hook]
 fn use_leave(control: &ControlProps) -> Callback<bool> {
-    let (name, dispatch) = (control.control.name.clone(), control.dispatch.clone());
+    let name = control.control.name.clone();
+    let dispatch = control.dispatch.clone();
     let on_leave = Callback::from(move |is_in_use: bool| {
         if !is_in_use {
             dispatch.dispatch(Action::LeaveSlider(name.clone()));
@@ -317,7 +325,8 @@ fn has_none_button(props: &ControlProps) -> bool {
 
 /// A button that sets or clears an optional value.
 fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
-    let (is_unset, label) = (props.displayed_text() == "none", props.control.label_of("none"));
+    let is_unset = props.displayed_text() == "none";
+    let label = props.control.label_of("none");
     let toggled_value =
         if is_unset { kind.print(scale.value(scale.last() / 2)) } else { "none".to_owned() };
     html! {

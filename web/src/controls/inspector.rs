@@ -107,7 +107,8 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
 
 /// Returns the name and label of the selected node's inbound calls, followed by its outbound calls.
 fn selected_node_calls(props: &InspectorProps) -> Vec<(String, String)> {
-    let (topology, name) = (&props.summary.topology, props.selection.node_or_call());
+    let topology = &props.summary.topology;
+    let name = props.selection.node_or_call();
     let is_selected = |node: u32| topology.nodes[node as usize].name == name;
     let calls = || topology.routes.iter().filter(|route| !route.is_between_peers());
     let inbound = calls().filter(|route| is_selected(route.to));
@@ -134,7 +135,8 @@ fn fault_sliders(
     let available_sliders = PART_SLIDERS.iter().filter(|slider| is_possible(slider.fault));
     let controls = available_sliders.take(2).map(|slider| {
         let control = slider.control(props.selection.name(), faults);
-        let (key, entry) = (control.name.clone(), FieldInput::find(&props.entries, &control.name));
+        let key = control.name.clone();
+        let entry = FieldInput::find(&props.entries, &control.name);
         html! { <Control {key} {control} {entry} dispatch={props.dispatch.clone()} /> }
     });
     html! { <div class="own" role="group" aria-labelledby="selected">{ for controls }</div> }
@@ -296,12 +298,14 @@ fn use_product_defaults(props: &InspectorProps) -> (Shared<Vec<ProductDefault>>,
     let empty = use_memo((), |()| Shared::<Vec<ProductDefault>>::default());
     let request_count = use_state(|| 0_u32);
     let is_call = matches!(props.selection, Selection::Call(_));
-    let (setter, dispatch) = (defaults.setter(), props.dispatch.clone());
+    let setter = defaults.setter();
+    let dispatch = props.dispatch.clone();
     let design = props.design.clone();
     use_effect_with(
         (props.selection.clone(), *request_count),
         move |(selection, request_count)| {
-            let (name, is_requested) = (selection.node_or_call().to_owned(), *request_count > 0);
+            let name = selection.node_or_call().to_owned();
+            let is_requested = *request_count > 0;
             spawn_local(async move {
                 let loaded = if is_call {
                     product_defaults::load_defaults(&name).await

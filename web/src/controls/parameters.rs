@@ -151,7 +151,8 @@ fn path_section(form: &FormContext<'_>, index: usize, states: &[ControlState]) -
 
 /// Renders parameters in order, followed by the optional groups.
 fn parameter_list(form: &FormContext<'_>, mut states: &[ControlState]) -> Html {
-    let (mut required_fields, mut optional_groups) = (Vec::new(), Vec::new());
+    let mut required_fields = Vec::new();
+    let mut optional_groups = Vec::new();
     while let Some((first, rest)) = states.split_first() {
         let child_prefix = format!("{}.", first.name);
         let is_outside = |state: &ControlState| !state.name.starts_with(&child_prefix);
@@ -227,7 +228,8 @@ fn latency_import(form: &FormContext<'_>, state: &ControlState) -> Html {
 /// A button that adds a parameter to the controls or removes it.
 fn pin_button(form: &FormContext<'_>, state: &ControlState) -> Html {
     let is_pinned = form.control_paths.contains(&state.name);
-    let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
+    let path = state.name.clone();
+    let dispatch = form.props.dispatch.clone();
     let toggle = move |_: MouseEvent| dispatch.dispatch(Action::Edit(Edit::Control(path.clone())));
     html! {
         <button type="button" class="tiny" aria-pressed={is_pinned.to_string()} aria-label={format!("Show {} as a control", state.label)}
@@ -257,7 +259,8 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
         html! { <option key={preset.product.clone()} value={preset.text.clone()} selected={is_chosen}>{ &preset.product }</option> }
     };
     let options: Html = available_defaults.iter().map(option).collect();
-    let (path, dispatch) = (state.name.clone(), form.props.dispatch.clone());
+    let path = state.name.clone();
+    let dispatch = form.props.dispatch.clone();
     let choose = move |event: Event| {
         dispatch.dispatch(Action::Change(vec![(path.clone(), crate::ui::select_value(&event))]));
     };
@@ -282,7 +285,8 @@ fn set_group_on_click(
     state: &ControlState,
     text: &'static str,
 ) -> Callback<MouseEvent> {
-    let (name, dispatch) = (state.name.clone(), form.props.dispatch.clone());
+    let name = state.name.clone();
+    let dispatch = form.props.dispatch.clone();
     Callback::from(move |_| {
         dispatch.dispatch(Action::Set {
             name: name.clone(),

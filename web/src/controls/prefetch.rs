@@ -46,7 +46,8 @@ pub(crate) fn use_hint(state: &StateHandle, client: &SessionClient, is_visible: 
             hint.expects_move = !hint.changes.is_empty();
             let points = (!hint.expects_move).then(|| hint::wanted_points(state));
             client.hint(&hint, points.flatten().as_ref());
-            let (state, client) = (state.clone(), client.clone());
+            let state = state.clone();
+            let client = client.clone();
             let send_all = move || {
                 let hint = hint::prefetch_hint(&state, is_visible, MAX_POSITIONS);
                 client.hint(&hint, hint::wanted_points(&state).as_ref());

@@ -67,7 +67,8 @@ fn action_for_param(name: String, text: String) -> Option<Action> {
 /// Builds the `detail` of the `result` event. If several designs are compared, the top level describes the first design and `designs` describes all of
 /// them.
 fn result_event_detail(state: &State, summary: &Summary) -> Value {
-    let (mut first_result, mut designs) = (None, serde_json::Map::new());
+    let mut first_result = None;
+    let mut designs = serde_json::Map::new();
     for variant in state.race.variants() {
         let variant_result =
             variant.run().map(|run| result_json(state, &run.design, &run.summary, &run.caveats));

@@ -22,7 +22,8 @@ const PENDING: &str = "is-pending";
 #[hook]
 pub(crate) fn use_explanation(state: &StateHandle, client: &SessionClient) {
     use_memo(finding::wanted_key(state).filter(|key| key.variant.is_none()), |key| {
-        let (request, client) = (finding::request(state, key.clone()?), client.clone());
+        let request = finding::request(state, key.clone()?);
+        let client = client.clone();
         if !state.settings.is_dragging() {
             client.find(&request);
             return None;

@@ -134,7 +134,8 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
         })
     };
     let download_csv = {
-        let (summary, index) = (props.summary.clone(), props.index);
+        let summary = props.summary.clone();
+        let index = props.index;
         Callback::from(move |_: MouseEvent| {
             if let Some(series_chart) = summary.charts.get(index) {
                 browser::save(
@@ -146,7 +147,8 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
         })
     };
     let explain_latency = {
-        let (dispatch, at) = (props.dispatch.clone(), props.cursor);
+        let dispatch = props.dispatch.clone();
+        let at = props.cursor;
         Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::TraceRequests(WantedRequests::At(at)));
         })
@@ -197,7 +199,8 @@ fn Lines(props: &LinesProps) -> Html {
         return Html::default();
     };
     let seek = {
-        let (dispatch, duration) = (series.dispatch.clone(), series.summary.duration);
+        let dispatch = series.dispatch.clone();
+        let duration = series.summary.duration;
         Callback::from(move |event: PointerEvent| {
             if event.buttons() == 1 {
                 seek_to_pointer(&event, duration, &dispatch);
@@ -317,7 +320,8 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
     let baseline_data = baseline_run.map(|baseline| &baseline.summary.latencies);
     let chart_width = ((width - 24.0) / 2.0).max(width.min(300.0));
     let trace_column = {
-        let (summary, dispatch) = (summary.clone(), props.dispatch.clone());
+        let summary = summary.clone();
+        let dispatch = props.dispatch.clone();
         move |event: &Event| {
             if let Some(requests) = requests_in_column(event, &summary.latencies) {
                 dispatch.dispatch(Action::TraceRequests(requests));

@@ -71,7 +71,8 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
 /// Failure causes, each with a link to an example. Empty if no request failed.
 fn failure_causes_section(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     let row = |cause: &views::FailureCause| {
-        let (dispatch, example) = (dispatch.clone(), cause.example);
+        let dispatch = dispatch.clone();
+        let example = cause.example;
         let onclick = move |_: MouseEvent| {
             dispatch.dispatch(Action::TraceRequests(WantedRequests::One(example)));
         };
@@ -125,8 +126,9 @@ fn request_selector(
     dispatch: &Dispatch,
 ) -> Html {
     let button = |(index, request): (usize, &Waterfall)| {
-        let (selected_index, dispatch, from) =
-            (selected_index.clone(), dispatch.clone(), request.from);
+        let selected_index = selected_index.clone();
+        let dispatch = dispatch.clone();
+        let from = request.from;
         let is_selected = *selected_index == index;
         let choose = move |_: MouseEvent| {
             selected_index.set(index);
@@ -167,7 +169,8 @@ fn inevitability_button(why: &views::Why, trace: &Waterfall, dispatch: &Dispatch
     }
     let threshold_micros = (latency.midpoint(why.usual.mean) * 1e6) as u64;
     let latency_limit = (!trace.failed).then_some(Span(threshold_micros * 1_000));
-    let (request, dispatch) = (trace.request, dispatch.clone());
+    let request = trace.request;
+    let dispatch = dispatch.clone();
     let onclick = move |_: MouseEvent| {
         let topic = Topic::Inevitable(RequestGoal { request, within: latency_limit }.text());
         dispatch.dispatch(Action::Study(Some(topic)));

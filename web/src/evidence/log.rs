@@ -76,7 +76,8 @@ fn run_summary(props: &LogProps) -> Html {
 /// The filter controls: text, node and event kind.
 fn filter_controls(props: &LogProps) -> Html {
     let update_filter = |change: fn(&mut Sought, &str)| {
-        let (dispatch, filter) = (props.dispatch.clone(), props.sought.clone());
+        let dispatch = props.dispatch.clone();
+        let filter = props.sought.clone();
         move |text: String| {
             let mut filter = filter.clone();
             change(&mut filter, &text);
@@ -121,7 +122,8 @@ fn scroll_to_current(list_ref: &NodeRef) {
 }
 
 fn draw_line(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
-    let (at, dispatch) = (line.at, props.dispatch.clone());
+    let at = line.at;
+    let dispatch = props.dispatch.clone();
     let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
     let trace_request = |request: u32| {
         let dispatch = props.dispatch.clone();

@@ -26,7 +26,8 @@ pub(crate) fn Operations(props: &ViewProps) -> Html {
         );
         use_memo((inputs, width as u32, summary), move |(inputs, _, summary)| {
             let (data, proof, request, stretch) = inputs;
-            let (data, (from, to)) = (data.as_ref()?, (*stretch)?);
+            let data = data.as_ref()?;
+            let (from, to) = (*stretch)?;
             let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
             let highlight = Highlight {
                 evidence: evidence.map_or(&[], |evidence| evidence.requests.as_slice()),
@@ -44,7 +45,8 @@ pub(crate) fn Operations(props: &ViewProps) -> Html {
         })
     };
     let choose = {
-        let (dispatch, selection) = (props.dispatch.clone(), props.evidence_view.request);
+        let dispatch = props.dispatch.clone();
+        let selection = props.evidence_view.request;
         Callback::from(move |request: u32| {
             let new_selection = (selection != Some(request)).then_some(request);
             dispatch.dispatch(Action::Evidence(EvidenceAction::Request(new_selection)));
@@ -90,7 +92,8 @@ fn source_switch(props: &ViewProps) -> Html {
         return Html::default();
     };
     let button = |source: &Source| {
-        let (store, dispatch) = (source.store, props.dispatch.clone());
+        let store = source.store;
+        let dispatch = props.dispatch.clone();
         let is_selected = data.store == store;
         html! {
             <button key={source.label.clone()} type="button" aria-pressed={is_selected.to_string()}

@@ -89,9 +89,11 @@ fn use_chart_summary(body: &NodeRef, props: &PanelProps) -> Shared<Summary> {
 }
 
 fn tab_content(props: &PanelProps, chart_summary: Shared<Summary>) -> Html {
-    let (summary, dispatch) = (props.summary.clone(), props.dispatch.clone());
-    let (evidence_view, stretch, cursor) =
-        (props.evidence_view.clone(), props.stretch, props.cursor);
+    let summary = props.summary.clone();
+    let dispatch = props.dispatch.clone();
+    let evidence_view = props.evidence_view.clone();
+    let stretch = props.stretch;
+    let cursor = props.cursor;
     match props.tab {
         Tab::Charts => {
             let cursor = quantize_cursor(cursor, chart_summary.duration);
@@ -136,7 +138,8 @@ fn tab_button(props: &PanelProps, tab: Tab, name: &'static str, id: &'static str
 
 /// Handles the Left and Right arrow keys, which switch between tabs.
 fn arrow_key_handler(props: &PanelProps) -> Callback<KeyboardEvent> {
-    let (dispatch, tab) = (props.dispatch.clone(), props.tab);
+    let dispatch = props.dispatch.clone();
+    let tab = props.tab;
     Callback::from(move |event: KeyboardEvent| {
         let current_index = TABS.iter().position(|(candidate, ..)| *candidate == tab).unwrap_or(0);
         let next_index = match event.key().as_str() {

@@ -12,7 +12,8 @@ const LOG_LINES: u32 = 60;
 /// Requests the log around the cursor while its tab is open.
 #[hook]
 pub(crate) fn use_log(state: &StateHandle, client: &SessionClient) {
-    let (state, client) = (state.clone(), client.clone());
+    let state = state.clone();
+    let client = client.clone();
     let is_visible = state.panel.tab() == Tab::Log && state.runs.shown_id() > 0;
     let filter = state.panel.log_filter().clone();
     use_effect_with(
@@ -36,7 +37,8 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
     let run = state.runs.shown_id();
     let run_if_open = |tab| (state.panel.tab() == tab && run > 0).then_some(run);
     {
-        let (state, client) = (state.clone(), client.clone());
+        let state = state.clone();
+        let client = client.clone();
         let query = run_if_open(Tab::Operations)
             .map(|run| (run, state.panel.evidence().wanted_operations()));
         use_effect_with(query, move |query| {
@@ -45,7 +47,8 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
             }
         });
     }
-    let (state, client) = (state.clone(), client.clone());
+    let state = state.clone();
+    let client = client.clone();
     let query =
         run_if_open(Tab::SpaceTime).map(|run| (run, state.panel.evidence().wanted_space_time()));
     use_effect_with(query, move |query| {
@@ -58,7 +61,8 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
 /// Requests the selected node's state tables at the cursor.
 #[hook]
 pub(crate) fn use_state_tables(state: &StateHandle, client: &SessionClient) {
-    let (state, client) = (state.clone(), client.clone());
+    let state = state.clone();
+    let client = client.clone();
     let node =
         state.inspector.selected_node_index(&state.runs).filter(|_| state.runs.shown_id() > 0);
     use_effect_with(
@@ -81,7 +85,8 @@ pub(crate) fn use_latency_breakdown(state: &StateHandle, client: &SessionClient)
     let dependencies = (is_visible, state.runs.shown_id(), state.panel.traced_requests());
     use_effect_with(dependencies, move |(is_visible, run, wanted)| {
         if *is_visible {
-            let (run, wanted) = (*run, *wanted);
+            let run = *run;
+            let wanted = *wanted;
             client.request(Request::Explain { run, wanted });
         }
     });

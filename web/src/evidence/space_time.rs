@@ -18,7 +18,8 @@ pub(crate) fn SpaceTime(props: &ViewProps) -> Html {
         let inputs = (evidence_view.space_time.clone(), evidence_view.proof.clone(), props.stretch);
         use_memo((inputs, width as u32, props.summary.clone()), move |(inputs, _, summary)| {
             let (data, proof, stretch) = inputs;
-            let (data, (from, to)) = (data.as_ref()?, (*stretch)?);
+            let data = data.as_ref()?;
+            let (from, to) = (*stretch)?;
             let evidence = proof.as_ref().and_then(|proof| proof.evidence.as_ref());
             let options = StretchOptions {
                 width,
@@ -32,7 +33,8 @@ pub(crate) fn SpaceTime(props: &ViewProps) -> Html {
         })
     };
     let choose = {
-        let (dispatch, selection) = (props.dispatch.clone(), props.evidence_view.event);
+        let dispatch = props.dispatch.clone();
+        let selection = props.evidence_view.event;
         Callback::from(move |event: u32| {
             let new_selection = (selection != Some(event)).then_some(event);
             dispatch.dispatch(Action::Evidence(EvidenceAction::Event(new_selection)));

@@ -107,7 +107,8 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
     let node_ref = use_node_ref();
     let drag_state = use_mut_ref(Drag::default);
     let axis = {
-        let (width, (from, to)) = (props.picture.width, props.stretch);
+        let width = props.picture.width;
+        let (from, to) = props.stretch;
         Axis { width, from, to }
     };
     use_wheel(&node_ref, axis, &props.dispatch);
@@ -120,7 +121,8 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         })
     };
     let on_move = {
-        let (drag_state, dispatch) = (Rc::clone(&drag_state), props.dispatch.clone());
+        let drag_state = Rc::clone(&drag_state);
+        let dispatch = props.dispatch.clone();
         Callback::from(move |event: PointerEvent| {
             pan_or_pinch(&drag_state, &event, axis, &dispatch);
         })
@@ -133,7 +135,8 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         })
     };
     let on_click = {
-        let (dispatch, choose) = (props.dispatch.clone(), props.choose.clone());
+        let dispatch = props.dispatch.clone();
+        let choose = props.choose.clone();
         let duration = props.summary.duration;
         Callback::from(move |event: MouseEvent| {
             let was_dragged = std::mem::take(&mut drag_state.borrow_mut().has_moved);
@@ -245,7 +248,8 @@ fn target_id(target: Option<web_sys::EventTarget>) -> Option<u32> {
 
 fn start_drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis) {
     let mut drag_state = drag_state.borrow_mut();
-    let (x, moment) = (pointer_x(event), axis.time_at_pointer(event));
+    let x = pointer_x(event);
+    let moment = axis.time_at_pointer(event);
     if drag_state.pointers.is_empty() {
         drag_state.start_x = x;
         drag_state.has_moved = false;
@@ -256,7 +260,8 @@ fn start_drag(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis) {
 /// Pans with one pointer and zooms with two. Each pointer stays over its anchor time.
 fn pan_or_pinch(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, dispatch: &Dispatch) {
     let mut drag_state = drag_state.borrow_mut();
-    let (id, x) = (event.pointer_id(), pointer_x(event));
+    let id = event.pointer_id();
+    let x = pointer_x(event);
     let start = drag_state.start_x;
     let Some(moved_pointer) = drag_state.pointers.iter_mut().find(|entry| entry.0 == id) else {
         return;
@@ -292,7 +297,8 @@ fn pan_or_pinch(drag_state: &RefCell<Drag>, event: &PointerEvent, axis: Axis, di
 fn use_wheel(node_ref: &NodeRef, axis: Axis, dispatch: &Dispatch) {
     let latest_axis = use_mut_ref(|| axis);
     latest_axis.replace(axis);
-    let (node_ref, dispatch) = (node_ref.clone(), dispatch.clone());
+    let node_ref = node_ref.clone();
+    let dispatch = dispatch.clone();
     use_effect_with((), move |()| {
         let on_wheel = move |event: WheelEvent| {
             let axis = *latest_axis.borrow();
@@ -323,7 +329,8 @@ fn use_wheel(node_ref: &NodeRef, axis: Axis, dispatch: &Dispatch) {
 }
 
 fn wheel_action(event: &WheelEvent, axis: Axis) -> Option<EvidenceAction> {
-    let (delta_x, delta_y) = (event.delta_x(), event.delta_y());
+    let delta_x = event.delta_x();
+    let delta_y = event.delta_y();
     if event.ctrl_key() || event.meta_key() {
         let factor = libm::pow(zoom_factor(false), (delta_y / WHEEL_STEP).clamp(-3.0, 3.0));
         return Some(EvidenceAction::Zoom(factor, Some(axis.time_at_pointer(event))));

@@ -59,7 +59,8 @@ fn Panel(props: &PanelProps) -> Html {
             dispatch.dispatch(Action::Editor(true));
         }
     });
-    let (dispatch, redraw) = (props.dispatch.clone(), use_force_update());
+    let dispatch = props.dispatch.clone();
+    let redraw = use_force_update();
     let id = position.map(|(path, index)| path.challenges[index].0);
     let onchange = move |event: Event| {
         handle_command(&event, id, &dispatch);
@@ -150,7 +151,8 @@ fn handle_command(event: &Event, id: Option<&str>, dispatch: &Dispatch) {
             dispatch.dispatch(Action::Seed(seed.parse().unwrap_or(1)));
         }
         [name, unlocked_text, full_text] if name == "edit" => {
-            let (name, text) = ("Challenge".to_owned(), unlocked_text.clone());
+            let name = "Challenge".to_owned();
+            let text = unlocked_text.clone();
             dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Push));
             dispatch.dispatch(Action::Write(full_text.clone(), Ok(full_text.clone())));
             dispatch.dispatch(Action::EndGesture);

@@ -47,11 +47,13 @@ pub(crate) fn Explained(props: &ExplainedProps) -> Html {
 
 /// Adds a tooltip to the first occurrence of each term. `place` is a unique prefix for element ids.
 fn with_tooltips(text: &str, props: &ExplainedProps) -> Html {
-    let (id_prefix, glossary) = (props.place, &props.glossary);
+    let id_prefix = props.place;
+    let glossary = &props.glossary;
     let mut parts = Vec::new();
     let mut end = 0;
     for (from, to, index) in first_occurrences(text, glossary) {
-        let (id, term) = (format!("{id_prefix}-{index}"), &glossary[index]);
+        let id = format!("{id_prefix}-{index}");
+        let term = &glossary[index];
         parts.push(color_names(&text[end..from], &props.names));
         parts.push(html! {
             <span class="term">

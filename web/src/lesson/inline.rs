@@ -39,7 +39,9 @@ fn draw_spans(text: &str, depth: u32) -> Html {
 }
 
 fn parse_spans(text: &str) -> Vec<Span<'_>> {
-    let (mut parsed, mut start, mut at) = (Vec::new(), 0, 0);
+    let mut parsed = Vec::new();
+    let mut start = 0;
+    let mut at = 0;
     while let Some(offset) = text[at..].find(['*', '_', '`', '[', '\\']) {
         at += offset;
         let follows_word = text[..at].ends_with(continues_word);
@@ -86,7 +88,8 @@ fn parse_leading_span(text: &str, follows_word: bool) -> Option<(Span<'_>, usize
         return None;
     }
     let closes_span = |end: &usize| {
-        let (inner, after) = (&rest[..*end], &rest[*end..]);
+        let inner = &rest[..*end];
+        let after = &rest[*end..];
         let is_closing_delimiter = after.strip_prefix(delimiter).is_some_and(|after| {
             (!after.starts_with(continues_word) || inner.ends_with(is_unspaced_script))
                 && !after.starts_with(&delimiter[..1])

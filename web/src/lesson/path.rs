@@ -19,7 +19,8 @@ fn locate_lab(lab: &str) -> Option<(&'static LearningPath, usize)> {
 
 /// A click handler that opens a lab without reloading the page. Clicks with a modifier key are left to the browser.
 pub(crate) fn open_lab_on_click(id: &str, dispatch: &Dispatch) -> Callback<MouseEvent> {
-    let (query, dispatch) = (format!("lab={id}"), dispatch.clone());
+    let query = format!("lab={id}");
+    let dispatch = dispatch.clone();
     Callback::from(move |event: MouseEvent| {
         if !(event.ctrl_key() || event.meta_key() || event.shift_key()) {
             event.prevent_default();

@@ -78,7 +78,8 @@ fn go_to_page(state: &StateHandle, page: usize) -> Callback<MouseEvent> {
 
 fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> StepCard {
     let pages = opening_pages(state);
-    let (page_count, step_count) = (pages.len() as u32, state.outline().tries.len() as u32);
+    let page_count = pages.len() as u32;
+    let step_count = state.outline().tries.len() as u32;
     let (index, title) = match state.settings.lesson_position().step {
         Step::Introduction(page) => {
             (page, if state.view.is_simple() { "" } else { "Introduction" }.to_owned())
@@ -213,7 +214,8 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
     };
     let link = |shown: &Shown| {
         let label = view_label(state, shown).filter(|_| !state.view.is_simple())?;
-        let (shown, dispatch) = (shown.clone(), state.dispatcher());
+        let shown = shown.clone();
+        let dispatch = state.dispatcher();
         let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Show(shown.clone()));
         Some(html! { <button type="button" class="link" {onclick}>{ label }</button> })
     };
@@ -241,7 +243,9 @@ fn answer_control(state: &StateHandle, answer: &str, glossary: &Shared<Vec<Term>
     let is_untouched =
         position.prepared.as_ref().is_some_and(|prepared| **prepared == **state.design());
     let is_hidden = is_stated || is_untouched || is_generated_question;
-    let (step, seed, dispatch) = (position.step, state.lesson.story_seed(), state.dispatcher());
+    let step = position.step;
+    let seed = state.lesson.story_seed();
+    let dispatch = state.dispatcher();
     let onclick = move |_: MouseEvent| {
         super::reveal::focus_forward_button();
         dispatch.dispatch(Action::Seed(seed));

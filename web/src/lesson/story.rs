@@ -11,7 +11,8 @@ use crate::store::{Action, Dispatch, State, StateHandle, Step};
 use crate::ui::shared::Shared;
 
 pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
-    let (story, dispatch) = (state.outline(), state.dispatcher());
+    let story = state.outline();
+    let dispatch = state.dispatcher();
     html! {
         <aside class="story" aria-label="About this lab">
             <div class="intro">
@@ -142,7 +143,8 @@ pub(crate) fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
 fn cue_list(props: &NotesProps) -> Html {
     let cues = &props.outline.cues;
     let cue = |index: usize, (at, description): &(f64, String)| {
-        let (at, dispatch) = (*at, props.dispatch.clone());
+        let at = *at;
+        let dispatch = props.dispatch.clone();
         let seek = move |_| dispatch.dispatch(Action::Seek(at));
         html! {
             <li key={index}>

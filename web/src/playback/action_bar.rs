@@ -11,7 +11,8 @@ use crate::ui::icon::Icon;
 
 /// Renders the bar. `on_step` receives true to step forward and false to step back. `last_button` is always shown.
 pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>, last_button: Html) -> Html {
-    let (settings, playback) = (&state.settings, &state.playback);
+    let settings = &state.settings;
+    let playback = &state.playback;
     let shows_buttons =
         !playback.is_playing() || settings.can_undo() || playback.injected_fault().is_some();
     if !shows_buttons || state.runs.summary().is_none() {
@@ -34,8 +35,8 @@ pub(crate) fn draw(state: &StateHandle, on_step: &Callback<bool>, last_button: H
     } else {
         ["Previous event", "Next event"]
     };
-    let (sentence, can_clear) =
-        (describe_current_event(state), !effective_faults(state).is_empty());
+    let sentence = describe_current_event(state);
+    let can_clear = !effective_faults(state).is_empty();
     let can_reset = settings.can_undo()
         || settings.is_changed() && !state.view.is_embed() && !settings.awaits_target_change();
     html! {

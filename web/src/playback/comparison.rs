@@ -73,7 +73,8 @@ struct PinnedProps {
 /// The baseline's diagram. The run is repeated, because the main worker may have dropped its recording.
 #[component]
 fn Pinned(props: &PinnedProps) -> Html {
-    let (baseline, cursor) = (&props.baseline, props.cursor);
+    let baseline = &props.baseline;
+    let cursor = props.cursor;
     let frame = use_state(|| baseline.frame.clone());
     let setter = frame.setter();
     let rerun = use_rerun(&baseline.design, baseline.seed, move |frames| {

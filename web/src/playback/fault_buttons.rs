@@ -39,7 +39,8 @@ pub(crate) fn draw(
         html! { <button key={option.name.clone()} type="button" disabled={!is_enabled} {onclick}>{ &option.name }</button> }
     };
     let duration_button = |index: usize| {
-        let (is_chosen, setter) = (**duration == index, duration.setter());
+        let is_chosen = **duration == index;
+        let setter = duration.setter();
         html! { <button key={index} type="button" aria-pressed={is_chosen.to_string()} onclick={move |_| setter.set(index)}>{ DURATIONS[index].0 }</button> }
     };
     html! {

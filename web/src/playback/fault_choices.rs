@@ -119,7 +119,8 @@ pub(super) fn pair_partition_row(
     duration: Option<&str>,
 ) -> Option<MenuRow> {
     let topology = &run.summary.topology;
-    let (mut peers, mut labels) = (Vec::new(), Vec::new());
+    let mut peers = Vec::new();
+    let mut labels = Vec::new();
     for link in &topology.links {
         let peer = run.process_name(link.to);
         let is_peer = topology.routes[link.route as usize].is_between_peers()
@@ -154,7 +155,8 @@ pub(super) fn recovery_rows(run: &DisplayedRun, part: &str) -> Vec<MenuRow> {
         cursor: run.cursor,
         request_to_trace: None,
     };
-    let (mut rows, mut partitions) = (Vec::new(), Vec::new());
+    let mut rows = Vec::new();
+    let mut partitions = Vec::new();
     let now = Span::from_secs(run.cursor).as_secs();
     for span in run.summary.faults.iter().filter(|span| (span.from..span.to).contains(&now)) {
         let index = span.origin as usize;

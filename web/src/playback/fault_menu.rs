@@ -151,7 +151,8 @@ fn menu_contents(
     duration: &UseStateHandle<usize>,
     on_action: &Callback<Action>,
 ) -> Html {
-    let (part, fault_duration) = (target.part.as_str(), fault_buttons::duration_value(**duration));
+    let part = target.part.as_str();
+    let fault_duration = fault_buttons::duration_value(**duration);
     let crash = fault_options
         .iter()
         .find(|option| option.kind == "crash")

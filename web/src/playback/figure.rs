@@ -24,13 +24,15 @@ const MAX_LAG: f64 = 0.75;
 
 /// The class that dims a picture of another run or of a distant time. A drag is exempt, because the picture would flicker.
 pub(crate) fn lag_class(state: &StateHandle) -> Option<&'static str> {
-    let (view, playback) = (state.stage(), &state.playback);
+    let view = state.stage();
+    let playback = &state.playback;
     if view.has_early_frame() || state.settings.is_dragging() {
         return None;
     }
     let figure_time = view.drawn_figure().map(|figure| figure.at);
     let at = figure_time.or(state.runs.frame().map(|frame| frame.at))?;
-    let (cursor, profile) = (playback.cursor(), playback.clip().speed(state.outline()));
+    let cursor = playback.cursor();
+    let profile = playback.clip().speed(state.outline());
     let lag = profile.distance(at.min(cursor), at.max(cursor)) / playback.speed(state.design());
     let is_other_run = state.is_pending() || view.drawn_run() < state.runs.shown_id();
     (is_other_run || lag > MAX_LAG).then_some("is-lagging")
@@ -110,10 +112,12 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
     // Record the target on pointer down, because an animated message may have moved by the time of the click.
     let pressed_target = use_mut_ref(|| None);
     let onpointerdown = {
-        let (figure, pressed_target) = (props.figure.clone(), pressed_target.clone());
+        let figure = props.figure.clone();
+        let pressed_target = pressed_target.clone();
         move |event: PointerEvent| drop(pressed_target.replace(menu_target(&event, &figure)))
     };
-    let (figure, on_pick) = (props.figure.clone(), props.on_pick.clone().unwrap_or_default());
+    let figure = props.figure.clone();
+    let on_pick = props.on_pick.clone().unwrap_or_default();
     let onclick = move |event: MouseEvent| {
         let has_pointer = event.detail() > 0;
         if let Some(mut target) =
@@ -125,7 +129,8 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
             on_pick.emit(target);
         }
     };
-    let (figure, on_pick) = (props.figure.clone(), props.on_pick.clone().unwrap_or_default());
+    let figure = props.figure.clone();
+    let on_pick = props.on_pick.clone().unwrap_or_default();
     let onkeydown = move |event: KeyboardEvent| {
         if !["Enter", " "].contains(&event.key().as_str()) {
             move_focus(&event, BUTTON_SELECTOR);
@@ -145,7 +150,8 @@ pub(crate) fn FigureView(props: &FigureProps) -> Html {
 /// The part or message that a DOM event targets, with the menu anchored below it.
 fn menu_target(event: &Event, figure: &Figure) -> Option<MenuTarget> {
     let button = pointer::closest_element(event, ".figure .p-press")?;
-    let (rect, key) = (button.get_bounding_client_rect(), button.get_attribute("data-message"));
+    let rect = button.get_bounding_client_rect();
+    let key = button.get_attribute("data-message");
     let message = drawing::of(figure).all_messages().find(|message| Some(message.key()) == key);
     Some(MenuTarget {
         part: button

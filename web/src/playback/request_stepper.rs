@@ -13,14 +13,16 @@ pub(super) fn draw(figure: &Figure, dispatch: &Dispatch) -> Html {
         Body::Request(trace) if trace.examples.len() > 1 => trace,
         _ => return Html::default(),
     };
-    let (position, count) = (trace.position as usize, trace.examples.len());
+    let position = trace.position as usize;
+    let count = trace.examples.len();
     let dispatch = dispatch.clone();
     let seek = move |at: f64| {
         dispatch.dispatch(Action::Play(false));
         dispatch.dispatch(Action::Seek(at));
     };
     let button = |icon, name, offset: usize| {
-        let (seek, at) = (seek.clone(), trace.examples[(position + offset) % count].0);
+        let seek = seek.clone();
+        let at = trace.examples[(position + offset) % count].0;
         icon_button(icon, name, false, Callback::from(move |_| seek(at)))
     };
     let previous = button(Icon::Earlier, "Previous request", count - 1);

@@ -14,7 +14,8 @@ use crate::workers::session::SessionClient;
 /// Requests the frame at the cursor after a seek.
 #[hook]
 pub(crate) fn use_frames(state: &StateHandle, client: &SessionClient) {
-    let (state, client) = (state.clone(), client.clone());
+    let state = state.clone();
+    let client = client.clone();
     use_effect_with((state.playback.seek_count(), state.runs.shown_id()), move |_| {
         let has_frame = state
             .runs
@@ -32,7 +33,8 @@ pub(crate) fn use_frames(state: &StateHandle, client: &SessionClient) {
 /// Requests the figure whenever the cursor moves. The request is sent before the page renders, so that the worker and the page work in parallel.
 #[hook]
 pub(crate) fn use_figure(state: &StateHandle, client: &SessionClient) {
-    let (run, id) = (state.runs.shown_id(), state.stage().wanted_figure());
+    let run = state.runs.shown_id();
+    let id = state.stage().wanted_figure();
     // The architecture diagram needs only the list of figures, which can wait for the end of a drag.
     let at = (id != DIAGRAM).then_some(state.playback.cursor());
     let is_needed = run > 0 && (at.is_some() || !state.settings.is_dragging());
@@ -62,7 +64,8 @@ pub(crate) fn use_playing(
     player: Rc<RefCell<Option<Player>>>,
     is_visible: bool,
 ) {
-    let (state, client) = (state.clone(), client.clone());
+    let state = state.clone();
+    let client = client.clone();
     // After a fault is injected, wait until its slow-motion range is known. At the default speed, the fault's effect could be over before then.
     let awaits_slow_motion = state.playback.awaits_fault_loop() && !state.runs.is_heavy();
     // The finding of a change replaces the loop, so frames before it would only delay it.

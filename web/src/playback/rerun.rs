@@ -46,7 +46,8 @@ pub(crate) fn use_rerun(
         };
         SessionClient::start(None, Callback::from(on_report))
     });
-    let (sender, design) = (client.clone(), design.clone());
+    let sender = client.clone();
+    let design = design.clone();
     use_effect_with((), move |()| {
         sender.request(Request::Run {
             run: RUN_ID,

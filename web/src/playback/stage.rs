@@ -14,7 +14,8 @@ use crate::ui::{is_phone, select_value};
 const PHONE_DIAGRAM_HEIGHT: f64 = 264.0;
 
 pub(crate) fn draw(state: &StateHandle) -> Html {
-    let (shows_figure, dispatch) = (state.stage().shows_figure(), state.dispatcher());
+    let shows_figure = state.stage().shows_figure();
+    let dispatch = state.dispatcher();
     let find = |id: &str| state.figures.names().iter().find(|name| name.matches(id));
     let featured = find(state.stage().wanted_figure()).or_else(|| find(&state.outline().figure));
     let featured = featured.or(state.figures.names().first()).cloned();
@@ -44,7 +45,8 @@ fn diagrams(state: &StateHandle) -> Html {
     let Some((topology, frame)) = state.stage().drawn_frame() else {
         return Html::default();
     };
-    let (selection, dispatch) = (state.inspector.selection().cloned(), state.dispatcher());
+    let selection = state.inspector.selection().cloned();
+    let dispatch = state.dispatcher();
     let summary = state.runs.summary().filter(|_| !state.stage().has_early_frame());
     let evidence =
         summary.map_or_else(Vec::new, |summary| evidence_processes_at(summary, frame.at));
@@ -84,7 +86,8 @@ struct SwitcherProps {
 #[component]
 fn Switcher(props: &SwitcherProps) -> Html {
     let button = |id: &str, is_shown: bool, label: Html| {
-        let (figure_id, dispatch) = (id.to_owned(), props.dispatch.clone());
+        let figure_id = id.to_owned();
+        let dispatch = props.dispatch.clone();
         let show = Callback::from(move |_: MouseEvent| {
             dispatch.dispatch(Action::Figure(figure_id.clone()));
         });

@@ -148,14 +148,16 @@ pub(crate) struct TrackProps {
 pub(crate) fn Track(props: &TrackProps) -> Html {
     let (node_ref, (width, height)) = use_size();
     let summary = &props.summary;
-    let (cursor, duration) = (props.cursor, summary.duration);
+    let cursor = props.cursor;
+    let duration = summary.duration;
     let drag_state = use_mut_ref(|| None::<FaultDrag>);
     let time_at_pointer = move |event: &PointerEvent| {
         let (x, width) = pointer::x_and_width(event, TRACK_SELECTOR)?;
         Some(TimeAxis::new(width, duration).seconds(x))
     };
     let onpointerdown = {
-        let (drag_state, props) = (drag_state.clone(), props.clone());
+        let drag_state = drag_state.clone();
+        let props = props.clone();
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = time_at_pointer(&event).filter(|_| event.button() == 0) {
                 drag_state.replace(FaultDrag::from_event(&event, &props.summary, at));
@@ -165,7 +167,8 @@ pub(crate) fn Track(props: &TrackProps) -> Html {
         })
     };
     let onpointermove = {
-        let (drag_state, props) = (drag_state.clone(), props.clone());
+        let drag_state = drag_state.clone();
+        let props = props.clone();
         Callback::from(move |event: PointerEvent| {
             if let Some(at) = time_at_pointer(&event).filter(|_| event.buttons() == 1) {
                 seek(&props, drag_state.borrow().as_ref(), at, width);
@@ -241,8 +244,8 @@ impl FaultDrag {
 /// Seeks to the pointer, a nearby cue, or the new start of the dragged fault.
 fn seek(props: &TrackProps, drag_state: Option<&FaultDrag>, at: f64, width: f64) {
     let duration = props.summary.duration;
-    let (mut target, mut snap_distance) =
-        (round_time(at, duration), SNAP_PIXELS * duration / width.max(1.0));
+    let mut target = round_time(at, duration);
+    let mut snap_distance = SNAP_PIXELS * duration / width.max(1.0);
     // One pixel covers many milliseconds, so snap to the roundest time within a pixel or two.
     let mut round_times = [10.0, 1.0, 0.1, 0.01].into_iter().map(|step| (at / step).round() * step);
     if let Some(rounded) =

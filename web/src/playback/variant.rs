@@ -53,10 +53,13 @@ pub(crate) fn use_variant(
     dispatch: &Dispatch,
 ) -> Option<Picture> {
     let (index, variant) = lane;
-    let (worker, picture, refresh) =
-        (use_mut_ref(WorkerState::default), use_state(|| None), use_force_update());
+    let worker = use_mut_ref(WorkerState::default);
+    let picture = use_state(|| None);
+    let refresh = use_force_update();
     let client = use_memo((), |()| {
-        let (worker, picture, dispatch) = (Rc::clone(&worker), picture.setter(), dispatch.clone());
+        let worker = Rc::clone(&worker);
+        let picture = picture.setter();
+        let dispatch = dispatch.clone();
         let on_report = move |report| {
             if let Report::Update(update) = report {
                 return match update {
@@ -115,7 +118,8 @@ fn handle_report(
             if let Some(((_, seed), design)) =
                 worker.current_job.clone().zip(worker.running_design.take())
             {
-                let (summary, frame) = (Shared::new(*summary), Shared::new(frame));
+                let summary = Shared::new(*summary);
+                let frame = Shared::new(frame);
                 let caveats = worker.caveats.clone();
                 return (
                     worker.finish_job(Ok(Shared::new(Baseline {

@@ -19,7 +19,8 @@ pub(crate) fn use_link(state: &StateHandle, client: &SessionClient) {
         state.settings.is_dragging(),
     );
     use_memo(settings, |(.., is_dragging)| {
-        let (state, client) = (state.clone(), client.clone());
+        let state = state.clone();
+        let client = client.clone();
         let request_link = move || client.request(Request::Read(state.links().encode_request()));
         if *is_dragging {
             return Some(Timeout::new(DEBOUNCE_MS, request_link));

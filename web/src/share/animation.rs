@@ -213,7 +213,8 @@ impl ExportJob {
 
     /// Saves the file. Returns `None` if rendering fails or the export is cancelled.
     async fn save(&self, scenes: Vec<Scene>) -> Option<ExportStatus> {
-        let (props, first_scene) = (&self.props, scenes.first()?);
+        let props = &self.props;
+        let first_scene = scenes.first()?;
         let colours = images::resolve_theme(props.theme);
         if props.format != Format::Gif {
             let text = svg::standalone(first_scene, colours);

@@ -46,8 +46,10 @@ enum ShareMode {
 
 #[component]
 pub(crate) fn Share(props: &ShareProps) -> Html {
-    let (state, dispatch) = (&props.state, props.dispatch.clone());
-    let (form, moment) = (use_state_eq(|| ShareMode::Link), use_state(|| true));
+    let state = &props.state;
+    let dispatch = props.dispatch.clone();
+    let form = use_state_eq(|| ShareMode::Link);
+    let moment = use_state(|| true);
     let settings = use_state(|| EmbedSettings::initial(state));
     let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
     let link = state.links().are_current().then(|| state.links().share_url(*moment));
@@ -106,7 +108,8 @@ fn stale_warning(state: &State) -> &'static str {
 }
 
 fn link_section(state: &State, link: &str) -> Html {
-    let (length, title) = (link.chars().count(), run_export::markdown_text(&state.outline().title));
+    let length = link.chars().count();
+    let title = run_export::markdown_text(&state.outline().title);
     html! {
         <>
             if length > TOO_LONG {
@@ -121,7 +124,8 @@ fn link_section(state: &State, link: &str) -> Html {
 }
 
 fn include_view_checkbox(state: &State, moment: &UseStateHandle<bool>) -> Html {
-    let (checked, setter) = (**moment, moment.setter());
+    let checked = **moment;
+    let setter = moment.setter();
     html! {
         <label class="check">
             <input type="checkbox" {checked} onchange={move |_| setter.set(!checked)} />
@@ -164,10 +168,12 @@ fn save_json_on_click(props: &ShareProps) -> Callback<MouseEvent> {
 
 /// Saves the scenario in the user's format, with its comments.
 fn save_text_on_click(props: &ShareProps) -> Callback<MouseEvent> {
-    let (state, dispatch) = (Rc::clone(&props.state), props.dispatch.clone());
+    let state = Rc::clone(&props.state);
+    let dispatch = props.dispatch.clone();
     Callback::from(move |_| {
-        let (content, dispatch, state) =
-            (state.content_json().to_string(), dispatch.clone(), Rc::clone(&state));
+        let content = state.content_json().to_string();
+        let dispatch = dispatch.clone();
+        let state = Rc::clone(&state);
         spawn_local(async move {
             if let Err(problem) = scripts::call("designs", "downloadContent", &content.into()).await
             {
@@ -186,7 +192,8 @@ fn save_text_on_click(props: &ShareProps) -> Callback<MouseEvent> {
 
 /// Downloads a Markdown report with a link to the run.
 fn save_report_on_click(props: &ShareProps, link: &str) -> Callback<MouseEvent> {
-    let (state, link) = (Rc::clone(&props.state), link.to_owned());
+    let state = Rc::clone(&props.state);
+    let link = link.to_owned();
     Callback::from(move |_| {
         if let Some(summary) = state.runs.summary() {
             let caveats = crate::store::finding::caveats(&state, state.runs.caveats());

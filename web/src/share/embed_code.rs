@@ -67,7 +67,8 @@ impl EmbedSettings {
 /// Shows the Markdown block, followed by HTML snippets for pages without Markdown or scripts.
 #[component]
 pub(super) fn Embedding(props: &EmbeddingProps) -> Html {
-    let (state, settings) = (&props.state, &props.settings);
+    let state = &props.state;
+    let settings = &props.settings;
     let view = view_params(settings, state, props.moment);
     let [frame, element] = snippets(
         state,
@@ -259,8 +260,9 @@ fn snippets(
     page_url: &str,
     embed_url: &str,
 ) -> [String; 2] {
-    let (title, home, height) =
-        (escape_html(&state.outline().title), address::base(), settings.height);
+    let title = escape_html(&state.outline().title);
+    let home = address::base();
+    let height = settings.height;
     let iframe = format!(
         "<iframe src=\"{}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" frameBorder=\"0\"></iframe>",
         escape_html(embed_url)

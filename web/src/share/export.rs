@@ -33,7 +33,8 @@ fn export_targets(state: &State) -> Vec<ExportTarget> {
         figure,
         page_picture: drawn,
     };
-    let (pictures, mut targets) = (images::exportable_pictures(), Vec::new());
+    let pictures = images::exportable_pictures();
+    let mut targets = Vec::new();
     if !pictures.iter().any(Picture::is_diagram) {
         targets.push(new_target(DIAGRAM_TITLE, None, None));
     }
@@ -52,7 +53,8 @@ fn export_targets(state: &State) -> Vec<ExportTarget> {
 #[component]
 pub(crate) fn Export(props: &ExportProps) -> Html {
     let state = &props.state;
-    let (cursor, duration) = (state.playback.cursor(), state.settings.duration());
+    let cursor = state.playback.cursor();
+    let duration = state.settings.duration();
     let targets = use_memo((), |()| export_targets(state));
     let index = use_state_eq(|| 0);
     let animation = use_state(|| None::<(u32, AnimationProps)>);

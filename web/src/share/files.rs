@@ -13,14 +13,16 @@ use crate::store::{Action, HistoryMode, Ownership, State};
 
 /// Opens a file. On failure, reports the error and keeps the current scenario.
 pub(crate) fn open(file: &File, opens_workspace: bool, dispatch: UseReducerDispatcher<State>) {
-    let (name, blob): (String, &Blob) = (file.name(), file);
+    let name: String = file.name();
+    let blob: &Blob = file;
     // Check the size first, because a large file might exhaust memory.
     let bytes = blob.size();
     if bytes > LONGEST as f64 {
         let problem = format!("expected a file of at most {LONGEST} bytes, found {bytes} bytes");
         return report_error(&name, &problem, &dispatch);
     }
-    let (text_promise, file) = (blob.text(), JsValue::from(file));
+    let text_promise = blob.text();
+    let file = JsValue::from(file);
     spawn_local(async move {
         let text = text_promise.await.ok().and_then(|text| text.as_string());
         decode_and_open(&name, text.unwrap_or_default(), &file, opens_workspace, &dispatch).await;
@@ -83,7 +85,8 @@ pub(crate) fn open_own_design(
     ownership: Ownership,
     dispatch: &UseReducerDispatcher<State>,
 ) {
-    let (name, text) = (name.to_owned(), text.to_owned());
+    let name = name.to_owned();
+    let text = text.to_owned();
     dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Push));
     dispatch.dispatch(Action::SetOwnership(ownership));
 }

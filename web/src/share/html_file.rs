@@ -31,7 +31,9 @@ fn file_stem(state: &State) -> String {
 #[component]
 pub(super) fn HtmlFile(props: &HtmlFileProps) -> Html {
     let status = use_state(|| None::<String>);
-    let (state, moment, set_status) = (props.state.clone(), props.moment, status.setter());
+    let state = props.state.clone();
+    let moment = props.moment;
+    let set_status = status.setter();
     let onclick = move |_: MouseEvent| {
         let controls = all_controls(state.design());
         let names: Vec<_> = controls.iter().map(|control| control.name.as_str()).collect();

@@ -152,11 +152,9 @@ pub(crate) fn use_path_controls(state: &StateHandle) {
 /// after the user's first action.
 #[hook]
 pub(crate) fn use_default_curves(state: &StateHandle) {
-    let (lab, dispatch) = (
-        Sliders::precomputed_curves_name(&state.settings, &state.runs)
-            .filter(|_| state.view.is_simple() && !state.race.is_active()),
-        state.dispatcher(),
-    );
+    let lab = Sliders::precomputed_curves_name(&state.settings, &state.runs)
+        .filter(|_| state.view.is_simple() && !state.race.is_active());
+    let dispatch = state.dispatcher();
     use_effect_with(lab.map(str::to_owned), move |lab| {
         // The base URL is empty in a page that was downloaded as a file, so there is nothing to fetch.
         if let Some((lab, base_url)) =

@@ -42,7 +42,8 @@ impl<'a> SliderSamples<'a> {
         let fails = |sample: &(u32, &str, &Point)| !sample.2.failed.is_empty();
         let mut boundaries = Vec::new();
         for (index, sample) in self.points.iter().enumerate().filter(|(_, sample)| fails(sample)) {
-            let (below, above) = (&self.points[..index], &self.points[index + 1..]);
+            let below = &self.points[..index];
+            let above = &self.points[index + 1..];
             // Next to a position that has not been run, the exact boundary is unknown.
             let is_passing_neighbour =
                 |other: &(u32, &str, &Point)| other.0.abs_diff(sample.0) == 1 && !fails(other);
@@ -156,7 +157,8 @@ pub(super) fn draw(
     let varying_index = first_varying_metric([samples, old_samples], metrics);
     let index = varying_index.unwrap_or(0);
     let plot = metrics.get(index).map(|metric| {
-        let (current, earlier) = (samples.series(metric), old_samples.series(metric));
+        let current = samples.series(metric);
+        let earlier = old_samples.series(metric);
         let range = ValueRange::covering(metric.unit, metric.better, [&current, &earlier]);
         let has_points = !current.is_empty() || !earlier.is_empty();
         html! {

@@ -127,7 +127,8 @@ pub(super) fn metric_tile(metric: &Metric, value: Html, is_failing: bool) -> Htm
 fn initial_prompt(state: &State) -> Html {
     match state.pending_target() {
         Some(Target::Control(control)) => {
-            let (label, value) = (&control.label, control.label_of(&control.text));
+            let label = &control.label;
+            let value = control.label_of(&control.text);
             match control.editor {
                 Editor::Flag => {
                     html! { <>{ "Your turn: switch " }<b>{ label }</b>{ if control.text == "true" { " on." } else { " off." } }</> }
@@ -180,7 +181,8 @@ fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
     if check.holds != Holds::No || !has_witness || state.race.is_active() {
         return Html::default();
     }
-    let (dispatch, subject) = (state.dispatcher(), check.subject().to_owned());
+    let dispatch = state.dispatcher();
+    let subject = check.subject().to_owned();
     let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowCheck(subject.clone()));
     html! { <button type="button" aria-label={format!("Show example: {}", check.failure)} {onclick}>{ "Show example" }</button> }
 }

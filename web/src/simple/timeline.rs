@@ -44,7 +44,8 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     let Some(summary) = state.runs.summary() else {
         return html! { <section class="c-time" /> };
     };
-    let (cursor, duration) = (state.playback.cursor(), summary.duration);
+    let cursor = state.playback.cursor();
+    let duration = summary.duration;
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
     let time_series = find_time_series(runs.first().unwrap_or(summary), &state.shown_metrics());
     let metric = time_series.map(|(metric, ..)| metric);

@@ -137,7 +137,8 @@ impl Figures {
         };
         let mut known_ids = vec![DIAGRAM];
         known_ids.extend(self.names.iter().map(|name| name.id.as_str()));
-        let (expected, found) = (listed(known_ids), shorten(id));
+        let expected = listed(known_ids);
+        let found = shorten(id);
         let problem = format!("figure: expected one of {expected}, found \"{found}\"");
         self.chosen_id = None;
         effects![ErrorsMessage::Report(problem)]

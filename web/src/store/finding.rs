@@ -212,7 +212,8 @@ pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
     if !is_final || !(is_needed || is_own_draft || misses_own_slo(state)) {
         return None;
     }
-    let (mut run, mut variant) = (runs.shown_id(), None);
+    let mut run = runs.shown_id();
+    let mut variant = None;
     let mut metrics = state.view.options().tiles.clone().unwrap_or_else(|| initial_metrics(state));
     if race.is_active() {
         let results: Vec<_> = race.variants().iter().map(Variant::run).collect::<Option<_>>()?;

@@ -11,7 +11,8 @@ use super::{State, Step};
 impl State {
     /// The pages of the introduction, if the screen can show them.
     pub(crate) fn introduction_pages(&self) -> &[(String, Clip)] {
-        let (settings, view) = (&self.settings, &self.view);
+        let settings = &self.settings;
+        let view = &self.view;
         let applies = settings.lab().is_some()
             && settings.lesson_position().step == Step::Introduction(0)
             && view.is_simple()
@@ -51,6 +52,7 @@ pub(super) fn opening_message(state: &State, link: &Opened) -> Option<PlaybackMe
 
 /// Turns the page if an action has moved the cursor, and ends the introduction if no page applies.
 pub(super) fn page_turn_message(state: &State) -> Option<PlaybackMessage> {
-    let (shown_page, cursor_page) = (state.playback.introduction_page()?, page_at_cursor(state));
+    let shown_page = state.playback.introduction_page()?;
+    let cursor_page = page_at_cursor(state);
     (cursor_page != Some(shown_page)).then_some(PlaybackMessage::Page(cursor_page))
 }

@@ -137,7 +137,8 @@ impl Lesson {
                 self.enter_step(position, design, playback, view)
             }
             LessonMessage::Resume(step, step_design) => {
-                let (design, has_sender_change) = (settings.design(), view.options().shows_change);
+                let design = settings.design();
+                let has_sender_change = view.options().shows_change;
                 let mut position = settings.lesson_position().entering(step, &step_design, None);
                 // The sender's step began with the link's settings, unless the sender has changed something since.
                 let start_design = if has_sender_change { &position.base } else { design };
@@ -210,7 +211,8 @@ impl Lesson {
         playback: &Playback,
         view: &View,
     ) -> Effects {
-        let (entered_step, is_linked) = (position.step, self.linked_step.take().is_some());
+        let entered_step = position.step;
+        let is_linked = self.linked_step.take().is_some();
         let index = position.step.step_index();
         let step = index.and_then(|index| self.outline.tries.get(index as usize)).cloned();
         self.set_highlights(step.as_ref());

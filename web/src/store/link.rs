@@ -98,7 +98,8 @@ impl<'a> Links<'a> {
         // Round up, so that the link includes the event at the cursor.
         let at = (self.state.playback.cursor() * 1e6 - 1e-4).ceil() / 1e6;
         let at = (has_time && self.include_time()).then_some(at);
-        let (playback, mut params) = (&self.state.playback, params.to_vec());
+        let playback = &self.state.playback;
+        let mut params = params.to_vec();
         let fault = playback.linked_fault().filter(|_| has_time && self.state.view.is_simple());
         params.extend(fault.map(|fault| param(ACTED, &write_acted(fault))));
         params.extend(
@@ -167,7 +168,8 @@ impl<'a> Links<'a> {
     }
 
     fn view_params_with(self, selection: Option<&Selection>) -> Vec<Param> {
-        let (panel, stage) = (&self.state.panel, self.state.stage());
+        let panel = &self.state.panel;
+        let stage = self.state.stage();
         // A link may be written with or without its step, so it must override the step's figure as well as the default.
         let step_figure =
             self.state.settings.current_step().and_then(|step| step.figure.as_deref());

@@ -201,7 +201,9 @@ impl Panel {
         let Some((from, to)) = self.time_range() else {
             return;
         };
-        let (length, cursor, duration) = (to - from, context.playback.cursor(), context.duration);
+        let length = to - from;
+        let cursor = context.playback.cursor();
+        let duration = context.duration;
         let margin = CURSOR_MARGIN * length;
         if context.playback.is_playing() && cursor > to - margin && to < duration {
             self.set_time_range(cursor - margin, cursor - margin + length, duration);

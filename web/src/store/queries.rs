@@ -72,7 +72,8 @@ impl State {
 
     /// The combined edit-and-run request for the first queued change; `None` if the change should not start a run itself.
     pub(crate) fn pending_edit_and_run(&self) -> Option<Move> {
-        let (change, playback) = (self.edits.in_flight()?, &self.playback);
+        let change = self.edits.in_flight()?;
+        let playback = &self.playback;
         let start_of = |step| playback.step_start_time(step, self.design(), &self.view);
         let at = match change {
             PendingChange::Approach(_)
@@ -143,7 +144,8 @@ impl State {
     /// The controls that the step, the link or the scenario chooses.
     pub(super) fn own_controls(&self) -> Vec<ControlState> {
         let step_controls = self.settings.step_controls(2, &self.view);
-        let (options, is_lab) = (self.view.options(), self.settings.lab().is_some());
+        let options = self.view.options();
+        let is_lab = self.settings.lab().is_some();
         let by_path =
             if self.extra_parameter_paths().is_empty() { &[] } else { self.sliders.by_path() };
         let controls =

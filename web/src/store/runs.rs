@@ -135,7 +135,8 @@ impl Runs {
         if run > self.preview_id {
             self.full_events = summary.events;
         }
-        let (at, duration) = (frame.at, summary.duration);
+        let at = frame.at;
+        let duration = summary.duration;
         self.caveats = self.received_caveats.clone();
         let previous = self.summary.replace(summary);
         (self.shown_id, self.frame, self.issues) = (run, Some(frame), Shared::default());

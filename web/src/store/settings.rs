@@ -80,7 +80,8 @@ impl Settings {
 
     pub(super) fn update(&mut self, message: SettingsMessage, workspace: &Workspace) -> Effects {
         let mut next = self.history.current().clone();
-        let (mut input, mut effects) = (EditInput::default(), Effects::new());
+        let mut input = EditInput::default();
+        let mut effects = Effects::new();
         match message {
             SettingsMessage::Edit(design, cause) => (next.design, input) = (design, cause),
             SettingsMessage::Replace(design, seed) => (next.design, next.seed) = (design, seed),
@@ -133,7 +134,8 @@ impl Settings {
 
     /// Adds a snapshot to the history, unless it changes nothing.
     fn record_snapshot(&mut self, next: Snapshot, input: EditInput) -> Effects {
-        let (before, is_new_gesture) = (self.history.current().clone(), !self.is_dragging());
+        let before = self.history.current().clone();
+        let is_new_gesture = !self.is_dragging();
         if !next.is_same_run(&before)
             || next.lesson_position.step != before.lesson_position.step
             || next.lesson_position.prepared.is_some() != before.lesson_position.prepared.is_some()
@@ -145,7 +147,8 @@ impl Settings {
     }
 
     fn step_history(&mut self, undo_or_redo: fn(&mut UndoHistory)) -> Effects {
-        let (before, is_new_gesture) = (self.history.current().clone(), !self.is_dragging());
+        let before = self.history.current().clone();
+        let is_new_gesture = !self.is_dragging();
         undo_or_redo(&mut self.history);
         let mut effects = self.effects_since(&before, None, is_new_gesture);
         if self.history.current().origin != before.origin {

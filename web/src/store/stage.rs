@@ -21,7 +21,8 @@ pub(crate) struct Stage<'a> {
 
 impl<'a> Stage<'a> {
     pub(super) fn of(state: &'a State) -> Self {
-        let (playback, view) = (&state.playback, &state.view);
+        let playback = &state.playback;
+        let view = &state.view;
         let wants_early = state.is_pending() && playback.takes_early_frame(view);
         Self {
             figures: &state.figures,

@@ -124,7 +124,8 @@ impl Settings {
 
     /// Up to `count` controls that the step changes, with their current values, starting with the step's target.
     pub(crate) fn step_controls(&self, count: usize, view: &View) -> Vec<ControlState> {
-        let (design, step) = (&self.lesson_position().described, self.lesson_position().step);
+        let design = &self.lesson_position().described;
+        let step = self.lesson_position().step;
         let target = target_setting(design, step).map(|(setting, _)| setting);
         let keeps_all = settings(design, step).all(|setting| setting.is_kept);
         let other_settings = settings(design, step)

@@ -155,7 +155,8 @@ fn difference_cell(row: &Compared) -> Html {
 fn pass_count_row(name: &str, answers: &[Vec<Answers>]) -> Html {
     let pass_count_cell = |answers: &Vec<Answers>| {
         let count = |outcome| seeds::count(answers, name, outcome);
-        let (passes, failures) = (count(Holds::Yes), count(Holds::No));
+        let passes = count(Holds::Yes);
+        let failures = count(Holds::No);
         let runs = answers.len();
         let text = match count(Holds::Undecided) {
             0 if passes + failures == 0 => "not checked".to_owned(),

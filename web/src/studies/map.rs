@@ -45,7 +45,8 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     let metric = samples.selected_metric();
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
     let select_parameter = |axis: usize| {
-        let (dispatch, names) = (props.dispatch.clone(), names.clone());
+        let dispatch = props.dispatch.clone();
+        let names = names.clone();
         Callback::from(move |name| {
             let mut names = names.clone();
             names[axis] = name;
@@ -85,7 +86,8 @@ struct HeatmapProps {
 #[component]
 fn Heatmap(props: &HeatmapProps) -> Html {
     let (node_ref, (width, _)) = use_size();
-    let (x_axis, y_axis) = (&props.pairs.across, &props.pairs.up);
+    let x_axis = &props.pairs.across;
+    let y_axis = &props.pairs.up;
     let map = chart::Map {
         metric: &props.metric.name,
         unit: props.metric.unit,

@@ -131,9 +131,12 @@ fn use_task<T: Task + 'static>(
     // The worker pool does not exist until after the first render, which counts as loading.
     let is_loading = pool.borrow().as_ref().is_none_or(Pool::is_loading);
     {
-        let (task, pool, update) = (Rc::clone(&task), Rc::clone(&pool), update.clone());
+        let task = Rc::clone(&task);
+        let pool = Rc::clone(&pool);
+        let update = update.clone();
         use_effect_with((number, *restarts), move |_| {
-            let (pool_slot, shared_task) = (Rc::clone(&pool), Rc::clone(&task));
+            let pool_slot = Rc::clone(&pool);
+            let shared_task = Rc::clone(&task);
             let on_change = Callback::from(move |()| {
                 if shared_task.borrow().is_over() {
                     drop(pool_slot.take());
@@ -176,7 +179,8 @@ fn status_with_button<T: Task>(
     is_current: bool,
 ) -> Html {
     let is_over = work.task.borrow().is_over();
-    let (cancel, dispatch) = (work.cancel.clone(), props.dispatch.clone());
+    let cancel = work.cancel.clone();
+    let dispatch = props.dispatch.clone();
     let topic = props.study.topic.clone();
     let cancel_or_rerun = Callback::from(move |_: MouseEvent| {
         if is_over {

@@ -140,7 +140,8 @@ impl Task for Samples {
         let SamplerResponse::Sample(sample) = response else {
             return;
         };
-        let (design, seed) = (sample.run_id.design as usize, sample.run_id.seed as usize);
+        let design = sample.run_id.design as usize;
+        let seed = sample.run_id.seed as usize;
         self.finished_runs += 1;
         match sample.answers {
             Ok(answers) => self.results[design][seed - 1] = Some(answers),

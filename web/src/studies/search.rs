@@ -62,7 +62,8 @@ fn failure_details(props: &StudyCardProps, finding: &Found) -> Html {
         1 => "One injected fault triggers the failure:",
         _ => "These injected faults trigger the failure:",
     };
-    let (dispatch, source) = (props.dispatch.clone(), finding.source.clone());
+    let dispatch = props.dispatch.clone();
+    let source = finding.source.clone();
     let open_run =
         move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), HistoryMode::Push));
     html! {

@@ -140,7 +140,8 @@ impl Sweep {
         };
         let position = self.scale.position(magnitude?);
         let upper_index = self.positions.partition_point(|other| *other < position);
-        let (to, from) = (self.positions.get(upper_index)?, upper_index.checked_sub(1));
+        let to = self.positions.get(upper_index)?;
+        let from = upper_index.checked_sub(1);
         let Some(from) = from else { return Some(0.0) };
         let start = self.positions[from];
         let fraction = f64::from(position - start) / f64::from(to - start);

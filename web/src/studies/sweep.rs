@@ -90,7 +90,8 @@ pub(crate) fn use_sweep(
     let selected_metric = use_mut_ref(|| None::<String>);
     let metric = selected_metric.borrow().clone();
     let task_handle = use_task(number, move || new_samples().for_one_metric(metric), is_current);
-    let (samples, restart) = (task_handle.task.clone(), task_handle.restart.clone());
+    let samples = task_handle.task.clone();
+    let restart = task_handle.restart.clone();
     let choose = Callback::from(move |id: String| {
         samples.borrow_mut().choose_metric(&id);
         selected_metric.replace(Some(id));
@@ -151,8 +152,10 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
     let bound_field = |side: usize, label: &'static str| {
         let values = &props.swept.values;
         let default_bound = if side == 0 { values.first() } else { values.last() };
-        let (start_sweep, error) = (start_sweep.clone(), error.clone());
-        let (range, sweep) = (props.range.clone(), props.swept.clone());
+        let start_sweep = start_sweep.clone();
+        let error = error.clone();
+        let range = props.range.clone();
+        let sweep = props.swept.clone();
         let onchange = move |event: Event| {
             let text = with_percent_sign(&sweep.control, input_value(&event));
             let problem = sweep.validate_bound(&text).err();
@@ -167,7 +170,8 @@ fn RangeFields(props: &RangeFieldsProps) -> Html {
         html! { <label>{ label }{ " " }<input type="text" size="7" value={default_bound.cloned()} {onchange} /></label> }
     };
     let set_seeds = {
-        let (start_sweep, range) = (start_sweep.clone(), props.range.clone());
+        let start_sweep = start_sweep.clone();
+        let range = props.range.clone();
         Callback::from(move |text: String| {
             let seeds = text.parse().ok();
             start_sweep(Range { seeds, ..range.clone() });
@@ -194,7 +198,8 @@ fn second_control_picker(props: &StudyCardProps, first_control: &str) -> Html {
         return Html::default();
     }
     options.insert(0, (String::new(), "none".to_owned()));
-    let (dispatch, first_control) = (props.dispatch.clone(), first_control.to_owned());
+    let dispatch = props.dispatch.clone();
+    let first_control = first_control.to_owned();
     let choose = Callback::from(move |name| {
         let names = [first_control.clone(), name];
         dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
@@ -231,7 +236,8 @@ fn cli_command(
     metric: &Metric,
     seeds: u32,
 ) -> String {
-    let (name, values) = (&sweep.control.name, sweep.values.join(","));
+    let name = &sweep.control.name;
+    let values = sweep.values.join(",");
     format!(
         "netsplit sweep {} --over {} --metric {} --seeds {seeds}",
         shell_quote(link),
@@ -265,7 +271,8 @@ fn SweepChart(props: &SweepChartProps) -> Html {
         limits: &props.limits,
         here: props.here,
     };
-    let (dispatch, name) = (props.dispatch.clone(), props.swept.control.name.clone());
+    let dispatch = props.dispatch.clone();
+    let name = props.swept.control.name.clone();
     let (onclick, onkeydown) = selection_handlers(move |text| {
         let name = name.clone();
         dispatch.dispatch(Action::Set { name, text, dragging: false });

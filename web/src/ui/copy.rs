@@ -21,7 +21,8 @@ pub(crate) struct CopyProps {
 pub(crate) fn Copy(props: &CopyProps) -> Html {
     let caption = use_state(|| props.label);
     let copy = {
-        let (caption, text) = (caption.clone(), props.text.clone());
+        let caption = caption.clone();
+        let text = props.text.clone();
         Callback::from(move |_: MouseEvent| {
             let caption = caption.clone();
             browser::copy(&text.emit(()), move |succeeded| {

@@ -11,7 +11,8 @@ pub(crate) fn setting_name(design: &Design, path: &str) -> String {
     };
     let words = |keys: &str| keys.replace(['.', '_'], " ");
     let mut parts = path.splitn(3, '.');
-    let (section, name) = (parts.next(), parts.next().unwrap_or_default());
+    let section = parts.next();
+    let name = parts.next().unwrap_or_default();
     let subject = match (section, name.split_once("->")) {
         (Some("calls"), Some((from, to))) => format!("{} \u{2192} {}", label(from), label(to)),
         (Some("calls"), None) => "Every call".to_owned(),

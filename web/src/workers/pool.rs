@@ -115,7 +115,8 @@ impl Workers {
             Event::Response(result) => task.take(result),
             Event::Failed(failure) => {
                 self.clients.clear();
-                let (task, on_change) = (Rc::clone(&self.task), self.on_change.clone());
+                let task = Rc::clone(&self.task);
+                let on_change = self.on_change.clone();
                 return js_sys::futures::spawn_local(async move {
                     let reason = failure.explain("the analysis tools").await;
                     task.borrow_mut().fail(&reason);

@@ -46,7 +46,8 @@ pub fn tools(entry_point: &str) -> JsValue {
 
 /// The boot message for `static/tools-worker.js`, which wraps the tools binary.
 pub fn tools_script() -> JsValue {
-    let (base, name) = (address::base(), tools_name());
+    let base = address::base();
+    let name = tools_name();
     let address = format!("{base}tools-worker.js?{name}");
     boot_message(&address.into(), &format!("{base}{name}_bg.wasm").into(), "start")
 }

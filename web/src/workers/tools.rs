@@ -57,7 +57,8 @@ impl ToolsClient {
 
     /// Sends a request. On failure, the promise rejects with a message for the user.
     pub fn request(&self, request: &JsValue, mut progress: Option<Function>) -> Promise {
-        let (weak, mut requests) = (Rc::downgrade(&self.requests), self.requests.borrow_mut());
+        let weak = Rc::downgrade(&self.requests);
+        let mut requests = self.requests.borrow_mut();
         let name = self.name.clone();
         let notify = move |event| {
             if let Some(requests) = weak.upgrade() {
@@ -92,7 +93,8 @@ fn receive(requests: &RefCell<Requests>, name: &str, event: Event<JsValue>) {
             oldest.inspect(|oldest| call(&oldest.resolve, &value));
         }
         Event::Failed(failure) => {
-            let (name, pending_requests) = (name.to_owned(), requests.take().pending);
+            let name = name.to_owned();
+            let pending_requests = requests.take().pending;
             js_sys::futures::spawn_local(async move {
                 let reason = failure.explain(&name).await;
                 let message = JsValue::from(match failure {

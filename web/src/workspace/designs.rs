@@ -22,7 +22,8 @@ pub(crate) fn autosave_element(state: &State) -> Html {
     // Opening a design takes several steps, so do not save it until they have all finished.
     let is_loaded = !state.edits.is_opening();
     let design = (is_loaded && state.is_user_design()).then(|| {
-        let (version, checkpoints) = (origin.version.borrow().clone(), state.workspace.checkpoint_count());
+        let version = origin.version.borrow().clone();
+        let checkpoints = state.workspace.checkpoint_count();
         json!({ "opening": origin.serial_number, "version": version, "checkpoints": checkpoints, "isEditing": state.workspace.is_open(), "content": state.content_json() }).to_string()
     });
     html! { if design.is_some() || state.workspace.is_open() { <Autosave {design} /> } }
@@ -50,7 +51,8 @@ fn Autosave(props: &AutosaveProps) -> Html {
 pub(crate) fn use_resume(state: &StateHandle, is_enabled: bool) {
     let latest_state = use_mut_ref(|| state.clone());
     latest_state.replace(state.clone());
-    let (state, number) = (state.clone(), state.settings.origin().serial_number);
+    let number = state.settings.origin().serial_number;
+    let state = state.clone();
     use_effect_with(number, move |_| {
         let entry = address::entry_state();
         if !is_enabled || state.is_user_design() || !entry.is_object() {
@@ -142,7 +144,8 @@ pub(crate) fn Designs(props: &DesignsProps) -> Html {
     let on_close = move |()| dispatch.dispatch(Action::ShowDialog(None));
     let dispatch = props.dispatch.clone();
     let onchange = move |event: Event| {
-        let (command, dispatch) = (scripts::texts_of(&event, "command"), dispatch.clone());
+        let command = scripts::texts_of(&event, "command");
+        let dispatch = dispatch.clone();
         spawn_local(async move {
             match command.as_slice() {
                 [verb, saved] if verb == "open" => {

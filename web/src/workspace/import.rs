@@ -42,7 +42,8 @@ pub(crate) fn System(props: &SystemProps) -> Html {
 fn open_chosen(event: &Event, dispatch: &Dispatch) {
     match scripts::texts_of(event, "scenarios").as_slice() {
         [model] => {
-            let (name, text) = ("Imported system".to_owned(), model.clone());
+            let name = "Imported system".to_owned();
+            let text = model.clone();
             dispatch.dispatch(Action::Open(Source::File { name, text }, HistoryMode::Undoable));
             dispatch.dispatch(Action::SetOwnership(Ownership::in_workspace()));
         }

@@ -41,12 +41,15 @@ pub(super) fn InlineField(props: &InlineFieldProps) -> Html {
             input.select();
         }
     });
-    let (input_props, setter, original_text) = (props.clone(), texts.setter(), original.clone());
+    let input_props = props.clone();
+    let setter = texts.setter();
+    let original_text = original.clone();
     let oninput = move |event: InputEvent| {
         setter.set(Some((original_text.clone(), input_value(&event))));
         input_props.set(input_value(&event));
     };
-    let (keydown_props, is_changed) = (props.clone(), original != value);
+    let keydown_props = props.clone();
+    let is_changed = original != value;
     let onkeydown = move |event: KeyboardEvent| {
         match event.key().as_str() {
             _ if event.is_composing() => return,

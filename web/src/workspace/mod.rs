@@ -55,7 +55,8 @@ pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
 }
 
 fn heading(state: &StateHandle) -> Html {
-    let (dispatch, shows_text) = (state.dispatcher(), state.workspace.shows_text());
+    let dispatch = state.dispatcher();
+    let shows_text = state.workspace.shows_text();
     let send = Callback::from(move |action| dispatch.dispatch(action));
     let show_charts = |_: MouseEvent| {
         browser::find(".main > .panel").inspect(browser::scroll_into_view);

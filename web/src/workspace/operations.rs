@@ -23,7 +23,8 @@ pub(super) fn Operations(props: &OperationsProps) -> Html {
         scenario: props.design.text().to_owned(),
     }));
     let button = |choice: &OperationChoice| {
-        let (dispatch, setting) = (props.dispatch.clone(), choice.setting.clone());
+        let dispatch = props.dispatch.clone();
+        let setting = choice.setting.clone();
         let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Change(vec![setting.clone()]));
         html! { <button type="button" aria-pressed={choice.is_current.to_string()} disabled={!query.is_current} {onclick}>{ &choice.label }</button> }
     };

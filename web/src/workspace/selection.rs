@@ -26,7 +26,8 @@ pub(super) fn actions(state: &StateHandle) -> Html {
             </>
         };
     };
-    let (name, dispatch) = (selection.node_or_call().to_owned(), state.dispatcher());
+    let name = selection.node_or_call().to_owned();
+    let dispatch = state.dispatcher();
     let remove = edit_on_click(&dispatch, Edit::Remove(name.clone()));
     if let Selection::Call(_) = selection {
         return html! {
@@ -42,7 +43,8 @@ pub(super) fn actions(state: &StateHandle) -> Html {
     };
     let is_locked =
         |key: &str| lock::is_locked(state.settings.original(), &format!("nodes.{name}{key}"));
-    let (disabled, title) = (is_locked(""), is_locked("").then_some(lock::LOCKED_TOOLTIP));
+    let disabled = is_locked("");
+    let title = is_locked("").then_some(lock::LOCKED_TOOLTIP);
     let is_editable = |path: String| !lock::is_locked(state.settings.original(), &path);
     let can_connect =
         !is_locked("") || !is_locked(".handlers.any") || is_editable(format!("workload.{name}.to"));
@@ -61,7 +63,8 @@ pub(super) fn actions(state: &StateHandle) -> Html {
 /// Renders a drop-down list that connects `node` to another node.
 fn connect_dropdown(state: &StateHandle, node: &str) -> Html {
     let other_nodes = state.design().nodes.iter().filter(|(name, _)| name != node);
-    let (dispatch, from) = (state.dispatcher(), node.to_owned());
+    let dispatch = state.dispatcher();
+    let from = node.to_owned();
     let onchange = move |event: Event| {
         let (from, to) = (from.clone(), select_value(&event));
         dispatch.dispatch(Action::Edit(Edit::Connect { from, to }));

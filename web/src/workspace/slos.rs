@@ -15,7 +15,8 @@ pub(super) struct NewSloProps {
 
 #[component]
 pub(super) fn NewSlo(props: &NewSloProps) -> Html {
-    let (field, dispatch) = (use_node_ref(), props.dispatch.clone());
+    let field = use_node_ref();
+    let dispatch = props.dispatch.clone();
     let submitted_field = field.clone();
     let onsubmit = move |event: SubmitEvent| {
         event.prevent_default();

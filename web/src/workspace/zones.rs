@@ -33,9 +33,11 @@ pub(crate) fn ZonePicker(props: &ZonePickerProps) -> Html {
         node: props.node.clone(),
         scenario: props.design.text().to_owned(),
     }));
-    let ((zones, locked_zones), field) = (&*query.value, use_node_ref());
+    let (zones, locked_zones) = &*query.value;
+    let field = use_node_ref();
     let add_zone = {
-        let (props, field) = (props.clone(), field.clone());
+        let props = props.clone();
+        let field = field.clone();
         move |event: SubmitEvent| {
             event.prevent_default();
             let field = field.cast::<HtmlInputElement>();
@@ -59,7 +61,8 @@ fn zone_button(
     (zone, is_assigned): &(String, bool),
     locked_zones: &[String],
 ) -> Html {
-    let (props, name) = (props.clone(), zone.clone());
+    let props = props.clone();
+    let name = zone.clone();
     let toggle = move |_: MouseEvent| props.toggle_zone(name.clone());
     let disabled = locked_zones.contains(zone);
     let title = disabled.then_some("The challenge needs a replica in each zone that fails. To use another zone, add a replica.");
@@ -84,7 +87,8 @@ pub(super) fn Outages(props: &OutagesProps) -> Html {
     let query = use_query(Some(queries::FaultDomains { scenario: props.design.text().to_owned() }));
     let button = |target: &String| {
         let onclick = {
-            let (dispatch, target) = (props.dispatch.clone(), target.clone());
+            let dispatch = props.dispatch.clone();
+            let target = target.clone();
             move |_: MouseEvent| dispatch.dispatch(outage_action(&target))
         };
         html! { <button key={target.clone()} type="button" title="Its hosts fail for 10 s, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }

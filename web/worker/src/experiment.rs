@@ -196,7 +196,8 @@ fn no_finding_status(search: &Search) -> String {
             "These checks already fail without injected faults, so the search excludes them: {failing_checks}"
         ));
     }
-    let (inconclusive, runs) = (search.inconclusive().runs, search.tried());
+    let inconclusive = search.inconclusive().runs;
+    let runs = search.tried();
     if inconclusive > 0 {
         sentences.push(format!("Inconclusive: {inconclusive} of {runs} runs could not be checked"));
     }
@@ -255,8 +256,9 @@ impl CheckExperiment for Inquest {
 
 fn branch_point_estimate(turn: &Turn) -> (String, Estimate) {
     let failure_rate = turn.chance();
-    let ((lower, upper), mean, runs) =
-        (failure_rate.interval(), failure_rate.share(), failure_rate.runs);
+    let (lower, upper) = failure_rate.interval();
+    let mean = failure_rate.share();
+    let runs = failure_rate.runs;
     let margin = Some((mean - lower).max(upper - mean));
     (format!("{} s", turn.at.as_secs()), Estimate { mean, margin, runs })
 }

@@ -115,7 +115,8 @@ impl Reporting for Optimization {
     }
 
     fn report(&self) -> Report {
-        let (runs, is_over) = (self.optimizer.runs(), self.optimizer.is_over());
+        let runs = self.optimizer.runs();
+        let is_over = self.optimizer.is_over();
         let stage = match self.optimizer.phase() {
             _ if is_over => format!("Finished. Designs: {}, runs: {runs}", self.design_count),
             Phase::Screening => {

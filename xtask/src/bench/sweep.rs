@@ -21,7 +21,8 @@ pub(super) fn print_speed_up(cli: &Path) -> TaskResult {
     let mut ratios = [0.0; MEASUREMENT_PAIRS];
     for ratio in &mut ratios {
         let time_with_jobs = |jobs| time_command(cli, &format!("{SWEEP} --jobs {jobs}"), jobs);
-        let (serial, parallel) = (time_with_jobs("1")?, time_with_jobs("2")?);
+        let serial = time_with_jobs("1")?;
+        let parallel = time_with_jobs("2")?;
         *ratio = serial / parallel;
         println!("| {serial:.2} s | {parallel:.2} s | {ratio:.2} |");
     }

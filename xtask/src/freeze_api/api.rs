@@ -131,7 +131,8 @@ impl Api {
 
     /// The exports of a module, sorted by name. Explicit names shadow those of glob imports.
     fn module_exports(&self, module: ItemId) -> TaskResult<Vec<(String, ItemId)>> {
-        let (mut members, mut glob_members) = (Vec::new(), Vec::new());
+        let mut members = Vec::new();
+        let mut glob_members = Vec::new();
         for item in self.items(module.0, &self.item(module)["inner"]["module"]["items"]) {
             let item = item["inner"].get("use").unwrap_or(item);
             if item["name"] == "internal" {

@@ -31,7 +31,8 @@ pub(super) fn crate_checks(api: &Api, index: usize) -> Vec<String> {
 }
 
 fn item_checks(api: &Api, id: ItemId) -> Vec<String> {
-    let (scope, item) = (GenericScope::new(api, id.0), api.item(id));
+    let scope = GenericScope::new(api, id.0);
+    let item = api.item(id);
     let name = api.generated_name(id).unwrap_or_default();
     match split_variant(&item["inner"]) {
         ("module", _) => module_checks(&scope, id),
@@ -55,7 +56,8 @@ fn item_checks(api: &Api, id: ItemId) -> Vec<String> {
 
 /// Generates checks that reference every export under each of the module's paths, and that use its functions and constants.
 fn module_checks(scope: &GenericScope<'_>, id: ItemId) -> Vec<String> {
-    let (api, paths) = (scope.api, &scope.api.public_paths[&id]);
+    let api = scope.api;
+    let paths = &scope.api.public_paths[&id];
     let mut checks =
         vec![format!("exports! {{ {} {{{}}} }}", paths.join(", "), api.exports[&id].join(", "))];
     let values = api.public_paths.iter().filter_map(|(member, member_paths)| {
@@ -193,7 +195,8 @@ fn trait_checks(mut scope: GenericScope<'_>, name: &str, inner: &Value) -> Vec<S
 
 /// An `impl` with only the required items. Supertraits become bounds, and associated types become type parameters.
 fn minimal_impl(mut scope: GenericScope<'_>, name: &str, inner: &Value) -> String {
-    let (mut types, mut items) = (vec!["This".to_owned()], Vec::new());
+    let mut types = vec!["This".to_owned()];
+    let mut items = Vec::new();
     scope.add_bounds("Self", inner);
     for item in scope.api.items(scope.crate_index, &inner["items"]) {
         let name = identifier(&item["name"]);

@@ -146,8 +146,8 @@ impl<'a> GenericScope<'a> {
                 format!("{}::{}", self.format_type(&path["self_type"]), str_or_empty(&path["name"]))
             }
             ("qualified_path", path) => {
-                let (owner, trait_path) =
-                    (self.format_type(&path["self_type"]), self.format_path(&path["trait"]));
+                let owner = self.format_type(&path["self_type"]);
+                let trait_path = self.format_path(&path["trait"]);
                 format!("<{owner} as {trait_path}>::{}", str_or_empty(&path["name"]))
             }
             ("impl_trait", bounds) => self.format_impl_trait(bounds),

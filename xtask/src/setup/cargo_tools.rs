@@ -190,7 +190,8 @@ impl CargoTool {
 
     /// Installs a prebuilt binary. Returns false if none is available.
     fn install_prebuilt(&self) -> TaskResult<bool> {
-        let (package, version) = (self.package, self.version);
+        let package = self.package;
+        let version = self.version;
         if let Some(release) = &self.prebuilt {
             println!("downloading {package} {version}, once");
             if release.install(&self.bin_folder()?, self.program) {

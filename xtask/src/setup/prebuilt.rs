@@ -104,7 +104,8 @@ mod tests {
     /// An archive that holds the program `greet` in one folder.
     fn build_archive(name: &str, script: &str) -> Vec<u8> {
         let folder = create_scratch_folder(name);
-        let (tool, archive) = (folder.join("greet-1"), folder.join("greet.tar.gz"));
+        let tool = folder.join("greet-1");
+        let archive = folder.join("greet.tar.gz");
         fs::create_dir(&tool).expect("the folder is empty");
         fs::write(tool.join("greet"), script).expect("the folder is there");
         succeeds_within(command("chmod", ["+x"]).arg(tool.join("greet")), DOWNLOAD_TIMEOUT);

@@ -22,7 +22,8 @@ pub(super) fn install(name: &str, requirements: &str) -> TaskResult<PathBuf> {
         .map_err(|cause| format!("cannot read {requirements}: {cause}"))?;
     let hash = format!("{:x}", Sha256::digest(&contents));
     let folder = paths::tool_folder(name, &hash[..12])?;
-    let (python, stamp) = (interpreter_path(&folder), folder.join("installed.txt"));
+    let python = interpreter_path(&folder);
+    let stamp = folder.join("installed.txt");
     if stamp.exists() && python.exists() {
         return Ok(python);
     }

@@ -111,7 +111,8 @@ pub(crate) fn tidy() -> TaskResult {
 
 fn collect_findings(root: &Path) -> TaskResult<Vec<Finding>> {
     let mut findings = Vec::new();
-    let (mut sources, mut manifests) = (Vec::new(), Vec::new());
+    let mut sources = Vec::new();
+    let mut manifests = Vec::new();
     for file in list_crate_files(root)? {
         let path = relative_path(root, &file);
         findings.extend(names::check_path(&path));

@@ -70,7 +70,8 @@ pub(super) fn check_documents(claims: &Claims) -> Result<bool, Issues> {
         output::print_json(&results)?;
     } else {
         let lines: String = results.iter().map(format_expectation).collect();
-        let (checks, blocks) = (counted(results.len(), "check"), counted(blocks.len(), "block"));
+        let checks = counted(results.len(), "check");
+        let blocks = counted(blocks.len(), "block");
         output::print(&format!("{lines}{passed_count} of {checks} passed in {blocks}.\n"))?;
     }
     for note in notes.iter().flatten() {
@@ -221,7 +222,8 @@ fn format_expectation(report: &ExpectationReport<'_>) -> String {
     let ExpectationReport { file, line, says, passed, seed, found, .. } = report;
     let step = report.step.map_or_else(String::new, |step| format!("step {step}: "));
     let design_prefix = report.design.map_or_else(String::new, |name| format!("{name}: "));
-    let (outcome, seeds) = (outcome_word(report.outcome), counted(report.seeds, "seed"));
+    let outcome = outcome_word(report.outcome);
+    let seeds = counted(report.seeds, "seed");
     let detail = if report.holds {
         format!(" ({seeds})")
     } else if report.seeds == 0 {

@@ -76,7 +76,8 @@ fn conclusion_lines(outcome: &Outcome) -> Vec<String> {
 }
 
 fn cost_and_latency_text(outcome: &Outcome, design: &DesignResult) -> String {
-    let (cost, latency) = (&outcome.cost_metric, &outcome.latency_metric);
+    let cost = &outcome.cost_metric;
+    let latency = &outcome.latency_metric;
     format!(
         "  {} {}, {} {}",
         cost.0,
@@ -127,7 +128,8 @@ fn invalid_lines(outcome: &Outcome) -> Vec<String> {
 
 /// The frontier and the winner, as a chart and a table.
 fn format_frontier(outcome: &Outcome) -> String {
-    let (cost, latency) = (&outcome.cost_metric, &outcome.latency_metric);
+    let cost = &outcome.cost_metric;
+    let latency = &outcome.latency_metric;
     let Some(first_design) = outcome.frontier.first() else {
         return format!(
             "The Pareto frontier is empty, because no run measured both {} and {}.\n",

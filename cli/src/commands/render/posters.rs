@@ -43,8 +43,8 @@ pub(super) fn write_posters(args: &Render) -> Result<Holds, Issues> {
     let index_path = folder.join("index.json");
     let existing_names =
         fs::read(&index_path).ok().and_then(|bytes| serde_json::from_slice(&bytes).ok());
-    let (mut names, mut written_count): (BTreeSet<String>, _) =
-        (existing_names.unwrap_or_default(), 0);
+    let mut names: BTreeSet<String> = existing_names.unwrap_or_default();
+    let mut written_count = 0;
     for (block, poster) in blocks.iter().zip(posters) {
         match poster {
             Ok(poster) => {

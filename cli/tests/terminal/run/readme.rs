@@ -189,7 +189,8 @@ fn each_node_family_opens_with_a_scenario_and_its_commands() {
     let is_family =
         |page: &Page| page.is_listed_under(&["Reference: nodes"]) && page.path != "docs/nodes.md";
     for Page { path, blocks, .. } in pages().into_iter().filter(is_family) {
-        let ((language, text), (next_language, _)) = (&blocks[0], &blocks[1]);
+        let (language, text) = &blocks[0];
+        let (next_language, _) = &blocks[1];
         assert!(is_scenario(language, text) && next_language == "sh", "{path}");
     }
 }

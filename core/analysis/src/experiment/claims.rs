@@ -157,7 +157,8 @@ impl ClaimGroup {
 pub fn run_claims(group: &ClaimGroup, seed: u32) -> (Vec<ClaimRun>, Vec<(usize, Caveats)>) {
     let recording = Arc::new(record(&group.plan, seed, Level::Totals));
     let facts = Facts::new(&group.plan, &recording);
-    let (runs, run_caveats) = (group.check_claims(&facts, seed), RunCaveats::of(&facts));
+    let runs = group.check_claims(&facts, seed);
+    let run_caveats = RunCaveats::of(&facts);
     let slo_caveats = if seed == 1 {
         let (summary, caveats) = evaluate(&facts);
         let run = Run { plan: Arc::clone(&group.plan), recording: Arc::clone(&recording), summary };

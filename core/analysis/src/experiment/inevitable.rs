@@ -304,7 +304,8 @@ impl Experiment for Inquest {
     }
 
     fn record(&mut self, number: TrialNumber, result: TrialResult) {
-        let (seed_count, index) = (self.options.lucks, number.place);
+        let seed_count = self.options.lucks;
+        let index = number.place;
         let branch_point = self.pending_points.get_mut((index / seed_count) as usize);
         if let Some(entry) =
             branch_point.and_then(|turn| turn.results.get_mut((index % seed_count) as usize))
@@ -330,7 +331,8 @@ impl Experiment for Inquest {
 /// request's number to a different request.
 fn request_lifetime(goal: RequestGoal, plan: &Arc<Plan>, seed: u32) -> Result<[Instant; 2], Issue> {
     let recording = record(plan, seed, Level::Totals);
-    let (request, count) = (goal.request, recording.operations.len());
+    let request = goal.request;
+    let count = recording.operations.len();
     let unknown_request_error =
         || Issue::whole(format!("expected a request number below {count}, found {request}"));
     let request = goal.find_request(&recording).ok_or_else(unknown_request_error)?;

@@ -64,7 +64,8 @@ mod tests {
         let mut requests = run.recording.operations.iter();
         let declined_index =
             requests.position(|request| request.outcome == Some(Outcome::Declined));
-        let (request, within) = (declined_index.unwrap() as u32, None);
+        let request = declined_index.unwrap() as u32;
+        let within = None;
         assert!(!RequestGoal { request, within }.is_missed(&run.recording));
         assert!(!experiment::waterfall(&run, 1, request).unwrap().failed);
     }

@@ -117,7 +117,8 @@ impl Design {
     }
 
     pub(crate) fn evaluate_facts(facts: &Facts<'_>, ids: Option<&[&str]>) -> Answers {
-        let (plan, recording) = (facts.plan, facts.recording);
+        let plan = facts.plan;
+        let recording = facts.recording;
         let mut metrics = evaluation::measure_only(facts, ids);
         let is_required = |id: &str| ids.is_none() || plan.wants(id);
         let mut verdicts = evaluation::check_only(facts, &is_required);
@@ -286,7 +287,8 @@ impl Estimate {
 
     /// The 95 % confidence interval, limited to the values that the quantity can take; `None` for a single run.
     pub fn interval(&self, domain: Domain) -> Option<(f64, f64)> {
-        let (margin, (min, max)) = (self.margin?, domain.limits(self.mean));
+        let margin = self.margin?;
+        let (min, max) = domain.limits(self.mean);
         Some(((self.mean - margin).max(min), (self.mean + margin).min(max)))
     }
 

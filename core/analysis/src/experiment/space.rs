@@ -92,7 +92,8 @@ fn expand_range(from: &str, to: &str, sample_integers: bool) -> Result<Vec<Strin
     let range_error =
         "expected an ascending range with the same unit at both ends, such as 100/s..500/s";
     let (to, step) = to.split_once(':').map_or((to, None), |(to, step)| (to, Some(step)));
-    let ((from, unit), (to, to_unit)) = (parse_quantity(from), parse_quantity(to));
+    let (from, unit) = parse_quantity(from);
+    let (to, to_unit) = parse_quantity(to);
     let (Some(from), Some(to), true) = (from, to, unit == to_unit) else {
         return Err(range_error.to_owned());
     };
@@ -189,7 +190,8 @@ impl Space {
             } else {
                 continue;
             };
-            let (path, problem) = (axis.name.clone(), problem.to_owned());
+            let path = axis.name.clone();
+            let problem = problem.to_owned();
             return Err(Issue { path, problem }.into());
         }
         let lengths = axes.iter().map(|axis| axis.values.len() as u64);

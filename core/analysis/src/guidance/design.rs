@@ -184,7 +184,8 @@ impl DesignBuilder<'_> {
 
     /// Adds the clients, the application, and any load balancer between them.
     fn add_front_end(&mut self, cell: &Cell) {
-        let (app, balancer) = (cell.node_name("app"), cell.node_name("lb"));
+        let app = cell.node_name("app");
+        let balancer = cell.node_name("lb");
         let balance = if cell.is_multi_region() { "nearest" } else { "least-outstanding" };
         let is_direct = !self.has_choice("discovery", "balancer");
         let entry_node = if is_direct { &app } else { &balancer };
@@ -313,7 +314,8 @@ impl DesignBuilder<'_> {
     /// The controls of the generated scenario.
     fn controls(&self) -> Value {
         let mut rate_paths = self.workload.keys().map(|name| format!("workload.{name}.rate"));
-        let (path, other_paths) = (rate_paths.next(), rate_paths.collect::<Vec<_>>());
+        let path = rate_paths.next();
+        let other_paths = rate_paths.collect::<Vec<_>>();
         let downtime_control = |name: &str, label: &str| {
             let path = format!("faults.{name}.lasts");
             json!({ "name": name, "label": label, "path": path, "from": "100ms", "to": "6s" })

@@ -128,7 +128,8 @@ impl std::fmt::Display for Difference {
             Some(condition) => write!(formatter, "If {condition}: ")?,
             None => write!(formatter, "As configured: ")?,
         }
-        let (better, worse) = (self.better.join(", "), self.worse.join(", "));
+        let better = self.better.join(", ");
+        let worse = self.worse.join(", ");
         match (better.as_str(), worse.as_str()) {
             ("", "") => match self.seeds {
                 1 => write!(formatter, "no difference found on this seed"),

@@ -121,7 +121,8 @@ impl MeasuredEffect {
         plan: &Plan,
         key_metrics: &[&str],
     ) -> Self {
-        let (goals, assumptions) = (&plan.goals, Assumptions::of(plan));
+        let goals = &plan.goals;
+        let assumptions = Assumptions::of(plan);
         let mut effect = Self::default();
         let availability_change =
             MetricChange::of("availability", MetricClass::Service, before, after);

@@ -118,7 +118,8 @@ fn endpoint_stats(
     recording: &Recording,
     range: &Range<Instant>,
 ) -> Vec<EndpointStats> {
-    let (nodes, type_count) = (&plan.shape.topology.nodes, plan.request_types.len() + 2);
+    let nodes = &plan.shape.topology.nodes;
+    let type_count = plan.request_types.len() + 2;
     let mut groups: Vec<Vec<&ClientRequest>> = vec![Vec::new(); nodes.len() * type_count];
     for (index, request) in recording.operations.iter().enumerate() {
         let kind = match recording.kinds.get(index).map_or(0, |kind| kind.0 as usize) {
@@ -164,7 +165,8 @@ fn endpoint_stats(
 }
 
 fn node_load(plan: &Plan, recording: &Recording, node: u16) -> NodeLoad {
-    let (index, bin_width) = (usize::from(node), recording.bin.0.max(1));
+    let index = usize::from(node);
+    let bin_width = recording.bin.0.max(1);
     let bin = |at: Instant| (at.0 / bin_width) as usize;
     let thirds = window_thirds(plan).map(|third| bin(third.start)..bin(third.end));
     let mut routes = plan.shape.routes.iter().zip(&recording.routes);

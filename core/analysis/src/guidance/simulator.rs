@@ -262,7 +262,8 @@ impl<'a> Simulator<'a> {
         let cache_misses = keyed_requests.filter(|(key, _)| !cache.contains_key(*key));
         let (missing_keys, mut jobs): (Vec<_>, Vec<_>) = cache_misses
             .map(|(key, (sample, seed))| {
-                let (plan, seed) = (Arc::clone(&sample.plan), *seed);
+                let plan = Arc::clone(&sample.plan);
+                let seed = *seed;
                 (key.clone(), Job { plan, seed, measurements: Arc::default() })
             })
             .unzip();

@@ -219,7 +219,8 @@ fn selection_note(
     related_count: usize,
     key_qualifier: &str,
 ) -> String {
-    let (context_count, total) = (shown_count - evidence_count, related_count - evidence_count);
+    let context_count = shown_count - evidence_count;
+    let total = related_count - evidence_count;
     let context = match (evidence_count, context_count) {
         (0, _) if shown_count == related_count => "All operations are shown".to_owned(),
         (0, _) => format!("The first {shown_count} of {related_count} operations are shown"),
@@ -258,7 +259,8 @@ fn operation_bar(
             format!("cas{key} {} \u{2192} {}", format_value(expected), format_value(new))
         }
     };
-    let (call, response) = (&operation.call, told(&judged.options, operation));
+    let call = &operation.call;
+    let response = told(&judged.options, operation);
     let line = operation.source;
     Bar {
         request: index as u32,
@@ -285,7 +287,8 @@ fn format_value(value: &Value) -> String {
 }
 
 fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
-    let (client, line) = (client(&step.process), step.line);
+    let client = client(&step.process);
+    let line = step.line;
     let label = step_label(step, cycle);
     Bar {
         request: index as u32,

@@ -291,7 +291,8 @@ impl Viewer {
             DeliveryOutcome::Lost(at) => format!("was lost after {}", transit_time(at)),
             DeliveryOutcome::Flying(_) => "was in flight at the end of the run".to_owned(),
         };
-        let (kind, sent) = (self.name_of(message), message.sent_at.as_secs());
+        let kind = self.name_of(message);
+        let sent = message.sent_at.as_secs();
         format!("{kind}{request_text}, {endpoints}, sent at {sent:.6} s, {delivery}")
     }
 
@@ -366,7 +367,8 @@ impl Viewer {
             | EventKind::Completed(..)
             | EventKind::Status(_)
             | EventKind::Observed(_) => {
-                let (process, at) = (self.plan.process_label(event.process), event.at.as_secs());
+                let process = self.plan.process_label(event.process);
+                let at = event.at.as_secs();
                 format!("{process} at {at:.6} s: {}", self.describe_event(event).0)
             }
         };
@@ -390,7 +392,8 @@ impl Viewer {
             });
         let describe = |message: &Message| {
             let endpoints = self.plan.shape.topology.way(message.link);
-            let (kind, at) = (self.name_of(message), message.end_time().as_secs());
+            let kind = self.name_of(message);
+            let at = message.end_time().as_secs();
             format!("{kind} from {endpoints} at {at:.6} s")
         };
         let mut descriptions: Vec<String> = received_messages.map(describe).collect();

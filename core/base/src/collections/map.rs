@@ -282,7 +282,8 @@ impl<K: Ord, V> SortedMap<K, V> {
     where
         K: Borrow<Q>,
     {
-        let (mut chunk, mut end) = (0, self.leading_chunks.len());
+        let mut chunk = 0;
+        let mut end = self.leading_chunks.len();
         while chunk < end {
             let middle = (chunk + end) >> 1;
             match self.leading_chunks[middle].last() {
@@ -291,7 +292,8 @@ impl<K: Ord, V> SortedMap<K, V> {
             }
         }
         let entries = self.chunk(chunk);
-        let (mut index, mut end) = (0, entries.len());
+        let mut index = 0;
+        let mut end = entries.len();
         while index < end {
             let middle = (index + end) >> 1;
             match entries[middle].0.borrow().cmp(key) {
@@ -308,7 +310,8 @@ impl<K: Ord, V> SortedMap<K, V> {
 
     fn iter_between(&self, start: Bound<&K>, end: Bound<&K>) -> Iter<'_, K, V> {
         let (from, to) = self.bound_positions(start, end);
-        let (first_chunk, last_chunk) = (self.chunk(from.chunk), self.chunk(to.chunk));
+        let first_chunk = self.chunk(from.chunk);
+        let last_chunk = self.chunk(to.chunk);
         if from.chunk == to.chunk {
             return Iter::new(&first_chunk[from.index..to.index], &[], &[]);
         }

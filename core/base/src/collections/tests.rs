@@ -11,7 +11,8 @@ use crate::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 type LargeValue = [u32; 32];
 
 fn random_numbers(seed: u64) -> impl FnMut(u32) -> u32 {
-    let (rng, mut ordinal) = (Luck::new(Seed(seed)), 0);
+    let rng = Luck::new(Seed(seed));
+    let mut ordinal = 0;
     move |limit| {
         ordinal += 1;
         let key = DrawKey::ordinal(ordinal);
@@ -39,7 +40,8 @@ fn random_operations_agree_with_a_b_tree() {
     let mut max_chunks = 0;
     for seed in 0..20 {
         let mut random_below = random_numbers(seed);
-        let (mut map, mut oracle) = (SortedMap::new(), BTreeMap::new());
+        let mut map = SortedMap::new();
+        let mut oracle = BTreeMap::new();
         for step in 0..3000 {
             let key = if seed % 4 == 0 { step } else { random_below(500) };
             let bound = |kind, key| {
@@ -54,7 +56,8 @@ fn random_operations_agree_with_a_b_tree() {
                     oracle.retain(|stored_key, _| stored_key / 40 != key / 40);
                 }
                 1 => {
-                    let (mut upper, mut expected) = (map.split_off(&key), oracle.split_off(&key));
+                    let mut upper = map.split_off(&key);
+                    let mut expected = oracle.split_off(&key);
                     assert_matches_oracle(&upper, &expected);
                     assert_matches_oracle(&map, &oracle);
                     map.append(&mut upper);
@@ -88,8 +91,8 @@ fn random_operations_agree_with_a_b_tree() {
 fn equality_hashes_and_serialisation_ignore_the_insertion_order() {
     let entries = || (0..2000_u32).map(|key| (key, key * 7));
     let oracle: BTreeMap<_, _> = entries().collect();
-    let (ascending, descending): (SortedMap<_, _>, SortedMap<_, _>) =
-        (entries().collect(), entries().rev().collect());
+    let ascending: SortedMap<_, _> = entries().collect();
+    let descending: SortedMap<_, _> = entries().rev().collect();
     assert_ne!(ascending.leading_chunks.len(), descending.leading_chunks.len());
     assert_eq!(ascending, descending);
     assert_eq!([hash(&ascending), hash(&descending)], [hash(&oracle); 2]);

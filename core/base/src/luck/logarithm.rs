@@ -98,7 +98,8 @@ mod tests {
 
     /// The difference between [`ln`] and `libm::log`, in units in the last place (ULP).
     fn ulp_error(x: f64) -> u64 {
-        let (actual, reference) = (ln(x), libm::log(x));
+        let actual = ln(x);
+        let reference = libm::log(x);
         actual.to_bits().abs_diff(reference.to_bits())
     }
 

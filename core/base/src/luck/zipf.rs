@@ -46,7 +46,8 @@ impl Zipf {
     pub fn sample(&self, u: f64) -> u32 {
         let cell_count = self.guide_table.len() - 1;
         let cell = ((u * cell_count as f64) as usize).min(cell_count - 1);
-        let (min_key, max_key) = (self.guide_table[cell], self.guide_table[cell + 1]);
+        let min_key = self.guide_table[cell];
+        let max_key = self.guide_table[cell + 1];
         let candidates = &self.cdf[min_key as usize..max_key as usize];
         min_key + candidates.partition_point(|threshold| *threshold <= u) as u32
     }

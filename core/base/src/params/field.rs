@@ -116,7 +116,8 @@ pub fn expected_word(value: &Value, words: &[&str], path: &Path, issues: &mut Is
 
 /// Adds a validation error for a value that matches no enum variant. `forms` has a `(key, example)` pair for each variant.
 pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues: &mut Issues) {
-    let (mut keys, mut examples) = (Vec::new(), Vec::new());
+    let mut keys = Vec::new();
+    let mut examples = Vec::new();
     for (key, example) in forms {
         if !keys.contains(key) {
             keys.push(*key);
@@ -131,7 +132,8 @@ pub fn expected_entry(value: &Value, forms: &[(&str, &str)], path: &Path, issues
     let problem = match misspelled_key.or(given_keys.first()) {
         Some(key) if examples.is_empty() => unknown_key(key, &keys),
         Some(_) => {
-            let (given_keys, examples) = (super::listed(given_keys), examples.join(" or "));
+            let given_keys = super::listed(given_keys);
+            let examples = examples.join(" or ");
             format!("found the keys {given_keys} in one object; expected {examples}")
         }
         None => {

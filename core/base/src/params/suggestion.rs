@@ -47,7 +47,8 @@ pub fn nearest<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
     let is_affix = |part: &str, whole: &str| {
         part.len() >= 3 && (whole.starts_with(part) || whole.ends_with(part))
     };
-    let (mut best_match, mut min_distance) = (None, usize::MAX);
+    let mut best_match = None;
+    let mut min_distance = usize::MAX;
     for word in known {
         let candidate = normalise(word);
         let distance = strsim::osa_distance(&input, &candidate);
@@ -68,7 +69,9 @@ pub fn nearest_key<'a>(input: &str, known: &[&'a str]) -> Option<&'a str> {
     let unit_suffixes = ["_ms", "_secs", "_seconds", "_percent"];
     let stem = unit_suffixes.iter().find_map(|unit| input.strip_suffix(unit));
     let input = normalise(stem.unwrap_or(input));
-    let (mut best_match, mut min_distance, mut completions) = (None, usize::MAX, Vec::new());
+    let mut best_match = None;
+    let mut min_distance = usize::MAX;
+    let mut completions = Vec::new();
     for word in known {
         let candidate = normalise(word);
         let distance = strsim::osa_distance(&input, &candidate);

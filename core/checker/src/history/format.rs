@@ -95,7 +95,8 @@ pub(super) fn parse_events<T>(
 }
 
 fn build_history(entries: Vec<Entry>, options: &ReadOptions) -> Result<ReadHistory, Issue> {
-    let (mut events, mut records) = (Vec::new(), Vec::new());
+    let mut events = Vec::new();
+    let mut records = Vec::new();
     for entry in entries {
         let (line, is_mixed) = match &entry {
             Entry::Event(event) => (event.line, !records.is_empty()),
@@ -192,7 +193,8 @@ const EXPECTED_FORMATS: &str = "JSON objects, EDN operation maps or lines of a j
 
 /// Skips leading blank lines and comments. Returns the next line's number and the remaining text.
 fn skip_leading_comments(text: &str) -> (u32, &str) {
-    let (mut line, mut rest) = (1, text);
+    let mut line = 1;
+    let mut rest = text;
     loop {
         let (current_line, later_lines) = rest.split_once('\n').unwrap_or((rest, ""));
         let content = current_line.trim_start();

@@ -63,7 +63,8 @@ fn parse_exponent(text: &str) -> Option<i64> {
 impl fmt::Display for Decimal {
     /// Writes the number's canonical form, in which an integer has no decimal point.
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (digits, exponent) = (&self.digits, self.exponent);
+        let digits = &self.digits;
+        let exponent = self.exponent;
         if digits.is_empty() {
             return f.write_str("0");
         }

@@ -43,7 +43,8 @@ fn check_unique_indices(events: &[HistoryEvent]) -> Result<(), Issue> {
     let duplicate = events.windows(2).find(|pair| pair[0].index == pair[1].index);
     duplicate.map_or(Ok(()), |pair| {
         let index = pair[1].index.unwrap_or_default();
-        let (first_line, second_line) = (pair[0].line.min(pair[1].line), pair[0].line.max(pair[1].line));
+        let first_line = pair[0].line.min(pair[1].line);
+        let second_line = pair[0].line.max(pair[1].line);
         Err(error_at_line(
             second_line,
             format!("index {index} is already used on line {first_line}; each event needs a unique index"),

@@ -49,7 +49,8 @@ pub(super) fn history_of_records(mut records: Vec<OperationRecord>) -> Result<Hi
     let overlapping = overlapping_clients(&records);
     let mut pairing = HistoryBuilder::default();
     for record in records {
-        let (invocation, has_client) = (record.invocation, record.has_client);
+        let invocation = record.invocation;
+        let has_client = record.has_client;
         // If a client's operations overlap, each of them gets a separate process.
         let process = if !has_client || overlapping.contains(&invocation.process) {
             pairing.new_process(invocation.process.clone())

@@ -129,7 +129,8 @@ impl fmt::Display for Tree {
         };
         let (head_count, tail_count) = PRINTED_ITEMS;
         let contents = if items.len() > head_count + tail_count + 1 {
-            let (head, tail) = (&items[..head_count], &items[items.len() - tail_count..]);
+            let head = &items[..head_count];
+            let tail = &items[items.len() - tail_count..];
             [&head.join(separator), "\u{2026}", &tail.join(separator)].join(separator)
         } else {
             items.join(separator)

@@ -126,7 +126,8 @@ impl Relay {
         poll: Span,
         run: &mut dyn Runtime,
     ) -> Option<u32> {
-        let (event_id, confirmed) = (self.in_flight_event_id(request)?, outcome.is_success());
+        let event_id = self.in_flight_event_id(request)?;
+        let confirmed = outcome.is_success();
         self.is_failing = !confirmed;
         self.step_lane(self.lane_of(request.key), OutboxInput::Published { confirmed });
         self.schedule_poll(poll, run);
@@ -163,7 +164,8 @@ impl Relay {
     }
 
     fn step_lane(&mut self, lane_index: u32, input: OutboxInput) {
-        let (lane, mut outputs) = (self.lanes.entry(lane_index).or_default(), Vec::new());
+        let lane = self.lanes.entry(lane_index).or_default();
+        let mut outputs = Vec::new();
         lane.outbox.step(input, &mut outputs);
         if let OutboxInput::Published { confirmed } = input {
             lane.in_flight_event = None;
@@ -219,7 +221,8 @@ impl Relay {
             return;
         };
         pending.attempts = pending.attempts.saturating_add(1);
-        let (event, attempt) = (pending.event, pending.attempts);
+        let event = pending.event;
+        let attempt = pending.attempts;
         let lane = self.lanes.entry(self.lane_of(event.request.key)).or_default();
         (lane.in_flight_event, lane.has_previous) = (Some(event_id), lane.remaining_in_batch > 0);
         lane.remaining_in_batch = match lane.remaining_in_batch {

@@ -277,8 +277,8 @@ impl<P: Protocol> Replica<P> {
             }
             Output::Reply { request, answer } => {
                 let (outcome, value) = P::outcome(&answer);
-                let (session_position, key_version) =
-                    (self.protocol.seen(&answer), self.protocol.shown(&answer));
+                let session_position = self.protocol.seen(&answer);
+                let key_version = self.protocol.shown(&answer);
                 // The session state is attached first, because the reply ends the task.
                 if session_position > 0 {
                     run.note_seen(request, session_position);

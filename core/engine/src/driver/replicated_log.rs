@@ -124,7 +124,8 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
     #[doc(hidden)]
     pub fn turn_from(&mut self, cursor: &mut Cursor) -> Option<Turn<C>> {
         let raft = self.raft();
-        let (term, commit_index) = (raft.term(), raft.commit_index());
+        let term = raft.term();
+        let commit_index = raft.commit_index();
         // A new leader's commit index may lag until it commits an entry of its term (Raft, section 8). If it served earlier,
         // it could miss a decision of its predecessor and decide differently.
         let has_committed_in_term =
@@ -150,7 +151,8 @@ impl<C: Clone + 'static, W> ReplicatedLog<C, W> {
 
     /// The committed commands after the cursor. The last committed entry is from `term`.
     fn committed_commands(&self, cursor: &mut Cursor, term: u64) -> Vec<C> {
-        let (log, index) = (self.raft().log(), self.raft().commit_index());
+        let log = self.raft().log();
+        let index = self.raft().commit_index();
         // By log matching, an equal index and term imply that the prefix already read is unchanged.
         let is_rewound = log.get(cursor.index).is_none_or(|entry| entry.term != cursor.term);
         let start_index = if is_rewound { 1 } else { cursor.index + 1 };
@@ -214,7 +216,8 @@ fn initial_raft<C: Clone + 'static>(replica_index: u32, replicas: u32) -> Raft<C
         heartbeat: Span::from_millis(75),
         ..Parameters::default()
     };
-    let (members, durable) = (Members::first(replicas), Durable::default());
+    let members = Members::first(replicas);
+    let durable = Durable::default();
     Raft::recover(replica_index, members, parameters, durable, &mut Vec::new())
 }
 
@@ -283,7 +286,8 @@ impl<C: Clone + 'static> Protocol for Member<C> {
     }
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
-        let (role, term) = (self.role(), self.raft.term() as u32);
+        let role = self.role();
+        let term = self.raft.term() as u32;
         if self.observed_role.replace((role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });
         }

@@ -85,7 +85,8 @@ impl<R, W> Disk<R, W> {
 
     /// Drops the durable records for which `is_needed` returns false. Compaction takes no simulated time.
     pub fn compact(&mut self, is_needed: impl Fn(&R) -> bool) {
-        let (old_len, durable_len) = (self.log.len(), self.durable_len);
+        let old_len = self.log.len();
+        let durable_len = self.durable_len;
         let mut position = 0;
         self.log.retain(|record| {
             position += 1;

@@ -367,8 +367,11 @@ mod tests {
 
     #[test]
     fn the_order_is_that_of_a_heap_while_the_density_changes() {
-        let (mut queue, mut oracle) = (Queue::new(), BinaryHeap::new());
-        let (mut now, mut rebuilds, mut event_id) = (Instant::ZERO, 0, 0_u64);
+        let mut queue = Queue::new();
+        let mut oracle = BinaryHeap::new();
+        let mut now = Instant::ZERO;
+        let mut rebuilds = 0;
+        let mut event_id = 0_u64;
         // Each phase is `(log2 of the maximum delay, pending events)`. The phases cover dense, sparse and simultaneous events, and a draining queue.
         let phases = [(20, 3000), (36, 600), (8, 5000), (0, 900), (24, 2000), (24, 0), (30, 700)];
         for (delay_bits, pending_count) in phases {

@@ -288,7 +288,8 @@ mod tests {
 
     #[test]
     fn without_traffic_the_timeout_doubles_until_the_stream_gives_up() {
-        let (mut streams, timeout) = (Streams::new(1), Span::from_millis(200));
+        let mut streams = Streams::new(1);
+        let timeout = Span::from_millis(200);
         let lost_segment = streams.push(STREAM, 'a');
         let mut now = streams.mark_lost(lost_segment, Instant::ZERO, timeout).unwrap();
         // As in Linux: 15 retransmissions, of which the last five are 120 s apart.

@@ -111,7 +111,8 @@ impl<'a> Facts<'a> {
     ///
     /// `samples` pairs each observation with the gauge's new value at the observing process. Values at time zero count as initial values.
     pub fn levels(&self, samples: impl Iterator<Item = (&'a Observation, i64)>) -> Vec<Line> {
-        let (shape, time_axis) = (&self.plan.shape, Course::of(self.recording));
+        let shape = &self.plan.shape;
+        let time_axis = Course::of(self.recording);
         let mut last_values = vec![0; shape.processes.len()];
         let mut by_node: SortedMap<u16, (i64, Vec<i64>)> = SortedMap::new();
         for (observation, value) in samples {

@@ -27,7 +27,8 @@ impl DataPath {
         verb: Verb,
         kind: RequestKind,
     ) -> Self {
-        let (mut path, mut visited) = (Self::default(), SortedSet::new());
+        let mut path = Self::default();
+        let mut visited = SortedSet::new();
         // Each entry is `(route, any_handler)`. Any handler may run downstream of a node that initiates its own calls, such as a broker.
         let mut pending_routes: Vec<_> = routes.into_iter().map(|route| (route, false)).collect();
         while let Some((route, any_handler)) = pending_routes.pop() {

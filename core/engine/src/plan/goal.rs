@@ -93,7 +93,8 @@ impl Goal {
     /// A message that says what was expected and what was found.
     pub fn parse(text: &str, catalogue: &Catalogue) -> Result<Self, String> {
         let Some(operator_start) = text.find(COMPARISON_SIGNS) else {
-            let (name, ids) = (text.trim(), catalogue.verdicts.iter().copied());
+            let name = text.trim();
+            let ids = catalogue.verdicts.iter().copied();
             let id = result_id(name, ids.clone()).ok_or_else(|| {
                 let problem = unknown_result_message("verdict", name, ids);
                 format!("{problem} (an SLO on a metric looks like \"p99 <= 250ms\")")
@@ -103,7 +104,8 @@ impl Goal {
         let (name, rest) = text.split_at(operator_start);
         let bound_text = rest.trim_start_matches(COMPARISON_SIGNS);
         let operator = &rest[..rest.len() - bound_text.len()];
-        let (name, bound_text) = (name.trim(), bound_text.trim());
+        let name = name.trim();
+        let bound_text = bound_text.trim();
         // The error rate is the complement of availability.
         let (metric, _) = split_metric_id(name);
         let error_rate_suffix = result_id(metric, ["error_rate", "failure_rate"].into_iter())
@@ -115,8 +117,9 @@ impl Goal {
                 unknown_result_message("metric", name, catalogue.metrics.iter().map(|(id, _)| *id))
             })?;
         let bound = parse_bound(bound_text, unit).ok_or_else(|| {
-            let (name, example, input) =
-                (shorten(name), example_threshold(unit), shorten(bound_text));
+            let name = shorten(name);
+            let example = example_threshold(unit);
+            let input = shorten(bound_text);
             format!("expected a threshold for {name} such as {example}, found \"{input}\"")
         })?;
         let (comparison, is_strict) = parse_comparison(operator, bound, unit).ok_or_else(|| {

@@ -211,7 +211,8 @@ impl Settings {
         // This placeholder ends the recursion if the call graph has a cycle.
         memo.insert((route, endpoint), 0.0);
         let callee = shape.routes[route as usize].to as usize;
-        let (node, is_service) = (&self.nodes[callee], shape.traits[callee].takes_events);
+        let node = &self.nodes[callee];
+        let is_service = shape.traits[callee].takes_events;
         let forwarded_endpoint = if is_service { 0 } else { endpoint };
         let machine = node.machine.as_ref();
         let mut handler_events = 0.0_f64;

@@ -8,7 +8,8 @@ use crate::vocabulary::{Outcome, Verb};
 
 /// Converts a request to a state machine command. Each call is its own client session, so its retries are deduplicated.
 pub(super) fn command_of(request: &Request) -> ClientCommand<Command, u32> {
-    let (key, value) = (request.key, request.written());
+    let key = request.key;
+    let value = request.written();
     let execute = |command| ClientCommand::Execute {
         stamp: Some(Stamp { session: request.fortune.as_u64(), sequence: 0, unanswered: 0 }),
         command,

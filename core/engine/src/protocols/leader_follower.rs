@@ -79,7 +79,8 @@ impl Protocol for LeaderFollowerProcess {
     }
 
     fn requested(request: TaskId, incoming: &Request, _: u64) -> Result<Self::Input, Outcome> {
-        let (key, value) = (incoming.key, incoming.written());
+        let key = incoming.key;
+        let value = incoming.written();
         let store_request = match incoming.verb {
             Verb::Read => {
                 machine::Request::Read { key, seen: incoming.payload().session().position() }

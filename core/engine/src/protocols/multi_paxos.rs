@@ -58,7 +58,8 @@ impl MultiPaxosReplica {
     }
 
     fn observe_role(&mut self, run: &mut dyn Runtime) {
-        let (role, term) = (self.observed_role(), self.ballot_term(self.replica.promised()));
+        let role = self.observed_role();
+        let term = self.ballot_term(self.replica.promised());
         self.observer.record_role(role, term, run);
     }
 

@@ -146,7 +146,8 @@ impl Protocol for QuorumReplica {
             Timer::GiveUp(round) => (0, round),
             Timer::Silence { round, writes } => (1 + u32::from(writes), round),
             Timer::HandOver | Timer::Compare => {
-                let (incarnation, number) = (self.life, u32::from(timer == Timer::Compare));
+                let incarnation = self.life;
+                let number = u32::from(timer == Timer::Compare);
                 let round = Round { incarnation, number };
                 (3, round)
             }
@@ -212,7 +213,8 @@ impl Protocol for QuorumReplica {
     }
 
     fn report(&mut self, run: &mut dyn Runtime) {
-        let (replicas, spares) = (self.settings.replicas, self.settings.spares);
+        let replicas = self.settings.replicas;
+        let spares = self.settings.spares;
         if (replicas..replicas + spares).contains(&self.process_index) {
             return run.report(&[(ReportName::Hints, self.quorum.hints())]);
         }

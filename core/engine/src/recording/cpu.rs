@@ -62,7 +62,8 @@ impl Recorder {
             usage.periods += u64::from(active);
             usage.throttled += u64::from(throttled);
         };
-        let (bin_index, is_measured) = (self.bin_cursor.seek(now), self.is_in_window(now));
+        let bin_index = self.bin_cursor.seek(now);
+        let is_measured = self.is_in_window(now);
         let series = self.recording.cpus.entry(node).or_default();
         count_period(series.ensure_bin(bin_index));
         if is_measured {

@@ -108,7 +108,8 @@ impl LatencySet {
     }
 
     fn bucket_quantile(&self, fraction: f64) -> Option<Span> {
-        let (rank, mut cumulative_count) = (nearest_rank(fraction, self.count()), 0);
+        let rank = nearest_rank(fraction, self.count());
+        let mut cumulative_count = 0;
         self.used_buckets().find_map(|(latency, count)| {
             cumulative_count += count;
             (cumulative_count >= rank).then_some(latency)
@@ -142,7 +143,8 @@ mod tests {
         let fractions = [0.0, 0.001, 0.5, 0.9, 0.99, 0.999, 1.0];
         let exact_quantiles = exact.quantiles(fractions).into_iter();
         for (exact, estimate) in exact_quantiles.zip(histogram.quantiles(fractions)) {
-            let (exact, estimate) = (exact.unwrap().0, estimate.unwrap().0);
+            let exact = exact.unwrap().0;
+            let estimate = estimate.unwrap().0;
             assert!((exact..=exact + exact / 64).contains(&estimate), "{estimate}");
         }
         assert_eq!(exact.mean(), histogram.mean());

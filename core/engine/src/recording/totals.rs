@@ -155,11 +155,12 @@ impl RequestTotals {
 
     /// Counts a completed request.
     pub(super) fn count_completion(&mut self, request: &ClientRequest, kind: RequestKind) {
-        let (latency, is_success) = (request.completed - request.arrived, request.is_success());
-        let (bin, is_measured) =
-            (self.bin_of(request.completed), self.is_measured(request.arrived));
-        let (type_totals, client) =
-            (&mut self.types[usize::from(kind.0)], usize::from(request.client));
+        let latency = request.completed - request.arrived;
+        let is_success = request.is_success();
+        let bin = self.bin_of(request.completed);
+        let is_measured = self.is_measured(request.arrived);
+        let type_totals = &mut self.types[usize::from(kind.0)];
+        let client = usize::from(request.client);
         type_totals.ended[bin].0 += 1;
         type_totals.ended[bin].1 += u64::from(is_success);
         let is_fallback = request.outcome == Some(Outcome::Fallback);

@@ -32,7 +32,8 @@ pub(super) fn input_for_fault(plan: &Plan, fault: u32) -> Option<(u32, Input<'st
         }
         let (version, release) =
             (1..).zip(&deployment.releases).find(|(_, release)| release.fault == fault)?;
-        let (settings, boot) = (release.settings, release.boot);
+        let settings = release.settings;
+        let boot = release.boot;
         Some((index, Input::Release { version, settings, boot }))
     })
 }

@@ -300,7 +300,8 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn wake_after(&mut self, span: Span, key: TimerKey) {
-        let (at, process) = (self.simulation.now + span, self.process);
+        let at = self.simulation.now + span;
+        let process = self.process;
         self.simulation.schedule(at, Event::Timer { process, key });
     }
 
@@ -310,7 +311,8 @@ impl Runtime for DriverRuntime<'_> {
             return;
         };
         machine.sync_count += 1;
-        let (life, key) = (machine.life, DrawKey::ordinal(machine.sync_count));
+        let life = machine.life;
+        let key = DrawKey::ordinal(machine.sync_count);
         let draw = self.draw(Purpose::Fsync, key);
         let node = self.simulation.processes[process].node;
         if let Some(fsync) = &self.simulation.settings.nodes[node as usize].fsync {
@@ -364,7 +366,8 @@ impl Runtime for DriverRuntime<'_> {
     }
 
     fn note_work(&mut self, task: TaskId, request: u32, duration: Span) {
-        let (now, until) = (self.simulation.now, self.simulation.now + duration);
+        let now = self.simulation.now;
+        let until = self.simulation.now + duration;
         let step = Stepped::Works { task, until };
         self.simulation.recorder.step(now, request, step);
     }

@@ -70,8 +70,8 @@ impl Lineage {
             let Some((sequence, event)) = next_event else {
                 return run.advance(events - handled_count);
             };
-            let (first_child, records_before) =
-                (run.queue.scheduled_count(), run.recorder.record_count());
+            let first_child = run.queue.scheduled_count();
+            let records_before = run.recorder.record_count();
             let process = run.process_of(&event).unwrap_or(u32::MAX);
             if run.advance(1) == Progress::Ended {
                 return Progress::Ended;

@@ -49,10 +49,13 @@ fn transition_delay(plan: &Plan, rng: Luck, outage: Outage, outages: Outages) ->
 
 /// The total downtime, in seconds, that a fault's random outages cause within the measurement window. It is summed over the fault's fixed targets.
 pub fn measured_downtime(plan: &Plan, seed: Seed, fault: u32, outages: Outages) -> f64 {
-    let (planned_fault, rng) = (&plan.faults[fault as usize], Luck::new(seed));
-    let (end, mut downtime_secs) = (planned_fault.to.min(plan.window.1), 0.0);
+    let planned_fault = &plan.faults[fault as usize];
+    let rng = Luck::new(seed);
+    let end = planned_fault.to.min(plan.window.1);
+    let mut downtime_secs = 0.0;
     for &process in &planned_fault.processes {
-        let (mut now, mut number) = (planned_fault.from, 0);
+        let mut now = planned_fault.from;
+        let mut number = 0;
         while now < end {
             let outage = Outage { fault, process, number };
             let next_transition = now + transition_delay(plan, rng, outage, outages);

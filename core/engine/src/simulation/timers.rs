@@ -43,7 +43,8 @@ impl Simulation {
 
     /// Changes the rate of a process's clock and reschedules its timers.
     pub(super) fn change_clock_rate(&mut self, process: u32, rate: f64) {
-        let (now, local_now) = (self.now, self.local_now(process));
+        let now = self.now;
+        let local_now = self.local_now(process);
         self.processes[process].monotonic_clock.adjust(now, 0, rate);
         let Some(timers) = self.processes[process].timers.as_mut() else {
             return;

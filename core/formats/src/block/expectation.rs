@@ -122,8 +122,10 @@ impl Case {
         path: &Path,
         text: &SourceMap,
     ) -> Result<Self, Issues> {
-        let (scenario, catalogue) = (document.scenario()?, runner::catalogue());
-        let (mut expectations, mut issues) = (Vec::new(), Issues::default());
+        let scenario = document.scenario()?;
+        let catalogue = runner::catalogue();
+        let mut expectations = Vec::new();
+        let mut issues = Issues::default();
         let applies_to_design =
             |statement: &&Statement<'_>| statement.design.is_none() || statement.design == design;
         for statement in statements.iter().filter(applies_to_design) {
@@ -180,7 +182,8 @@ pub fn run_case(
     let (plan, recording) = case.record_run(seed, limits);
     let facts = Facts::new(&plan, &recording);
     skip_fault_free_run(&facts);
-    let ((summary, run_caveats), slo_caveats) = (evaluate(&facts), Caveats::of_slos(&facts));
+    let (summary, run_caveats) = evaluate(&facts);
+    let slo_caveats = Caveats::of_slos(&facts);
     let caveats = case.expectations.iter().map(|expectation| {
         let index = plan.goals.iter().position(|(want, _)| *want == expectation.text);
         index.map(|index| slo_caveats[index].clone()).unwrap_or_default()

@@ -187,7 +187,8 @@ impl Keys {
 
     /// Parses the block's steps. Returns `None` if `steps` is absent or a boolean.
     pub(super) fn listed_steps(&self) -> Result<Option<Vec<Step>>, Issues> {
-        let (path, mut issues) = (Path::root().child("steps"), Issues::default());
+        let path = Path::root().child("steps");
+        let mut issues = Issues::default();
         let steps = match &self.steps {
             Value::Null | Value::Bool(_) => None,
             Value::Array(items) => {

@@ -43,7 +43,8 @@ pub(super) fn variants(block: &Block, document: &Document) -> Result<Vec<Variant
     let Some(compare) = &block.keys.compare else {
         return Ok(Vec::new());
     };
-    let (path, mut issues) = (Path::root().child("compare"), Issues::default());
+    let path = Path::root().child("compare");
+    let mut issues = Issues::default();
     if !(2..=4).contains(&compare.len()) {
         issues.add(&path, format!("expected 2 to 4 designs, found {}", compare.len()));
         return Err(issues);

@@ -25,7 +25,8 @@ pub(super) fn resolve(
     source: &str,
     revision: Option<u32>,
 ) -> Result<Resolved, Issues> {
-    let (keys, root) = (&block.keys, Path::root());
+    let keys = &block.keys;
+    let root = Path::root();
     let listed_steps = keys.listed_steps()?;
     let mut original = load_scenario(block, source)?;
     Origin::of_mut(&mut original).revision = revision;
@@ -92,7 +93,8 @@ pub(super) fn resolve(
 
 /// If the scenario names no key metrics, makes a metric from the block's expectations the key metric.
 fn with_key_metric(keys: &Keys, document: &Document, cases: &[Case]) -> Result<Document, Issues> {
-    let (scenario, mut updated_document) = (document.scenario()?, document.clone());
+    let scenario = document.scenario()?;
+    let mut updated_document = document.clone();
     let needs_headline =
         keys.lab.is_none() && keys.tiles.is_none() && scenario.story.tiles.is_empty();
     if let Some(id) =
@@ -181,7 +183,8 @@ fn step_cases(
     let steps_key = if block.keys.steps.is_null() { "story.tries" } else { "steps" };
     let path = Path::root().child(steps_key).child(&index.to_string());
     let document = with_settings(document, &as_settings(&step.set), &path.child("set"))?;
-    let (scenario, mut issues) = (document.scenario()?, Issues::default());
+    let scenario = document.scenario()?;
+    let mut issues = Issues::default();
     for name in step.set.keys() {
         check_not_overridden(variants, name, &path.child("set").child(name), &mut issues);
     }
@@ -216,7 +219,8 @@ fn check_options(
     variants: &[Variant],
     issues: &mut Issues,
 ) -> Result<(), Issues> {
-    let (scenario, root) = (document.scenario()?, Path::root());
+    let scenario = document.scenario()?;
+    let root = Path::root();
     for (key, time) in [("t", keys.t), ("from", keys.from), ("to", keys.to)] {
         check_time(time, &scenario, &root.child(key), issues);
     }

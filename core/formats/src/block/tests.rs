@@ -104,7 +104,8 @@ fn every_lab_can_be_written_as_an_inline_scenario() {
         let text = write::block_text(&Link::to(lab.document()));
         let block = Block::parse(&text).and_then(|block| block.resolve(""));
         let block = block.unwrap_or_else(|errors| panic!("{}: {}", lab.id, errors[0]));
-        let (actual, expected) = (block.link.document.scenario(), lab.document().scenario());
+        let actual = block.link.document.scenario();
+        let expected = lab.document().scenario();
         assert_eq!(actual.unwrap(), expected.unwrap(), "{}", lab.id);
     }
 }

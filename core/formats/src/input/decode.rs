@@ -81,7 +81,8 @@ impl<R: Read> Decoder<R> {
         self.output.text.clear();
         self.read_offset = 0;
         if let Err(found) = self.decode_pending(is_last) {
-            let (line, column) = (self.output.line + 1, self.output.column + 1);
+            let line = self.output.line + 1;
+            let column = self.output.column + 1;
             let problem = format!(
                 "expected UTF-8 or UTF-16 text at line {line}, column {column}, found {found}"
             );
@@ -154,8 +155,9 @@ fn detect_encoding(start: &[u8]) -> Result<Encoding, String> {
         |high: usize| units().filter(|unit| unit[high] == 0 && unit[1 - high] != 0).count();
     // Text in a non-Latin script has fewer ASCII characters. It is accepted if nearly all zero bytes are on one side.
     let is_utf16 = |high: usize| {
-        let (this_side, other_side, total) =
-            (count_ascii(high), count_ascii(1 - high), units().len());
+        let this_side = count_ascii(high);
+        let other_side = count_ascii(1 - high);
+        let total = units().len();
         2 * this_side > total || (4 * this_side >= total && this_side >= 8 * (other_side + 1))
     };
     Ok(match start {

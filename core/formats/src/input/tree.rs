@@ -32,7 +32,8 @@ pub(super) struct Position {
 
 impl From<Marker> for Position {
     fn from(marker: Marker) -> Self {
-        let (line, column) = (marker.line(), marker.col() + 1);
+        let line = marker.line();
+        let column = marker.col() + 1;
         Self { line, column }
     }
 }
@@ -353,9 +354,12 @@ pub(super) fn too_deep_message() -> String {
 
 /// Builds a map's entries. The map's own keys override merged keys (`<<`), and an earlier merged map overrides a later one.
 fn build_entries(children: &[Node]) -> Result<Vec<Entry>, String> {
-    let (mut entries, mut merged_maps, mut keys) = (Vec::new(), Vec::new(), BTreeSet::new());
+    let mut entries = Vec::new();
+    let mut merged_maps = Vec::new();
+    let mut keys = BTreeSet::new();
     for pair in children.chunks_exact(2) {
-        let (position, value) = (pair[0].position, &pair[1]);
+        let position = pair[0].position;
+        let value = &pair[1];
         let Content::Scalar(key, is_plain) = &*pair[0].content else {
             return Err(format!(
                 "a list or a map is used as a key at {position}; if the file is a template, render it first"
@@ -367,7 +371,8 @@ fn build_entries(children: &[Node]) -> Result<Vec<Entry>, String> {
                 _ => merged_maps.push(value),
             }
         } else if keys.insert(key.as_str()) {
-            let (key, value) = (key.clone(), value.clone());
+            let key = key.clone();
+            let value = value.clone();
             entries.push(Entry { key, position, value });
         } else {
             let key = shorten(key);

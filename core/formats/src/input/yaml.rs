@@ -58,7 +58,8 @@ fn read_json(json: &str) -> Result<Value, String> {
         .deserialize(&mut serde_json::Deserializer::from_str(json))
         .and_then(|()| serde_json::from_str(json))
         .map_err(|error| {
-            let (line, column) = (error.line(), error.column());
+            let line = error.line();
+            let column = error.column();
             let message = error.to_string();
             let cause = message.rsplit_once(" at line ").map_or(&*message, |(cause, _)| cause);
             format!("invalid JSON: {cause} at line {line}, column {column}")
@@ -177,7 +178,8 @@ mod tests {
         let alias_level =
             |n: usize| format!("a{n}: &a{n} [{}]\n", format!("*a{},", n - 1).repeat(9));
         let alias_bomb = format!("a0: &a0 x\n{}", (1..12).map(alias_level).collect::<String>());
-        let (open, close) = ("[".repeat(40), "]".repeat(40));
+        let open = "[".repeat(40);
+        let close = "]".repeat(40);
         let deep_alias = format!("a: &a {open}{close}\nb: {open}*a{close}");
         for (text, expected) in [
             ("a: 1\nb: 2\na: 3", "duplicate key `a` at line 3, column 1"),

@@ -35,7 +35,8 @@ fn describe_worst_value(summary: &Summary, metric: &Metric) -> Option<(f64, Stri
         order.then(right_index.cmp(left_index))
     })?;
     let has_variation = values.clone().any(|(_, other)| other != value);
-    let (name, value) = (&metric.name, chart.unit.print(*value));
+    let name = &metric.name;
+    let value = chart.unit.print(*value);
     let seconds = (index as f64 * chart.bin).min(summary.duration);
     has_variation.then(|| (seconds, format!("{name} reaches its worst value: {value}.")))
 }

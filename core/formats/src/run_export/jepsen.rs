@@ -77,7 +77,8 @@ pub(super) fn export_history(
 fn history_events(run: &Run, calls: &[StoreCall], is_end_to_end: bool) -> Vec<Event> {
     let users = users_of(&run.recording, calls);
     let user_count = users.iter().max().map_or(0, |last| last + 1);
-    let (mut events, mut extra_processes) = (Vec::new(), BTreeMap::new());
+    let mut events = Vec::new();
+    let mut extra_processes = BTreeMap::new();
     let mut lanes: BTreeMap<u32, Lanes> = BTreeMap::new();
     for (call, user) in calls.iter().zip(users) {
         let completion_kind = completion_type(call);
@@ -153,7 +154,8 @@ pub(super) fn format_edn(event: &Event) -> String {
     let error = error.unwrap_or_default();
     let session = event.session.map(|id| format!(", :session {id}"));
     let order = if event.declares_order { ", :write-order :real-time" } else { "" };
-    let (session, time) = (session.unwrap_or_default(), at.0);
+    let session = session.unwrap_or_default();
+    let time = at.0;
     let line = format!(
         "{{:type :{kind}, :f :{function}, :value {value}, :process {process}{session}, :time {time}{error}{order}}}"
     );

@@ -60,7 +60,8 @@ fn write_report(
     }
     text += "| Result | SLO | Details |\n|---|---|---|\n";
     for slo in &summary.objectives {
-        let (mut status, mut details) = (status_label(slo.holds), markdown_text(&slo.says));
+        let mut status = status_label(slo.holds);
+        let mut details = markdown_text(&slo.says);
         for warning in caveats_of(Some(&slo.want)) {
             if slo.holds == Holds::Yes {
                 status = "passed, with a **warning**";

@@ -451,7 +451,8 @@ pub(super) fn retry_conditions(call: &Call) -> Vec<&'static str> {
 }
 
 fn backoff_config(call: &Call) -> Map {
-    let (base, cap) = (call.retry.base.min(call.retry.cap), call.retry.cap);
+    let base = call.retry.base.min(call.retry.cap);
+    let cap = call.retry.cap;
     let (base, cap, comment) = match (is_retried(call), has_exponential_backoff(call)) {
         (false, _) => return Map::default(),
         (true, true) if call.retry.factor == 1.0 => {

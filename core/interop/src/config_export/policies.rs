@@ -71,7 +71,8 @@ fn named_policies<'a>(
     let mut used_names = BTreeSet::new();
     let policies = calls.filter_map(|(called, call)| {
         let (caller, callee) = called.split_once("->")?;
-        let (caller, callee) = (hosts.get(caller)?.clone(), hosts.get(callee)?.clone());
+        let caller = hosts.get(caller)?.clone();
+        let callee = hosts.get(callee)?.clone();
         let call = Some(effective_policies(call)).filter(|call| *call != Call::default())?;
         Some(CallPolicies {
             call_name: called.to_owned(),

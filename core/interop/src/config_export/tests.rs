@@ -325,7 +325,8 @@ fn collect_leaves(path: &str, value: &Value, output: &mut Vec<(String, Value)>) 
 
 /// The paths at which a call differs from the defaults.
 fn non_default_paths(call: &Value) -> Vec<String> {
-    let (mut defaults, mut actual) = (Vec::new(), Vec::new());
+    let mut defaults = Vec::new();
+    let mut actual = Vec::new();
     collect_leaves("", &Call::default().write(), &mut defaults);
     collect_leaves("", call, &mut actual);
     let changed_leaves = actual.into_iter().filter(|leaf| !defaults.contains(leaf));

@@ -146,7 +146,8 @@ pub(super) fn matches_any_pattern(name: &str, names: &str) -> bool {
 
 /// Parses a duration made of whole numbers with units, such as `1m30s`.
 fn parse_time(text: &str, default_unit: f64) -> Option<Span> {
-    let (mut rest, mut seconds) = (text.trim(), 0.0);
+    let mut rest = text.trim();
+    let mut seconds = 0.0;
     loop {
         let digits_end = rest.find(|c: char| !c.is_ascii_digit());
         let (count, after_digits) = rest.split_at(digits_end.unwrap_or(rest.len()));

@@ -63,7 +63,8 @@ pub(super) fn read(
             channels.entry(name).or_default().add_service_config(config)?;
         }
     }
-    let (mut by_name, mut available_methods) = (BTreeMap::new(), Vec::new());
+    let mut by_name = BTreeMap::new();
+    let mut available_methods = Vec::new();
     for (channel, config) in channels {
         let mut method_policies = config.policies();
         let has_one_method = method_policies.len() == 1;

@@ -131,7 +131,8 @@ fn size_pool(policies: &mut Value, replaces_bulkhead: bool) -> Option<&'static s
 
 /// When a proxy's configuration replaces a policy, resets the policy's extension keys that the configuration does not set.
 fn reset_extensions(policies: &mut Value, existing: &WholeCall) {
-    let (existing_json, default_json) = (existing.call.write(), Call::default().write());
+    let existing_json = existing.call.write();
+    let default_json = Call::default().write();
     let imported = WholeCall::read(policies, &mut Issues::default()).unwrap_or_default();
     for (path, value) in imported.extension_defaults() {
         let (policy, key) = path.split_once('.').unwrap_or_default();

@@ -196,7 +196,8 @@ fn span_from_seconds(seconds: f64) -> Span {
 
 fn parse_go_duration(text: &str) -> Option<Span> {
     let is_numeric = |c: char| c.is_ascii_digit() || c == '.';
-    let (mut rest, mut seconds) = (text, 0.0);
+    let mut rest = text;
+    let mut seconds = 0.0;
     loop {
         let (count, after_digits) = rest.split_at(rest.find(|c| !is_numeric(c))?);
         let (unit, after_unit) =

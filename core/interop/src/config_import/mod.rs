@@ -84,7 +84,9 @@ pub fn import_with(text: &str, options: &ImportOptions) -> Result<Import, Refusa
     let import = read_policies(text, format, options)?;
     if import.policies.is_empty() {
         let cause = import.notes.first().map(|note| format!("; {note}"));
-        let (name, text_start, cause) = (format.name(), excerpt(text), cause.unwrap_or_default());
+        let name = format.name();
+        let text_start = excerpt(text);
+        let cause = cause.unwrap_or_default();
         let problem = format!("found no policies for {name} in {text_start}{cause}");
         return Err(problem.into());
     }
@@ -179,7 +181,8 @@ fn check_options(options: &ImportOptions, format: ImportFormat) -> Result<(), Re
         ("profile", &options.profile, Format::Resilience4j),
     ] {
         if value.is_some() && format != product.into() {
-            let (expected, found) = (product.name(), format.name());
+            let expected = product.name();
+            let found = format.name();
             return Err(format!("--{flag} needs {expected} configuration, found {found}").into());
         }
     }

@@ -98,7 +98,8 @@ pub(super) fn retain_route(
     notes: &Notes,
 ) -> Result<(), Refusal> {
     let is_exact = policies.contains_key(route);
-    let (aliased_names, prefix) = (notes.policies_for_alias(route), format!("{route}:"));
+    let aliased_names = notes.policies_for_alias(route);
+    let prefix = format!("{route}:");
     let is_selected = |name: &str| {
         name == route || !is_exact && (aliased_names.contains(name) || name.starts_with(&prefix))
     };
@@ -145,7 +146,8 @@ pub(super) fn policy_for_call<'a>(
         return Ok(first_policy);
     }
     let names: Vec<_> = candidates.iter().map(|(name, _)| (*name).clone()).collect();
-    let (call, count) = (shorten(call), names.len());
+    let call = shorten(call);
+    let count = names.len();
     let problem = format!("{count} policies in the configuration could apply to {call}");
     // Only gRPC methods have names that start with a slash.
     let is_grpc = names.iter().all(|name| name.starts_with('/'));

@@ -117,7 +117,8 @@ impl Notes {
     /// The unsupported settings in reading order, then the defaults.
     pub(super) fn into_messages(self) -> Vec<String> {
         let report = self.0.into_inner();
-        let (mut notes, mut seen) = (Vec::new(), BTreeSet::new());
+        let mut notes = Vec::new();
+        let mut seen = BTreeSet::new();
         let mut repeat_counts = BTreeMap::<_, usize>::new();
         for (path, problem) in &report.problems {
             let note = format!("{}: {problem}", display_path(path));

@@ -118,7 +118,8 @@ impl Policy {
     /// Fills in the settings that depend on both the route and the cluster.
     pub(super) fn with_derived_settings(mut self) -> Self {
         let duration_at = |key: &str| self.call.0[key].as_str()?.parse::<Span>().ok();
-        let (timeout, deadline) = (duration_at("timeout"), duration_at("deadline"));
+        let timeout = duration_at("timeout");
+        let deadline = duration_at("deadline");
         let can_expire =
             |connect: Span| timeout.iter().chain(&deadline).all(|limit| *limit > connect);
         if let Some((default, description)) = self.default_connect_timeout

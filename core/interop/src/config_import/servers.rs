@@ -79,7 +79,8 @@ impl EnabledServers {
             );
             notes.add(path, &problem);
         }
-        let (count, primary_count) = (self.count(), self.primary_count());
+        let count = self.count();
+        let primary_count = self.primary_count();
         let has_backups = 0 < primary_count && primary_count < count;
         if has_backups {
             policy.call.set("backups", Some(count - primary_count));

@@ -99,7 +99,8 @@ impl ExtractedLatencies {
     }
 
     fn validate_points(&self) -> Result<(), Refusal> {
-        let (format, count) = (&self.format, self.points.len());
+        let format = &self.format;
+        let count = self.points.len();
         if count < 2 {
             return Err(
                 format!("expected at least two percentiles in {format}, found {count}").into()
@@ -108,8 +109,8 @@ impl ExtractedLatencies {
         for pair in self.points.windows(2) {
             let [(low_probability, low_latency), (high_probability, high_latency)] =
                 [pair[0], pair[1]];
-            let (low_percent, high_percent) =
-                (probability_to_percent(low_probability), probability_to_percent(high_probability));
+            let low_percent = probability_to_percent(low_probability);
+            let high_percent = probability_to_percent(high_probability);
             if low_percent == high_percent {
                 return Err(format!(
                     "the {low_percent}% percentile has two different latencies, {low_latency} and {high_latency}"

@@ -31,7 +31,9 @@ pub(super) fn read(
     let mut samples = SampleCollector::new(request.resolve_unit(Some(MILLISECOND)))?;
     let mut filter = SeriesFilter::new(request.series);
     let mut reader = Reader::from_reader(input.into_reader().take(0));
-    let (mut buffer, mut depth, mut line) = (Vec::new(), 0_usize, 1);
+    let mut buffer = Vec::new();
+    let mut depth = 0_usize;
+    let mut line = 1;
     loop {
         buffer.clear();
         reader.get_mut().set_limit(MAX_BYTES as u64 + 1);

@@ -216,7 +216,8 @@ pub(super) fn is_percentile_list(text: &str) -> bool {
 pub(super) fn read(text: &str, request: &ImportRequest<'_>) -> Result<ExtractedLatencies, Refusal> {
     request.forbid_column(FORMAT)?;
     let mut all_series: Vec<Series> = Vec::new();
-    let (mut heading, mut label) = (String::new(), String::new());
+    let mut heading = String::new();
+    let mut label = String::new();
     let mut means = Vec::new();
     for (index, text) in text.lines().enumerate() {
         let line = PercentileLine::parse(text);
@@ -226,7 +227,8 @@ pub(super) fn read(text: &str, request: &ImportRequest<'_>) -> Result<ExtractedL
             .percentile_without_value
             .filter(|_| !line.percentiles.is_empty() || is_continuation)
         {
-            let (line_number, found) = (index + 1, shorten(text.trim()));
+            let line_number = index + 1;
+            let found = shorten(text.trim());
             return Err(format!(
                 "line {line_number}: expected a latency such as 20ms or 1.5s after {word}, found \"{found}\""
             )

@@ -37,7 +37,8 @@ struct Sample<'a> {
 
 /// Splits `a="b",c="d"} rest` into its labels and the rest. Values keep their escapes; quotes are optional.
 fn parse_labels(text: &str) -> Option<(BTreeMap<&str, &str>, &str)> {
-    let (mut labels, mut rest) = (BTreeMap::new(), text);
+    let mut labels = BTreeMap::new();
+    let mut rest = text;
     loop {
         rest = rest.trim_start_matches([',', ' ']);
         if rest.is_empty() || rest.starts_with('}') {
@@ -135,7 +136,8 @@ pub(super) fn read(
     } else {
         ("a Prometheus histogram", histogram_quantiles(name, &family.histograms)?)
     };
-    let (mut metric_unit, mut notes) = (stated_unit(name), Vec::new());
+    let mut metric_unit = stated_unit(name);
+    let mut notes = Vec::new();
     if metric_unit.is_none() && request.unit.is_none() {
         if values.iter().any(|(_, value)| value.span_with_default_unit(SECOND) > SECOND * 60) {
             let name = shorten(name);
@@ -304,7 +306,8 @@ fn summary_quantiles(
         percent_to_probability(f64::from_bits(*bound) * 100.0).zip(RawLatency::unitless(*value))
     };
     let values: Vec<_> = bounds.iter().filter_map(point).collect();
-    let (used_count, skipped_count) = (values.len(), bounds.len() - values.len());
+    let used_count = values.len();
+    let skipped_count = bounds.len() - values.len();
     let count_summary =
         format!("{} used, {skipped_count} skipped", counted(used_count as u64, "quantile"));
     Ok((values, count_summary))
@@ -355,10 +358,11 @@ fn histogram_quantiles(
 /// bound.
 fn cumulative_points(counts: &ValuesByBound, total: f64) -> Vec<(f64, RawLatency)> {
     let mut points: Vec<(f64, f64)> = Vec::new();
-    let (mut previous_steps, mut lower_bound) = (0.0, 0.0);
+    let mut previous_steps = 0.0;
+    let mut lower_bound = 0.0;
     for (bound, count) in counts {
-        let (upper_bound, steps) =
-            (f64::from_bits(*bound), (count / total * PROBABILITY_STEPS).round());
+        let upper_bound = f64::from_bits(*bound);
+        let steps = (count / total * PROBABILITY_STEPS).round();
         if steps > previous_steps {
             match points.last().copied() {
                 None => points.push((0.0, lower_bound)),

@@ -207,7 +207,9 @@ fn parse_distribution(lines: &[&str]) -> Vec<(f64, RawLatency)> {
 /// Reads the distributions of wrk and wrk2. wrk2 also prints a detailed percentile spectrum in milliseconds, which supplies the points below the
 /// median.
 fn parse_wrk(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut max, mut mean) = (Vec::<Series>::new(), None, None);
+    let mut all_series = Vec::<Series>::new();
+    let mut max = None;
+    let mut mean = None;
     for (index, line) in lines.iter().enumerate() {
         let rest = &lines[index + 1..];
         if line.starts_with("Latency Distribution") {
@@ -244,7 +246,9 @@ fn parse_wrk(lines: &[&str]) -> Vec<Series> {
 
 /// Reads ab's percentiles, and the minimum from its `Total:` row.
 fn parse_apache_bench(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut min, mut mean) = (Vec::new(), None, None);
+    let mut all_series = Vec::new();
+    let mut min = None;
+    let mut mean = None;
     for (index, line) in lines.iter().enumerate() {
         if let Some(times) = line.strip_prefix("Total:") {
             [min, mean] =
@@ -262,7 +266,9 @@ fn parse_apache_bench(lines: &[&str]) -> Vec<Series> {
 
 /// Reads each latency distribution, and takes its minimum and maximum from the preceding `Fastest` and `Slowest` lines.
 fn parse_hey_or_oha(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut extremes, mut mean) = (Vec::new(), Vec::new(), None);
+    let mut all_series = Vec::new();
+    let mut extremes = Vec::new();
+    let mut mean = None;
     for (index, line) in lines.iter().enumerate() {
         if let Some((label @ ("Fastest" | "Slowest"), time)) = line.split_once(':') {
             let value = leading_value(&split_words(time)).map(|(value, _)| value);
@@ -290,7 +296,9 @@ fn locust_columns(line: &str) -> Option<Vec<Option<f64>>> {
 
 /// Reads the rows of Locust's percentile table, each with the minimum and maximum from the statistics table before it.
 fn parse_locust(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut columns, mut statistics) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let mut all_series = Vec::new();
+    let mut columns = Vec::new();
+    let mut statistics = BTreeMap::new();
     let parse_value = |word: &str| Notation::Unknown.parse_latency(word);
     for line in lines.iter().filter(|line| !line.starts_with("--")) {
         if let Some(header) = locust_columns(line) {
@@ -340,7 +348,8 @@ fn is_memtier_header(line: &str) -> bool {
 
 /// Reads the rows of each statistics table, in milliseconds. Titles such as `p99 Latency` have two words.
 fn parse_memtier(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut titles) = (Vec::new(), Vec::new());
+    let mut all_series = Vec::new();
+    let mut titles = Vec::new();
     for line in lines {
         let cells: Vec<_> = line.split_whitespace().collect();
         if is_memtier_header(line) {
@@ -359,8 +368,9 @@ fn parse_memtier(lines: &[&str]) -> Vec<Series> {
 
 /// Reads each command's percentile distribution and summary. They are merged, because both come from the same histogram.
 fn parse_redis_benchmark(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut name, mut has_distribution) =
-        (Vec::<Series>::new(), DEFAULT_SERIES_NAME, false);
+    let mut all_series = Vec::<Series>::new();
+    let mut name = DEFAULT_SERIES_NAME;
+    let mut has_distribution = false;
     for (index, line) in lines.iter().enumerate() {
         let rest = &lines[index + 1..];
         if let Some(title) = line.strip_suffix(" ======") {
@@ -397,7 +407,8 @@ fn split_table_row(line: &str) -> Vec<&str> {
 
 /// Reads the `Latency` row. Ignores the following table, whose percentiles describe throughput.
 fn parse_autocannon(lines: &[&str]) -> Vec<Series> {
-    let (mut all_series, mut titles) = (Vec::new(), Vec::new());
+    let mut all_series = Vec::new();
+    let mut titles = Vec::new();
     for cells in lines.iter().map(|line| split_table_row(line)) {
         match cells.first() {
             Some(&"Stat") => titles = cells,

@@ -68,7 +68,8 @@ impl SampleCollector {
     }
 
     pub(super) fn finish(mut self, format: &str) -> Result<ExtractedLatencies, Refusal> {
-        let (used_rows, skipped_rows) = (self.histogram.len(), self.skipped_rows);
+        let used_rows = self.histogram.len();
+        let skipped_rows = self.skipped_rows;
         let first_skip = self.first_skipped.take();
         let skip_hint = first_skip.map(|(line, found)| format!(" (first on line {line}: {found})"));
         let skip_hint = skip_hint.unwrap_or_default();
@@ -101,7 +102,8 @@ impl SampleCollector {
     }
 
     fn percentile_point(&self, basis_points: u64) -> Point {
-        let (count, (min, max)) = (self.histogram.len(), self.range);
+        let count = self.histogram.len();
+        let (min, max) = self.range;
         let rank = basis_points * (count - 1) / 10_000;
         let span = match basis_points {
             0 => min,

@@ -67,7 +67,9 @@ impl<'a> Input<'a> {
         self,
         mut visit: impl FnMut(u64, &str) -> Result<(), Refusal>,
     ) -> Result<(), Refusal> {
-        let (mut reader, mut line, mut line_number) = (self.into_reader(), String::new(), 0);
+        let mut reader = self.into_reader();
+        let mut line = String::new();
+        let mut line_number = 0;
         loop {
             line.clear();
             line_number += 1;

@@ -160,8 +160,11 @@ impl Notation {
     /// The first cell that could be read either way.
     pub(super) fn infer<'a>(cells: impl Iterator<Item = &'a str>) -> Result<Self, &'a str> {
         // `integer_digits` is the length of the longest number that has no separator.
-        let (mut has_decimal_point, mut has_decimal_comma, mut integer_digits) = (false, false, 0);
-        let (mut ambiguous_point, mut ambiguous_comma) = (None, None);
+        let mut has_decimal_point = false;
+        let mut has_decimal_comma = false;
+        let mut integer_digits = 0;
+        let mut ambiguous_point = None;
+        let mut ambiguous_comma = None;
         for cell in cells.filter(|cell| Self::DecimalPoint.parse_latency(cell).is_some()) {
             let digits = cell.trim_end_matches(|c: char| !c.is_ascii_digit());
 
@@ -215,7 +218,9 @@ impl Notation {
         if let Some(number) = self.parse_number(text) {
             return Some(RawLatency::Plain(number));
         }
-        let (mut rest, mut total, mut previous_unit) = (text, None, None::<Span>);
+        let mut rest = text;
+        let mut total = None;
+        let mut previous_unit = None::<Span>;
         while !rest.is_empty() {
             let Some(unit_start) = rest.find(char::is_alphabetic) else {
                 return parse_clock_duration(text).map(RawLatency::Time);

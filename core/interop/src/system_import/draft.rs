@@ -72,7 +72,8 @@ impl ScenarioDraft {
 
     /// Records the provenance of `path`, unless the path already inherits the same provenance from an ancestor.
     pub(super) fn record_provenance(&mut self, path: &str, provenance: Provenance) {
-        let (marks, mark) = (&mut self.scenario["provenance"], provenance.write());
+        let marks = &mut self.scenario["provenance"];
+        let mark = provenance.write();
         let mut ancestors = path.rmatch_indices('.').map(|(end, _)| &path[..end]);
         let is_inherited = ancestors.find_map(|ancestor| marks.get(ancestor)) == Some(&mark);
         if !is_inherited || marks.get(path).is_some() {

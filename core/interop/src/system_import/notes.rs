@@ -116,7 +116,8 @@ pub(super) fn for_trace_fit(
 
 /// The inferred timeouts, retries and optional dependencies.
 fn failure_handling_notes(fit: TraceFit<'_>) -> Vec<String> {
-    let (graph, failures) = (fit.graph, &fit.graph.failure_handling);
+    let graph = fit.graph;
+    let failures = &fit.graph.failure_handling;
     let link_label = |&(from, to): &(usize, usize)| {
         format!("{} -> {}", graph.nodes[from].label, graph.nodes[to].label)
     };
@@ -165,8 +166,8 @@ fn redaction_note(fit: TraceFit<'_>) -> Option<String> {
 fn omission_notes(forest: &SpanForest, fit: TraceFit<'_>, draft: &ScenarioDraft) -> Vec<String> {
     let mut notes = Vec::new();
     let mut note_if = |condition: bool, note: String| notes.extend(condition.then_some(note));
-    let (orphans, duplicate_spans) =
-        (counted(forest.orphan_count, "span"), counted(forest.duplicate_count, "span"));
+    let orphans = counted(forest.orphan_count, "span");
+    let duplicate_spans = counted(forest.duplicate_count, "span");
     note_if(
         forest.orphan_count > 0,
         format!(

@@ -45,7 +45,8 @@ impl FitReport {
     /// A sentence with the percentage of the traces that the model covers; `None` without traces.
     pub fn coverage(&self) -> Option<String> {
         let percent = (100 * self.covered_traces).checked_div(self.traces)?;
-        let (covered, total) = (self.covered_traces, counted(self.traces, "trace"));
+        let covered = self.covered_traces;
+        let total = counted(self.traces, "trace");
         Some(format!("The model covers {percent} % of the traces ({covered} of {total})."))
     }
 

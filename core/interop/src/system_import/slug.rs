@@ -17,7 +17,8 @@ impl SlugAllocator {
     /// Returns a unique slug for `name`, appending a number if needed.
     pub(super) fn allocate(&mut self, name: &str) -> String {
         let base_slug = slug(name);
-        let (mut slug, mut number) = (base_slug.clone(), 1);
+        let mut slug = base_slug.clone();
+        let mut number = 1;
         while !self.0.insert(slug.clone()) {
             number += 1;
             slug = format!("{base_slug}-{number}");

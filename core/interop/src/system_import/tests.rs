@@ -170,7 +170,9 @@ fn calls_to_peers_without_spans_take_their_recorded_time() {
 /// Records 2,000 Poisson arrivals at `a`, which calls `b`. `b` has three threads and takes 50 ms per request. `in_span` places the queueing
 /// time inside `b`'s span rather than before it.
 fn queueing_recording(rate: f64, hour: u64, in_span: bool) -> String {
-    let (mut rng_state, mut now, mut thread_free_at) = (hour, hour * 3_600_000_000, [0; 3]);
+    let mut rng_state = hour;
+    let mut now = hour * 3_600_000_000;
+    let mut thread_free_at = [0; 3];
     let mut spans = Vec::new();
     for trace in 0..2000 {
         rng_state = rng_state
@@ -289,8 +291,8 @@ fn slower_calls_after_an_idle_time_are_reported_but_get_no_pool() {
     // The recording repeats three traces a second apart and a pause of 8 s. A round trip takes 10 ms.
     let idle_note_and_p95 = |handshake: u64| {
         let model = import_spans(&recording(150, |trace| {
-            let (start, extra_delay) =
-                (trace / 3 * 7000, if trace % 3 == 0 { handshake } else { 0 });
+            let start = trace / 3 * 7000;
+            let extra_delay = if trace % 3 == 0 { handshake } else { 0 };
             vec![
                 (1, 0, "a", "SERVER", start, 35 + extra_delay),
                 (2, 1, "a", "CLIENT", start, 30 + extra_delay),

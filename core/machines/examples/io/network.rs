@@ -53,7 +53,8 @@ where
     let (sender, inbox) = mpsc::channel();
     thread::spawn(move || {
         for stream in listener.incoming().flatten() {
-            let (sender, caller) = (sender.clone(), Caller(Arc::new(stream)));
+            let sender = sender.clone();
+            let caller = Caller(Arc::new(stream));
             thread::spawn(move || {
                 let mut reader = BufReader::new(&*caller.0);
                 while let Ok(message) = read(&mut reader) {

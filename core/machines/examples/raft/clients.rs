@@ -24,9 +24,11 @@ pub(crate) fn run(folder: &Path, history: &Sender<String>) -> io::Result<()> {
 
 /// Reads each key before overwriting it, so that a lost write shows in the history.
 fn session(folder: &Path, process: u32, history: &Sender<String>) -> io::Result<()> {
-    let (session, mut leader) = (fastrand::u64(..), 0);
+    let session = fastrand::u64(..);
+    let mut leader = 0;
     for write_index in 0..WRITES_PER_CLIENT {
-        let (key, value) = (write_index % KEYS, fastrand::u32(..));
+        let key = write_index % KEYS;
+        let value = fastrand::u32(..);
         let record_event = |kind: &str, function: &str, value: Option<u32>| {
             let event = json!({ "process": process, "type": kind, "f": function, "key": key, "value": value });
             history.send(format!("{event}\n")).map_err(io::Error::other)

@@ -35,7 +35,9 @@ pub(crate) fn serve(folder: &Path, node_id: u32) -> Result {
     let parameters =
         Parameters { pre_vote: true, snapshot_after: Some(8), ..Parameters::default() };
     let (mut wal, log) = Wal::open(folder, node_id)?;
-    let (mut timers, mut peers, mut out) = (Timers::new(), Peers::default(), Vec::new());
+    let mut timers = Timers::new();
+    let mut peers = Peers::default();
+    let mut out = Vec::new();
     let durable = Durable::restored(&log);
     let mut raft = Replica::recover(node_id, Members::first(NODES), parameters, durable, &mut out);
     let inbox = network::listen(folder, node_id)?;
@@ -89,7 +91,8 @@ pub(crate) fn serve(folder: &Path, node_id: u32) -> Result {
 
 /// Lengthens the election timeout with each term that commits nothing, so that an election succeeds even if a sync outlasts the timeout.
 fn backoff(raft: &Replica, timer: Timer) -> u64 {
-    let (log, index) = (raft.log(), raft.commit_index());
+    let log = raft.log();
+    let index = raft.commit_index();
     let committed_term = log.get(index).map_or(log.start().term, |entry| entry.term);
     match timer {
         Timer::Election => (raft.term() - committed_term).max(1),

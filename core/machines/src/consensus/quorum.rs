@@ -46,7 +46,9 @@ pub fn reached_by(needed: u64, marks: &(impl Iterator<Item = u64> + Clone)) -> u
 /// Tallies a majority vote. `answers` has one item per replica, `None` if it has not voted yet. An empty set of voters counts as won.
 pub fn vote(answers: &(impl Iterator<Item = Option<bool>> + Clone)) -> Vote {
     let count = |answer| answers.clone().filter(|vote| *vote == answer).count() as u64;
-    let (yes_votes, no_votes, pending_votes) = (count(Some(true)), count(Some(false)), count(None));
+    let yes_votes = count(Some(true));
+    let no_votes = count(Some(false));
+    let pending_votes = count(None);
     let replicas = yes_votes + no_votes + pending_votes;
     if replicas == 0 || yes_votes >= majority(replicas) {
         Vote::Won

@@ -36,7 +36,8 @@ impl<V: Clone> SharedMap<V> {
 
     /// Returns the value of `key`, inserting `make_value()` first if the key is missing.
     pub(super) fn get_or_insert_with(&mut self, key: u64, make_value: impl Fn() -> V) -> &mut V {
-        let (mut slot, mut level) = (&mut self.root, 0);
+        let mut slot = &mut self.root;
+        let mut level = 0;
         loop {
             let node = slot.get_or_insert_with(|| {
                 self.len += 1;

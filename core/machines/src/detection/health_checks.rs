@@ -58,8 +58,8 @@ impl HealthChecks {
         let mut excluded = [unlisted, &self.down].concat();
         sort::ascending(&mut excluded);
         excluded.dedup();
-        let (listed_count, healthy_count) =
-            (count - unlisted.len() as u32, count - excluded.len() as u32);
+        let listed_count = count - unlisted.len() as u32;
+        let healthy_count = count - excluded.len() as u32;
         if healthy_count * 1000 < listed_count * threshold { unlisted.to_vec() } else { excluded }
     }
 

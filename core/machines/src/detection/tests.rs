@@ -75,7 +75,8 @@ impl<D: Detector> Group<D> {
     }
 
     fn step(&mut self, me: u32, input: Input<D::Message>) {
-        let (mut out, draw) = (Vec::new(), self.draw());
+        let mut out = Vec::new();
+        let draw = self.draw();
         self.members[me as usize].step(self.now, input, draw, &mut out);
         for output in out {
             match output {

@@ -254,7 +254,8 @@ mod tests {
 
     #[test]
     fn a_restart_replays_only_events_after_the_last_complete_snapshot() {
-        let (mut store, mut log) = (EventStore::default(), Vec::new());
+        let mut store = EventStore::default();
+        let mut log = Vec::new();
         append_events(&mut store, &mut log, 1..11);
         assert_eq!(store.begin_snapshot(), 2);
         append_events(&mut store, &mut log, 11..14);
@@ -278,7 +279,8 @@ mod tests {
 
     #[test]
     fn a_corrupt_snapshot_persists_until_it_is_discarded() {
-        let (mut store, mut log) = (EventStore::default(), Vec::new());
+        let mut store = EventStore::default();
+        let mut log = Vec::new();
         append_events(&mut store, &mut log, 1..5);
         let correct_balances = balances(&store);
         store.apply(log[3], 1);

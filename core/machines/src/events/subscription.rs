@@ -337,7 +337,8 @@ impl Subscription {
             return;
         };
         outstanding.is_in_flight = false;
-        let (is_expired, lane) = (outstanding.is_expired, &mut self.lanes[outstanding.lane]);
+        let is_expired = outstanding.is_expired;
+        let lane = &mut self.lanes[outstanding.lane];
         lane.queued_events.push_front(event);
         lane.unacked_count -= 1;
         if is_expired {

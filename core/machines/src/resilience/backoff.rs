@@ -121,7 +121,8 @@ mod tests {
     }
 
     fn backoff(base: u64, cap: u64, jitter: Jitter) -> Backoff {
-        let (base, cap) = (Span::from_millis(base), Span::from_millis(cap));
+        let base = Span::from_millis(base);
+        let cap = Span::from_millis(cap);
         let factor = 2.0;
         Backoff { growth: Growth::Exponential { base, cap, factor }, jitter }
     }

@@ -124,7 +124,8 @@ impl<T: PartialEq, C: Copy + PartialEq> ConnectionPool<T, C> {
 
     /// Acquires a free connection for which `accepts` returns true, bypassing the wait queue.
     pub fn lease_if(&mut self, accepts: impl Fn(C) -> bool) -> Option<C> {
-        let (streams, mut idle) = (self.max_streams, self.idle.iter());
+        let streams = self.max_streams;
+        let mut idle = self.idle.iter();
         let index = if streams == 1 {
             idle.rposition(|(connection, _)| accepts(*connection))
         } else {

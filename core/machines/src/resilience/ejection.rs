@@ -137,7 +137,8 @@ impl Ejection {
 
     /// The currently ejected processes, in ascending order.
     pub fn out(&mut self, now: Instant) -> &[u32] {
-        let (first_id, records) = (self.first_backend, &self.histories);
+        let first_id = self.first_backend;
+        let records = &self.histories;
         self.ejected.retain(|process| now < records[(process - first_id) as usize].back_at);
         &self.ejected
     }
@@ -172,7 +173,8 @@ impl Ejection {
     /// Records the result of a call. Returns the ejection time if this result ejects the process.
     pub fn ended(&mut self, now: Instant, process: u32, success: bool) -> Option<Span> {
         let can_eject = self.may_eject(now, process);
-        let (settings, rules) = (self.settings, self.rules);
+        let settings = self.settings;
+        let rules = self.rules;
         let history = &mut self.histories[(process - self.first_backend) as usize];
         if success {
             if history.half_open_state == HalfOpenState::Sent {
@@ -294,8 +296,8 @@ mod tests {
     }
 
     fn with_rules(processes: u32, max_ratio: u32, change: fn(&mut EjectionRules)) -> Ejection {
-        let (mut detector, mut rules) =
-            (outlier_detector(processes, max_ratio), EjectionRules::default());
+        let mut detector = outlier_detector(processes, max_ratio);
+        let mut rules = EjectionRules::default();
         change(&mut rules);
         detector.set_rules(rules);
         detector

@@ -49,7 +49,8 @@ impl RateCurve {
     /// Adds a linear ramp that starts at time offset `at` and lasts for the duration `over`. The rate then stays at `rate` arrivals per second.
     #[must_use]
     pub fn ramped(self, rate: f64, at: Span, over: Span) -> Self {
-        let (at, end) = (at.as_secs(), (at + over).as_secs());
+        let end = (at + over).as_secs();
+        let at = at.as_secs();
         let initial_rate = self.rate_at(at);
         let ramp = Segment {
             start_secs: at,
@@ -65,7 +66,8 @@ impl RateCurve {
     /// Adds a spike of `rate` arrivals per second, which starts at time offset `at` and has the duration `lasts`.
     #[must_use]
     pub fn spiked(self, rate: f64, at: Span, lasts: Span) -> Self {
-        let (at, end) = (at.as_secs(), (at + lasts).as_secs());
+        let end = (at + lasts).as_secs();
+        let at = at.as_secs();
         let spike = Segment { start_secs: at, end_secs: end, start_rate: rate, slope: 0.0 };
         let segments = self
             .segments_between(0.0, at)
@@ -212,7 +214,8 @@ mod tests {
 
     #[test]
     fn gaps_are_keyed_by_their_ordinal() {
-        let (luck, entity) = (Luck::new(Seed(3)), Entity::named("users"));
+        let luck = Luck::new(Seed(3));
+        let entity = Entity::named("users");
         let mut gaps = Gaps::new(luck, entity);
         for ordinal in 0..5 {
             let key = DrawKey::ordinal(ordinal);

@@ -248,7 +248,8 @@ impl LoadBalancer {
     }
 
     fn pick_least_outstanding(&mut self, avoid: &[u32]) -> u32 {
-        let (count, first_id) = (self.outstanding.len() as u32, self.first_backend);
+        let count = self.outstanding.len() as u32;
+        let first_id = self.first_backend;
         let outstanding = &self.outstanding;
         let min_tree = self.min_tree.get_or_insert_with(|| MinTree::build(outstanding));
         for avoided in avoid {

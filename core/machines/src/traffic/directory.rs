@@ -121,7 +121,8 @@ impl<T> Directory<T> {
     pub fn done(&mut self, key: u32) -> Option<Move> {
         let active_key = self.active_keys.get_mut(&key)?;
         active_key.in_flight = active_key.in_flight.saturating_sub(1);
-        let (is_drained, is_moving) = (active_key.in_flight == 0, active_key.is_migrating);
+        let is_drained = active_key.in_flight == 0;
+        let is_moving = active_key.is_migrating;
         if is_drained && !is_moving {
             self.active_keys.remove(&key);
         }
@@ -280,7 +281,8 @@ mod tests {
             active_move: None,
             changes_left: 2,
         };
-        let (mut seen, mut frontier) = (BTreeSet::new(), vec![start]);
+        let mut seen = BTreeSet::new();
+        let mut frontier = vec![start];
         let mut terminal_states = 0;
         while let Some(world) = frontier.pop() {
             if !seen.insert(format!("{world:?}")) {

@@ -201,7 +201,8 @@ mod tests {
             });
             peak_loads.sum::<f64>() / 400.0
         };
-        let (one_vnode, many_vnodes) = (mean_peak_load(1), mean_peak_load(100));
+        let one_vnode = mean_peak_load(1);
+        let many_vnodes = mean_peak_load(100);
         assert!((one_vnode - 2.929).abs() < 0.15, "{one_vnode}");
         assert!((1.1..1.3).contains(&many_vnodes), "{many_vnodes}");
     }

@@ -140,7 +140,8 @@ impl<T> Default for Pairs<T> {
 impl<T: Copy> Pairs<T> {
     /// Starts the coordinator from its log, and redoes committed transactions that did not finish.
     pub fn recover(log: &[Record], out: &mut Vec<Output<T>>) -> Self {
-        let (mut pairs, mut unfinished) = (Self::default(), SortedMap::new());
+        let mut pairs = Self::default();
+        let mut unfinished = SortedMap::new();
         for record in log {
             match *record {
                 Record::Committed(pair, old_values) => {
@@ -280,7 +281,8 @@ mod tests {
 
     #[test]
     fn nothing_is_written_before_the_decision_is_durable() {
-        let (mut pairs, out) = (Pairs::default(), &mut Vec::new());
+        let mut pairs = Pairs::default();
+        let out = &mut Vec::new();
         pairs.begin('a', Work::Write(PAIR), out);
         pairs.read(PARTS[1], Some(20), out);
         pairs.read(PARTS[0], Some(50), out);
@@ -290,7 +292,8 @@ mod tests {
 
     #[test]
     fn a_read_that_fails_frees_both_keys() {
-        let (mut pairs, out) = (Pairs::default(), &mut Vec::new());
+        let mut pairs = Pairs::default();
+        let out = &mut Vec::new();
         pairs.begin('a', Work::Write(PAIR), out);
         pairs.begin('b', Work::Single(2), out);
         pairs.read(PARTS[0], None, out);

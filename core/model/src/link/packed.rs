@@ -35,7 +35,8 @@ fn inflate_bounded(bytes: &[u8]) -> Result<Vec<u8>, String> {
     let flags = inflate_flags::TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
     let mut inflater = Box::<DecompressorOxide>::default();
     let mut text = vec![0; bytes.len().saturating_mul(4).clamp(64, MAX_UNPACKED_BYTES)];
-    let (mut bytes_read, mut bytes_written) = (0, 0);
+    let mut bytes_read = 0;
+    let mut bytes_written = 0;
     loop {
         let rest = bytes.get(bytes_read..).unwrap_or_default();
         let (status, consumed, produced) =

@@ -64,7 +64,8 @@ pub fn search_with_keywords<'a>(
     keywords: &[Vec<String>],
     query: &str,
 ) -> (Vec<&'a Listed>, bool) {
-    let (lowercase, phrase) = (query.to_lowercase(), stemmed_phrase(query));
+    let lowercase = query.to_lowercase();
+    let phrase = stemmed_phrase(query);
     let query = significant_words(&lowercase);
     let exact = best_matches(all, keywords, &query, &phrase, match_score);
     if !exact.is_empty() {

@@ -63,7 +63,8 @@ fn a_subscriber_crash_loses_events_only_with_at_most_once_delivery() {
         let topic = json!({ "acknowledge": acknowledge, "delivery": "queue" });
         run_checked(&broker_scenario(&topic, "disk", &crash_fault("worker")))
     };
-    let (at_most_once, at_least_once) = (run_with_crash("before"), run_with_crash("after"));
+    let at_most_once = run_with_crash("before");
+    let at_least_once = run_with_crash("after");
     assert!(
         !verdict_passed(&at_most_once, "no-event-lost")
             && verdict_passed(&at_most_once, "no-event-twice")

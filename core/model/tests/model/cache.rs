@@ -101,7 +101,8 @@ fn concurrent_misses_share_one_load_when_coalesced() {
             &hot_key_mix,
         ))
     };
-    let (uncoalesced, coalesced) = (count_loads(false), count_loads(true));
+    let uncoalesced = count_loads(false);
+    let coalesced = count_loads(true);
     assert_eq!(coalesced, 10);
     // Each expiry causes about 1 + 200/s * 24 ms loads.
     assert!((35..=80).contains(&uncoalesced), "{uncoalesced}");
@@ -139,8 +140,8 @@ fn an_inline_cache_reads_and_writes_its_store() {
 #[test]
 fn write_behind_is_fast_merges_writes_and_loses_them_in_a_crash() {
     let crash = json!([{ "fault": "crash", "at": "10s", "lasts": "1s", "target": "cache" }]);
-    let (write_through, write_behind) =
-        (run_inline_cache("through", &crash), run_inline_cache("behind", &crash));
+    let write_through = run_inline_cache("through", &crash);
+    let write_behind = run_inline_cache("behind", &crash);
     assert!(store_call_count(&write_behind) < store_call_count(&write_through));
     assert!(metric_value(&write_behind, "mean") < metric_value(&write_through, "mean"));
     assert_eq!(

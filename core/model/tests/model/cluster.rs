@@ -85,8 +85,8 @@ fn a_longer_timeout_trades_false_positives_for_detection_time() {
     };
     assert_eq!(measure("pause", "0s", "false_alarms"), 1.0);
     assert_eq!(measure("pause", "5s", "false_alarms"), 0.0);
-    let (without_grace, with_grace) =
-        (measure("crash", "0s", "detection"), measure("crash", "2s", "detection"));
+    let without_grace = measure("crash", "0s", "detection");
+    let with_grace = measure("crash", "2s", "detection");
     assert!((with_grace - without_grace - 2.0).abs() < 0.01, "{without_grace} {with_grace}");
 }
 

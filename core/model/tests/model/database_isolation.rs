@@ -64,7 +64,9 @@ fn step_transaction(
 fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
     let log: [Vec<(u32, i64)>; 0] = [];
     let mut database = Database::recover(isolation, vec![0; 3], &log);
-    let (mut open, mut ended, mut started_count) = (Vec::<OpenTransaction>::new(), Vec::new(), 0);
+    let mut open = Vec::<OpenTransaction>::new();
+    let mut ended = Vec::new();
+    let mut started_count = 0;
     while ended.len() < 6 {
         while open.len() < 4 && started_count < 6 {
             started_count += 1;
@@ -105,14 +107,16 @@ fn run_interleaved(isolation: Isolation, rng: &mut Rng) -> Vec<Ended> {
 #[test]
 fn random_interleavings_show_the_anomalies_that_each_level_allows() {
     use Anomaly::{AntiDependencyCycle, LostUpdate, ReadSkew, WriteSkew};
-    let (no_anomalies, skews): (&[_], &[_]) = (&[], &[WriteSkew, AntiDependencyCycle]);
+    let no_anomalies: &[_] = &[];
+    let skews: &[_] = &[WriteSkew, AntiDependencyCycle];
     for (isolation, allowed) in [
         (Isolation::ReadCommitted, &[LostUpdate, ReadSkew, WriteSkew, AntiDependencyCycle][..]),
         (Isolation::Snapshot, skews),
         (Isolation::Serializable, no_anomalies),
         (Isolation::SerializableSnapshot, no_anomalies),
     ] {
-        let (mut rng, mut seen_anomalies) = (Rng(1), Vec::new());
+        let mut rng = Rng(1);
+        let mut seen_anomalies = Vec::new();
         for _ in 0..2_000 {
             let ended_transactions = run_interleaved(isolation, &mut rng);
             if let Some(finding) = isolation::check(&history(&ended_transactions)).finding {

@@ -67,7 +67,8 @@ fn a_history_has_the_keys_in_order_and_each_call_with_its_time() {
     assert_eq!((read.process, read.key, &read.call), (0, 1, &Call::Read));
     assert_eq!(read.invoked, Moment::nanos(1));
     assert_eq!(read.completed, Some(Moment::nanos(2)));
-    let (expected, new) = (Value::Int(4), Value::Int(5));
+    let expected = Value::Int(4);
+    let new = Value::Int(5);
     assert_eq!((swap.process, swap.key), (1, 0));
     assert_eq!(swap.call, Call::CompareAndSet { expected, new });
     assert_eq!(swap.completed, None);

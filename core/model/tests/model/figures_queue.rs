@@ -50,7 +50,8 @@ fn ages_follow_the_queue_discipline() {
     let replica_state = |order| {
         queue_at(&overload_replay(order, &call_policy), "queue:app", 2.58).node.replicas.remove(0)
     };
-    let (fifo, lifo) = (replica_state("fifo"), replica_state("lifo"));
+    let fifo = replica_state("fifo");
+    let lifo = replica_state("lifo");
     assert_eq!((fifo.queued, fifo.ages.len()), (lifo.queued, lifo.queued as usize));
     // Three requests have started. FIFO took the first three; LIFO left the second one waiting.
     assert!((lifo.ages[0].0 - fifo.ages[0].0 - 0.2).abs() < 1e-6);
@@ -101,7 +102,8 @@ fn an_expired_entry_sends_its_readers_to_the_database() {
         };
         (entries[0].2.clone(), queue.node.replicas[0].busy)
     };
-    let (fresh, expired) = (cache_state_at(3.0), cache_state_at(6.4));
+    let fresh = cache_state_at(3.0);
+    let expired = cache_state_at(6.4);
     assert!(fresh.0.starts_with("TTL") && fresh.1 == 0, "{fresh:?}");
     assert!(expired.0 == "expired" && expired.1 > 20, "{expired:?}");
 }

@@ -6,7 +6,8 @@ use std::collections::BTreeMap;
 #[test]
 fn a_full_table_agrees_with_a_map() {
     for capacity in [1, 2, 3, 10, 682, 683] {
-        let (mut table, mut map) = (Latest::with_capacity(capacity), BTreeMap::new());
+        let mut table = Latest::with_capacity(capacity);
+        let mut map = BTreeMap::new();
         let key = |number: usize| (number as u32 % 3, number as u32 / 6, (number % 2) as u16);
         for index in 0..4 * capacity {
             let message_key = key(index * 7 % capacity);

@@ -43,7 +43,9 @@ fn consistent_hashing_moves_one_arc_to_the_new_shard() {
 
 #[test]
 fn ring_positions_match_the_placement() {
-    let (points, bound, salt) = (1, None, 7);
+    let points = 1;
+    let bound = None;
+    let salt = 7;
     let shard_by_key = Placement::Ring { points, bound, salt }.places(1000, &[0, 1, 2]);
     let mut keys: Vec<u32> = (0..1000).collect();
     keys.sort_by_key(|key| ring_position(*key));

@@ -182,8 +182,10 @@ fn a_restart_under_another_rule_keeps_earlier_transitions() {
     document.set("nodes.stock.confirms", json!("paid")).unwrap();
     let run = runner::run(&document, 1).unwrap();
     let restart_time = Instant::from_secs(7.0);
-    let (mut seen_before_restart, mut reserved_orders) = (BTreeSet::new(), BTreeSet::new());
-    let (mut release_count, mut cancelled_unreserved) = (0, 0);
+    let mut seen_before_restart = BTreeSet::new();
+    let mut reserved_orders = BTreeSet::new();
+    let mut release_count = 0;
+    let mut cancelled_unreserved = 0;
     for observation in &run.recording.observations {
         if let Observed::Order { order, change } = observation.what {
             let key = (observation.process, order);

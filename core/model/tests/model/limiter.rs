@@ -32,8 +32,8 @@ fn limiter_scenario(limiter: &Value, calls: &Value) -> Document {
 fn all_processes_share_one_limit() {
     let limit = json!({ "limit": { "by": "token-bucket", "rate": "20/s", "burst": 10 } });
     let run = run(&limiter_scenario(&limit, &json!({})), 1).unwrap();
-    let (success_count, rejected_count) =
-        (run.ended(Outcome::Success), run.ended(Outcome::TooManyRequests));
+    let success_count = run.ended(Outcome::Success);
+    let rejected_count = run.ended(Outcome::TooManyRequests);
     assert!((205..=211).contains(&success_count), "{success_count}");
     assert!(success_count + rejected_count >= 998, "{success_count} + {rejected_count}");
 }
@@ -65,7 +65,8 @@ fn callers_honour_retry_after() {
         let run = run(&limiter_scenario(&limit, &calls), 1).unwrap();
         run.ended(Outcome::Success)
     };
-    let (with_retry_after, without_retry_after) = (count_successes(true), count_successes(false));
+    let with_retry_after = count_successes(true);
+    let without_retry_after = count_successes(false);
     assert!(
         with_retry_after > 750 && without_retry_after < 600,
         "{with_retry_after} {without_retry_after}"

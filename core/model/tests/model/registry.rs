@@ -34,8 +34,8 @@ fn host_crash(target: &str, duration: &str) -> Value {
 fn a_crashed_instance_receives_calls_until_every_list_drops_it() {
     let run =
         run(&registry_scenario(&[("faults", json!([host_crash("app/2", "30s")]))]), 1).unwrap();
-    let (delisting_time, propagation_time) =
-        (metric_value(&run, "delisted"), metric_value(&run, "forgotten"));
+    let delisting_time = metric_value(&run, "delisted");
+    let propagation_time = metric_value(&run, "forgotten");
     assert!((4.0..5.01).contains(&delisting_time), "{delisting_time}");
     assert!(
         (delisting_time - 0.05..delisting_time + 2.1).contains(&propagation_time),

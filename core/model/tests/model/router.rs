@@ -94,7 +94,8 @@ fn a_search_is_as_slow_as_the_slowest_shard() {
         assert_verdicts_pass(&run, "search");
         metric_value(&run, "p50")
     };
-    let (lookup, search) = (p50(json!(["look"])), p50(json!(["search"])));
+    let lookup = p50(json!(["look"]));
+    let search = p50(json!(["search"]));
     assert!(search > 1.3 * lookup, "{lookup} {search}");
 }
 

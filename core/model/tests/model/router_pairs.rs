@@ -6,7 +6,8 @@ use netsplit_engine::vocabulary::{Observed, written_by};
 use netsplit_scenario::internal::tested::pairs::History;
 
 fn violations(events: &[Observed], repeated: &[u32]) -> Vec<Vec<u32>> {
-    let (mut history, repeated) = (History::default(), repeated.iter().copied().collect());
+    let mut history = History::default();
+    let repeated = repeated.iter().copied().collect();
     for (at, &what) in (0..).map(Instant).zip(events) {
         history.observe(&Observation { at, process: 0, what });
     }
@@ -18,8 +19,9 @@ fn violations(events: &[Observed], repeated: &[u32]) -> Vec<Vec<u32>> {
 fn a_value_becomes_visible_exactly_at_its_commit() {
     let read_event = |request, value| Observed::Found { request, key: 2, value };
     let commit = Observed::Paired { request: 7, keys: [1, 2], apart: true };
-    let (initial_read, old_read, new_read) =
-        (read_event(7, 3), read_event(9, 3), read_event(9, written_by(7)));
+    let initial_read = read_event(7, 3);
+    let old_read = read_event(9, 3);
+    let new_read = read_event(9, written_by(7));
     assert!(violations(&[initial_read, commit, new_read, read_event(10, 4)], &[]).is_empty());
     assert!(violations(&[initial_read, old_read], &[]).is_empty());
     assert_eq!(violations(&[initial_read, commit, old_read], &[]), [[7, 9]]);

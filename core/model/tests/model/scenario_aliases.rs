@@ -87,8 +87,8 @@ fn names_are_never_rewritten() {
 #[test]
 fn embedded_paths_and_their_values_are_normalised() {
     let document_with = |outlier_key: &str, max_key: &str, failure: &str| {
-        let (group, path) =
-            (format!("calls.a->b.{outlier_key}"), format!("calls.a->b.{outlier_key}.{max_key}"));
+        let group = format!("calls.a->b.{outlier_key}");
+        let path = format!("calls.a->b.{outlier_key}.{max_key}");
         document(json!({
             "faults": [{ "fault": "set", "path": group, "value": { max_key: "5%", "on": [failure] } }],
             "controls": [{ "path": path, "also": [path], "when": { &path: "5%" }, "options": [{ "set": { &group: { max_key: "5%" } } }] }],

@@ -124,7 +124,8 @@ fn a_scenario_keeps_its_settings_without_its_document() {
     assert_eq!(plan(&scenario).unwrap().settings[0].lifecycle(0).endpoint_delay, delay);
     assert_eq!(NodeKeys::of(&scenario, "app").endpoints.endpoint_delay, delay);
     assert_eq!(NodeKeys::of(&scenario, "ap"), NodeKeys::default());
-    let (call, serialized) = (WholeCall::of(&scenario, "users->app"), scenario.write());
+    let call = WholeCall::of(&scenario, "users->app");
+    let serialized = scenario.write();
     assert_eq!(call.extension_paths(), ["connections.connect_timeout"]);
     assert_eq!(call.write(), serialized["calls"]["users->app"]);
     assert_eq!(WholeCall::read(&call.write(), &mut Issues::default()), Some(call));
@@ -140,7 +141,8 @@ fn setting_a_default_leaves_the_scenario_unchanged() {
 #[test]
 fn an_edit_that_would_lose_a_setting_is_refused() {
     let original = document(&[(TIMEOUT_PATH, "10ms")]).scenario().unwrap();
-    let (mut without_owner, mut without_entries) = ((*original).clone(), (*original).clone());
+    let mut without_owner = (*original).clone();
+    let mut without_entries = (*original).clone();
     without_owner.calls.clear();
     without_entries.provenance.clear();
     for (scenario, expected_message) in

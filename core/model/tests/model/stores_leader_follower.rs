@@ -138,7 +138,8 @@ fn bounded_staleness_holds_while_the_leader_is_unreachable() {
         assert!(verdict_passed(&run, "bounded-staleness"));
         metric_value(&run, "outdated")
     };
-    let (with_tight_bound, with_loose_bound) = (max_staleness("250ms"), max_staleness("2s"));
+    let with_tight_bound = max_staleness("250ms");
+    let with_loose_bound = max_staleness("2s");
     assert!(with_tight_bound > 0.05 && with_tight_bound <= 0.25, "{with_tight_bound}");
     assert!(with_loose_bound > 1.0 && with_loose_bound <= 2.0, "{with_loose_bound}");
     let unbounded_run = run_sessions(&json!({ "reads": "any" }), &partition);
@@ -154,7 +155,8 @@ fn an_unfenced_old_leader_causes_split_brain() {
         let run = run_store(&json!({ "fencing": fencing }), &partition);
         metric_value(&run, "writes_lost")
     };
-    let (unfenced_losses, fenced_losses) = (lost_writes(false), lost_writes(true));
+    let unfenced_losses = lost_writes(false);
+    let fenced_losses = lost_writes(true);
     assert!(unfenced_losses > 200.0, "{unfenced_losses}");
     assert!(fenced_losses < unfenced_losses, "{fenced_losses}");
 }

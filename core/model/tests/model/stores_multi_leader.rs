@@ -103,7 +103,8 @@ fn a_fast_clock_wins_more_conflicts_unless_clocks_are_hybrid() {
         let run = run_store(&json!({ "hybrid_clock": hybrid }), &fast_clock);
         metric_value(&run, "writes_lost")
     };
-    let (wall_clock_losses, hybrid_losses) = (lost_writes(false), lost_writes(true));
+    let wall_clock_losses = lost_writes(false);
+    let hybrid_losses = lost_writes(true);
     assert!(
         wall_clock_losses > 200.0 && hybrid_losses * 3.0 < wall_clock_losses,
         "{wall_clock_losses} {hybrid_losses}"

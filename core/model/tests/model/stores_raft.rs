@@ -105,7 +105,8 @@ fn logs_converge_after_a_partition_heals() {
         let min_applied = logs.iter().map(|log| log.applied).min().unwrap();
         assert!(min_applied > 40, "seed {seed}: {min_applied}");
         for log in logs {
-            let (entries, first_log) = (&log.entries, &logs[0].entries);
+            let entries = &log.entries;
+            let first_log = &logs[0].entries;
             assert_eq!(entries[..min_applied as usize], first_log[..min_applied as usize]);
         }
     }
@@ -181,7 +182,8 @@ fn leaderless_time_matches_the_gaps_in_the_state_timelines() {
         let run = runner::run(&store_scenario(3, &faults), seed).unwrap();
         let mut spans = leader_spans(&run).concat();
         spans.sort_by(|left, right| left.from.total_cmp(&right.from));
-        let (mut total_gap, mut last_leader_end) = (0.0, 1.0);
+        let mut total_gap = 0.0;
+        let mut last_leader_end = 1.0;
         for span in spans {
             total_gap += (span.from - f64::max(last_leader_end, 1.0)).max(0.0);
             last_leader_end = f64::max(last_leader_end, span.to);

@@ -34,8 +34,8 @@ fn publish_step() -> Value {
 
 #[test]
 fn a_crash_makes_a_dual_write_inconsistent() {
-    let (row_first, event_first) =
-        (json!([{ "call": "db" }, publish_step()]), json!([publish_step(), { "call": "db" }]));
+    let row_first = json!([{ "call": "db" }, publish_step()]);
+    let event_first = json!([publish_step(), { "call": "db" }]);
     let broker_crash_run = run_scenario(&row_first, &Value::Null, &crash("events"));
     assert!(!verdict_passed(&broker_crash_run, "rows-and-events"));
     assert!((70.0..130.0).contains(&metric_value(&broker_crash_run, "rows_untold")));

@@ -29,9 +29,11 @@ fn transaction(decision: Option<Decision>, parts: [Part; 2]) -> Transaction {
 #[test]
 fn a_commit_requires_every_other_participant_to_be_prepared() {
     use Turn::{Aborted, Committed};
-    let (commit, abort) = (Some(Decision::Committed), Some(Decision::Aborted));
+    let commit = Some(Decision::Committed);
+    let abort = Some(Decision::Aborted);
     let [committed, aborted] = [Committed, Aborted].map(|turn| branch(true, Some(turn)));
-    let (prepared, unprepared) = (branch(true, None), branch(false, None));
+    let prepared = branch(true, None);
+    let unprepared = branch(false, None);
     for (decision, parts, violates_atomicity) in [
         (commit, [committed, committed], false),
         (commit, [committed, prepared], false),

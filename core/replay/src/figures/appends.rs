@@ -62,11 +62,13 @@ impl AppendHistory {
             processes,
         };
         for observation in &recording.observations {
-            let (at, process) = (observation.at, observation.process);
+            let at = observation.at;
+            let process = observation.process;
             match observation.what {
                 _ if !appends.processes.contains(&process) => {}
                 Observed::Appended { index, term, value, .. } => {
-                    let (by_index, request) = (&mut appends.by_index, writer_of(value));
+                    let by_index = &mut appends.by_index;
+                    let request = writer_of(value);
                     by_index.resize(by_index.len().max(index as usize + 1), Vec::new());
                     by_index[index as usize].push(Append { index, term, at, process, request });
                 }
@@ -129,8 +131,10 @@ impl AppendHistory {
 
     /// Adds the message that brought the entry to a follower, a first attempt that was lost, and the acknowledgement.
     fn add_replication(&self, path: &mut WritePath, follower: u32) {
-        let (entry, traffic) = (path.entry, &self.traffic);
-        let (outward, back) = ([entry.process, follower], [follower, entry.process]);
+        let entry = path.entry;
+        let traffic = &self.traffic;
+        let outward = [entry.process, follower];
+        let back = [follower, entry.process];
         let mut copies = self.appends_at_index(entry.index).iter();
         let follower_append =
             copies.find(|copy| (copy.process, copy.term) == (follower, entry.term));

@@ -24,7 +24,8 @@ impl Axis {
     pub(super) fn new(mut times: Vec<Instant>, (before, after): (f64, f64)) -> Self {
         sort::ascending(&mut times);
         times.dedup();
-        let (mut events, mut x) = (Vec::new(), 0.0);
+        let mut events = Vec::new();
+        let mut x = 0.0;
         for (index, time) in times.iter().enumerate() {
             let gap = *time - times[index.saturating_sub(1)];
             x += f64::from(index > 0) * 0.5 + libm::log1p(gap.as_millis()).min(3.5);

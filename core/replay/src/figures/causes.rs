@@ -181,7 +181,8 @@ impl Cursor<'_> {
             (is_witnessed, total, cause, count == total)
         });
         let (.., cause, is_exact) = ranked.max()?;
-        let (shape, phrase) = (&self.plan.shape, callouts::callout(harm, cause.mechanism)?);
+        let shape = &self.plan.shape;
+        let phrase = callouts::callout(harm, cause.mechanism)?;
         let node = &shape.topology.nodes[usize::from(cause.place.node(shape))];
         let is_out =
             |process: &u32| state::is_outage_of(self, cause.mechanism, *process) == Some(true);

@@ -148,7 +148,8 @@ impl<'a> Cursor<'a> {
 
     /// The time range over which recent outcomes are counted: at most one playback second, since the last fault change.
     pub(super) fn recent_time_range(&self) -> (Instant, Instant) {
-        let (steady, change) = (self.sampled_moment().at, self.last_fault_change());
+        let steady = self.sampled_moment().at;
+        let change = self.last_fault_change();
         let from = Instant(steady.0.saturating_sub(playback_second(self.plan).0));
         // A sample just after a change would cover no request.
         let is_early = steady - change < playback_second(self.plan).scaled(0.1);

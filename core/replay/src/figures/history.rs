@@ -36,7 +36,8 @@ pub(super) struct History {
 
 impl History {
     pub(super) fn of(plan: &Plan, recording: &Recording) -> Self {
-        let (processes, links) = (plan.shape.processes.len(), &plan.shape.topology.links);
+        let processes = plan.shape.processes.len();
+        let links = &plan.shape.topology.links;
         let mut history = Self {
             process_states: vec![vec![ProcessState::default()]; processes],
             loads: vec![vec![LoadSample::default()]; processes],
@@ -52,7 +53,8 @@ impl History {
         for entry in &recording.entries {
             match entry.what {
                 What::Load { process, busy, queued } => {
-                    let (index, load) = (process as usize, (entry.at, busy, queued));
+                    let index = process as usize;
+                    let load = (entry.at, busy, queued);
                     sample_load(
                         &mut history.loads[index],
                         &mut current[index],
@@ -147,7 +149,8 @@ impl History {
 
     /// The load at the cursor, or its last sample during playback.
     pub(super) fn load_at(&self, process: u32, cursor: &Cursor<'_>) -> LoadSample {
-        let (at, state) = (cursor.at, &cursor.state.processes[process as usize]);
+        let at = cursor.at;
+        let state = &cursor.state.processes[process as usize];
         if !cursor.is_playing || !cursor.condition(process).is_running() {
             return (at, state.busy, state.queued);
         }

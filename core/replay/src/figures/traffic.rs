@@ -65,12 +65,14 @@ impl Traffic {
             else {
                 continue;
             };
-            let (link, now) = (link as usize, entry.at);
+            let link = link as usize;
+            let now = entry.at;
             let ends = [links[link].from, links[link].to];
             if !ends.iter().any(|end| processes.contains(end)) {
                 continue;
             }
-            let (transits, is_lost) = (&mut by_link[link], matches!(entry.what, What::Lost { .. }));
+            let transits = &mut by_link[link];
+            let is_lost = matches!(entry.what, What::Lost { .. });
             let new_transit = Transit {
                 ends,
                 link: link as u32,

@@ -123,7 +123,8 @@ pub(super) fn add_message_details(cursor: &Cursor<'_>, drawing: &mut Drawing) {
 }
 
 fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
-    let (plan, recording) = (cursor.plan, cursor.recording);
+    let plan = cursor.plan;
+    let recording = cursor.recording;
     let is_loss = |entry: &Entry| matches!(entry.what, What::Lost { link, .. } if link_endpoints(plan, link) == message.ends);
     if entries_between(recording, message.arrives, message.arrives).iter().any(is_loss) {
         return Delivery::Lost;
@@ -135,7 +136,8 @@ fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
     else {
         return Delivery::Untraced;
     };
-    let (shape, link) = (&plan.shape, sent.link as usize);
+    let shape = &plan.shape;
+    let link = sent.link as usize;
     if !plan.settings[0].profiles[shape.link_profiles[link] as usize].stream {
         Delivery::Datagram
     } else if shape.is_between_peers(shape.topology.links[link].route as u16) {

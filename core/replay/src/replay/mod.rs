@@ -173,7 +173,8 @@ impl Replay {
 
     fn frame_of(&self, moment: &Moment<'_>) -> Frame {
         let Moment { at, state, conditions, .. } = *moment;
-        let (links, window) = (self.route_links(conditions), OnceCell::new());
+        let links = self.route_links(conditions);
+        let window = OnceCell::new();
         Frame {
             at: at.as_secs(),
             window: Course::of(&self.recording).window().as_secs(),

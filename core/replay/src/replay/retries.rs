@@ -74,7 +74,8 @@ impl RetryWindow {
         let time_bins = Course::of(moment.recording);
         let (from, to) = time_bins.range_before(time_bins.before(moment.at));
         let mut repeats_by_route = vec![0; moment.plan.shape.routes.len()];
-        let (mut any_succeeded, mut any_failed) = (false, false);
+        let mut any_succeeded = false;
+        let mut any_failed = false;
         for entry in entries_between(moment.recording, from, to) {
             if let Some(route) = repeated_route(moment.plan, entry) {
                 repeats_by_route[route] += 1;

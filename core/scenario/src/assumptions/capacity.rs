@@ -27,7 +27,8 @@ pub(super) fn caveat(
     plan: &Plan,
 ) -> Option<String> {
     let load_factor = recorded.rate.map_or(scenario.global.load, |rate| peak_rate(plan) / rate.0);
-    let (mut paths, mut max_factor) = (Vec::new(), 0.0_f64);
+    let mut paths = Vec::new();
+    let mut max_factor = 0.0_f64;
     for (name, node) in &scenario.nodes {
         let replicas =
             f64::from(node_kinds::initial_hosting(scenario, name, node).processes().max(1));

@@ -71,7 +71,8 @@ pub(crate) fn document_of(plan: &Plan) -> Option<&Document> {
 
 /// Stores a document's assumptions in its plan.
 pub(crate) fn attach_to_plan(document: &Document, scenario: &Scenario, plan: &mut Plan) {
-    let (mut assumptions, mut slos) = (Assumptions::default(), Vec::new());
+    let mut assumptions = Assumptions::default();
+    let mut slos = Vec::new();
     assumptions.prices = placeholder_price_caveat(document, scenario);
     if document.has_provenance() || document.value().get("recorded").is_some() {
         let recorded = document.recorded_section();

@@ -152,7 +152,8 @@ fn sustained_growth_rate(chart: &Chart, values: &[f64], is_saturated: bool) -> O
     let stride = ((chart.window / chart.bin).round() as usize).max(1);
     let increments = values.windows(stride + 1).map(|part| part[stride] - part[0]);
     let drift = (increments.map(|step| step * step).sum::<f64>() / stride as f64).sqrt();
-    let (last, peak) = (*values.last()?, values.iter().copied().fold(0.0, f64::max));
+    let last = *values.last()?;
+    let peak = values.iter().copied().fold(0.0, f64::max);
     let increase = last - first.min(second);
     let has_stopped =
         fourth - third < 0.1 * increase || last < fourth || last < DRAINING_RATIO * peak;
@@ -177,7 +178,9 @@ fn quarter_means(values: &[f64]) -> Option<[f64; 4]> {
     let length = Some(values.len() / 4).filter(|length| *length > 1)?;
     let mean = |part: &[f64]| part.iter().map(|value| value.max(0.0)).sum::<f64>() / length as f64;
     let mut means = values.rchunks_exact(length).map(mean);
-    let (fourth, third, second) = (means.next()?, means.next()?, means.next()?);
+    let fourth = means.next()?;
+    let third = means.next()?;
+    let second = means.next()?;
     Some([means.next()?, second, third, fourth])
 }
 
@@ -238,7 +241,8 @@ fn saturated_queue(facts: &Facts<'_>, queues: &Chart, utilisation: &Chart) -> Op
 /// The node whose unfinished work grows faster than the load. Its callers' work grows with it, so the last such node is the cause.
 fn in_flight_backlog(facts: &Facts<'_>, axis: &Chart) -> Option<Backlog> {
     const MIN_RISE: f64 = 1.5;
-    let (shape, time_axis) = (&facts.plan.shape, Course::of(facts.recording));
+    let shape = &facts.plan.shape;
+    let time_axis = Course::of(facts.recording);
     let offered = quarter_means(&time_axis.rates(&facts.get::<Totals>().0.offered))?;
     let min_rise = MIN_RISE * (offered[3] / offered[1]).max(1.0);
     let growth_rate = |node: &NodeShape| {

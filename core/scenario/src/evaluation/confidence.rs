@@ -16,12 +16,14 @@ const MAX_REQUESTS: f64 = 4e9;
 /// The Clopper-Pearson upper bound is the lowest such `ratio`. `alpha` must be below 0.5.
 pub fn binomial_test_rejects(trials: u64, events: u64, ratio: f64, alpha: f64) -> bool {
     let min_tail_ratio = 1.0 / alpha - 1.0;
-    let (total, odds) = (trials as f64, ratio / (1.0 - ratio));
+    let total = trials as f64;
+    let odds = ratio / (1.0 - ratio);
     if events as f64 >= ratio * total {
         return false;
     }
     // The binomial probabilities, relative to that of `events`.
-    let (mut lower_tail, mut term) = (1.0, 1.0);
+    let mut lower_tail = 1.0;
+    let mut term = 1.0;
     for count in (1..=events).rev() {
         term *= count as f64 / ((total - count as f64 + 1.0) * odds);
         lower_tail += term;
@@ -29,7 +31,8 @@ pub fn binomial_test_rejects(trials: u64, events: u64, ratio: f64, alpha: f64) -
             break;
         }
     }
-    let (mut upper_tail, mut term) = (0.0, 1.0);
+    let mut upper_tail = 0.0;
+    let mut term = 1.0;
     for count in events..trials {
         term *= (total - count as f64) / (count as f64 + 1.0) * odds;
         upper_tail += term;

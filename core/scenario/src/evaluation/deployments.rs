@@ -204,7 +204,8 @@ fn scaling_reversals(facts: &Facts<'_>, deployment: &DeploymentPlan) -> usize {
 }
 
 fn longest_rollout(facts: &Facts<'_>, deployment: &DeploymentPlan) -> Option<Span> {
-    let (mut started, mut longest) = (None, None);
+    let mut started = None;
+    let mut longest = None;
     for (at, change) in changes(facts, deployment) {
         match change {
             DeploymentChange::Released { .. } => started = started.or(Some(at)),

@@ -68,7 +68,9 @@ fn fails_only_in_incident(facts: &Facts<'_>) -> bool {
     let (from, to) = faults.fold((Instant::NEVER, Instant::ZERO), |(from, to), fault| {
         (from.min(fault.from), to.max(fault.to))
     });
-    let (mut requests, mut successes, mut peaks) = (0, 0, [0, 0]);
+    let mut requests = 0;
+    let mut successes = 0;
+    let mut peaks = [0, 0];
     for second in &facts.get::<Totals>().0.seconds {
         let is_outside = second.end + FAULT_EFFECT_WINDOW < from
             || second.end.since(to) > FAULT_EFFECT_WINDOW + Span(SECOND);
@@ -149,8 +151,10 @@ impl Derived for FaultFreeRun {
 }
 
 fn failure_ratios(facts: &Facts<'_>) -> Option<FailureRatios> {
-    let (counts, totals) = (facts.get::<MeasuredRequests>(), facts.get::<Totals>());
-    let (mut requests, mut successes) = (counts.known_outcomes, counts.successes);
+    let counts = facts.get::<MeasuredRequests>();
+    let totals = facts.get::<Totals>();
+    let mut requests = counts.known_outcomes;
+    let mut successes = counts.successes;
     if let Some(elected_at) = first_election_end(facts) {
         for second in
             totals.0.seconds.iter().take_while(|second| {

@@ -63,7 +63,8 @@ impl Harm {
 }
 
 fn harmed_requests(facts: &Facts<'_>, is_harmed: &dyn Fn(&ClientRequest) -> bool) -> Vec<Part> {
-    let ((from, to), nodes) = (facts.window(), &facts.plan.shape.topology.nodes);
+    let (from, to) = facts.window();
+    let nodes = &facts.plan.shape.topology.nodes;
     let requests = (0..).zip(&facts.recording.operations);
     let harmed =
         requests.filter(|(_, request)| (from..to).contains(&request.arrived) && is_harmed(request));

@@ -138,8 +138,8 @@ impl Incident {
 pub fn may_cost_more(facts: &Facts<'_>) -> bool {
     let nodes = facts.plan.settings[0].nodes.iter();
     let mut loads = nodes.filter_map(|node| node.workload.as_ref());
-    let (ends, last_second) =
-        (facts.get::<CompletionCounts>(), facts.window().1.0.saturating_sub(SECOND));
+    let ends = facts.get::<CompletionCounts>();
+    let last_second = facts.window().1.0.saturating_sub(SECOND);
     let first_bin = Course::of(facts.recording).bin_of(Instant(last_second));
     let overdue = facts.get::<MeasuredRequests>().overdue_ages.len() as u64;
     let failures = ends.failures().skip(first_bin).sum::<u64>() + overdue;

@@ -130,7 +130,8 @@ fn check(facts: &Facts<'_>) -> Judgement {
 
 /// The lost writes, each at the first process of its node. A kind of node has one detector, which finds one mechanism.
 pub(super) fn attribute_lost_writes(facts: &Facts<'_>) -> Vec<Part> {
-    let (plan, shape) = (facts.plan, &facts.plan.shape);
+    let plan = facts.plan;
+    let shape = &facts.plan.shape;
     let part = |loss: &Loss| {
         let node = usize::from(shape.processes[loss.process as usize].node);
         let first_process = shape.topology.nodes[node].first;

@@ -102,7 +102,9 @@ impl SloSample {
     ///
     /// An SLO that allows no miss is a statement about the simulated requests only.
     pub(super) fn small_sample_warning(&self, advice: &dyn Fn(f64) -> String) -> Option<String> {
-        let (requests, misses, allowed) = (self.requests, self.misses, self.allowed_miss_ratio);
+        let requests = self.requests;
+        let misses = self.misses;
+        let allowed = self.allowed_miss_ratio;
         let is_testable = requests > 0 && allowed > 0.0 && allowed < 1.0;
         if !is_testable || confidence::excludes(requests, misses, allowed) {
             return None;
@@ -120,7 +122,8 @@ impl SloSample {
         let remedy = confidence::needed(requests, misses, allowed).map_or_else(
             || "The result is too close to the SLO for a larger sample to decide it.".to_owned(),
             |needed| {
-                let (count, factor) = (format_rounded_up(needed), needed / requests as f64);
+                let count = format_rounded_up(needed);
+                let factor = needed / requests as f64;
                 format!("About {count} requests would decide it: {}.", advice(factor))
             },
         );
@@ -189,7 +192,8 @@ impl InFlightEffect {
 
 /// The mean latency if pending requests take as long as the slowest usual one, and overdue requests never end; 0 for other metrics.
 fn worst_case_mean(facts: &Facts<'_>, metric: &str, counts: &MeasuredRequests) -> f64 {
-    let (mean, usual) = (counts.latencies.mean(), facts.get::<UsualLatency>().0);
+    let mean = counts.latencies.mean();
+    let usual = facts.get::<UsualLatency>().0;
     let remaining_times = counts.pending_ages.iter().map(|age| usual.as_secs() - age.as_secs());
     match metric {
         "mean" | "mean_success" if !counts.overdue_ages.is_empty() => f64::INFINITY,

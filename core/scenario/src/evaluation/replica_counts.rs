@@ -67,7 +67,8 @@ pub(super) struct ReplicaCounts(pub(super) SortedMap<u16, DeploymentCounts>);
 impl Derived for ReplicaCounts {
     fn of(facts: &Facts<'_>) -> Self {
         let initial_counts = facts.plan.deployments.iter().map(|deployment| {
-            let (all, updated) = (StepSeries::new(deployment.replicas), StepSeries::new(0));
+            let all = StepSeries::new(deployment.replicas);
+            let updated = StepSeries::new(0);
             (deployment.node, DeploymentCounts { all, new_version: updated })
         });
         let mut nodes: SortedMap<_, _> = initial_counts.collect();

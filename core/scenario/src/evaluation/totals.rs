@@ -107,6 +107,7 @@ pub(super) fn peak_attempt_rate_in(facts: &Facts<'_>, range: Range<usize>) -> Op
 pub(super) fn wasted_work_ratio(facts: &Facts<'_>) -> Option<f64> {
     let nodes = &facts.recording.nodes;
     let sum = |part: fn(&NodeTotals) -> u128| nodes.iter().map(part).sum::<u128>();
-    let (worked, wasted) = (sum(|node| node.worked), sum(|node| node.wasted));
+    let worked = sum(|node| node.worked);
+    let wasted = sum(|node| node.wasted);
     (worked > 0).then(|| wasted as f64 / worked as f64)
 }

@@ -43,7 +43,8 @@ pub(super) fn run_caveats(facts: &Facts<'_>) -> Vec<Caveat> {
 
 /// The faults that happen only in the warm-up or the cool-down. A fault whose target resolved to nothing has its own notice.
 pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<Caveat> {
-    let ((from, to), end) = (plan.window, Instant::ZERO + plan.duration);
+    let (from, to) = plan.window;
+    let end = Instant::ZERO + plan.duration;
     let is_late =
         |fault: &PlannedFault| (to..end).contains(&fault.from) && fault.replaced != fault.from;
     let is_early = |fault: &PlannedFault| fault.from < from && fault.to <= from;
@@ -78,7 +79,8 @@ pub(crate) fn unmeasured_faults(plan: &Plan, targets: &[ResolvedTarget]) -> Vec<
 }
 
 fn rare_outages_warning(facts: &Facts<'_>, index: usize) -> Option<String> {
-    let (fault, (from, to)) = (&facts.plan.faults[index], facts.plan.window);
+    let fault = &facts.plan.faults[index];
+    let (from, to) = facts.plan.window;
     let Some(Turns::Outages(outages)) = fault.turns else {
         return None;
     };
@@ -114,7 +116,8 @@ fn idle_chaos_warning(plan: &Plan, document: &Document) -> Option<String> {
 
 /// Warns if every crash of an orchestrator fell between its transactions, so that no recovery was tested.
 fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
-    let (scenario, mut warning) = (document.scenario().ok()?, None);
+    let scenario = document.scenario().ok()?;
+    let mut warning = None;
     for fault in &facts.plan.faults {
         if !matches!(fault.effect, Some(Effect::Crash | Effect::HostDown))
             || fault.turns.is_some()
@@ -146,7 +149,8 @@ fn idle_coordinator_warning(facts: &Facts<'_>, document: &Document) -> Option<St
 fn skipped_steps_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
     let shape = &facts.plan.shape;
     transaction_counts(facts).into_iter().find_map(|(node, begun, committed)| {
-        let (mut calls, mut successes) = (0_u64, 0_u64);
+        let mut calls = 0_u64;
+        let mut successes = 0_u64;
         for (route, series) in shape.routes.iter().zip(&facts.recording.routes) {
             if route.to == node && route.from != node {
                 calls += series.originals;
@@ -179,7 +183,8 @@ fn no_writes_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
         .filter(|node| shape.traits[*node].is_store && shape.peer_routes[*node].is_some());
     stores.find_map(|store| {
         let advice = unset_operations_advice(shape, document, store as u16)?;
-        let (calls, name) = (facts.calls_of(store), &shape.topology.nodes[store].name);
+        let calls = facts.calls_of(store);
+        let name = &shape.topology.nodes[store].name;
         let is_read_only = !calls.is_empty() && calls.iter().all(|call| !call.kind.mutates());
         is_read_only.then(|| format!("No request wrote to {name}. {advice}"))
     })
@@ -187,7 +192,8 @@ fn no_writes_warning(facts: &Facts<'_>, document: &Document) -> Option<String> {
 
 /// The names of the clients whose requests can reach a node.
 fn upstream_clients(shape: &Shape, node: u16) -> impl Iterator<Item = &str> {
-    let (mut callers, mut next) = (vec![node], 0);
+    let mut callers = vec![node];
+    let mut next = 0;
     while let Some(&callee) = callers.get(next) {
         for route in &shape.routes {
             if route.to == callee && !callers.contains(&route.from) {

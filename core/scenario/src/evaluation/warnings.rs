@@ -42,7 +42,8 @@ impl Caveats {
 
     /// The caveats of each of a plan's SLOs.
     pub fn of_slos(facts: &Facts<'_>) -> Vec<Self> {
-        let (run, goals) = (RunCaveats::of(facts), facts.plan.goals.iter());
+        let run = RunCaveats::of(facts);
+        let goals = facts.plan.goals.iter();
         goals.map(|(want, goal)| run.of_slo(facts, want, goal)).collect()
     }
 }
@@ -95,7 +96,8 @@ impl RunCaveats {
         let allowed = allowed.or(BIASED_METRICS.contains(&id.as_str()).then_some(0.0));
         let is_blocked =
             allowed.is_some_and(|ratio| self.blocked_ratio > ratio.max(MIN_BLOCKED_RATIO));
-        let (window, duration) = (facts.seconds(), facts.plan.duration.as_secs());
+        let window = facts.seconds();
+        let duration = facts.plan.duration.as_secs();
         let mut warnings = Vec::from_iter(unitless_threshold_caveat(want, goal));
         if is_blocked {
             warnings.push(CaveatCode::CoordinatedOmission.with(format!(
@@ -140,7 +142,8 @@ pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Goal) -> Option<Cavea
 
 /// The ratio of their time that closed-loop users spent on requests that took more than two of their slowest usual cycles.
 fn blocked_time_ratio(facts: &Facts<'_>) -> f64 {
-    let (mut total_users, mut max_think_time) = (0.0, 0.0_f64);
+    let mut total_users = 0.0;
+    let mut max_think_time = 0.0_f64;
     let nodes = facts.plan.settings[0].nodes.iter();
     for workload in nodes.filter_map(|node| node.workload.as_ref()) {
         if let Load::Closed { users, think_mean, .. } = workload.load {

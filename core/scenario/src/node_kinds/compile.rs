@@ -52,9 +52,12 @@ impl ProgramBuilder {
     }
 
     fn add_branch(&mut self, compiler: &Compiler<'_>, arms: &[Arm], on_failure: Option<u16>) {
-        let (branch, outer_usage) = (self.add_op(Op::Branch(Vec::new()), None), self.current_usage);
+        let branch = self.add_op(Op::Branch(Vec::new()), None);
+        let outer_usage = self.current_usage;
         let total_weight: f64 = arms.iter().map(|arm| arm.weight).sum();
-        let (mut starts, mut ends, mut cumulative_weight) = (Vec::new(), Vec::new(), 0.0);
+        let mut starts = Vec::new();
+        let mut ends = Vec::new();
+        let mut cumulative_weight = 0.0;
         for arm in arms {
             cumulative_weight += arm.weight;
             starts.push((cumulative_weight / total_weight, self.ops.len() as u16));
@@ -75,7 +78,8 @@ impl ProgramBuilder {
         lists: &ForkedSteps<'_>,
         on_failure: Option<u16>,
     ) {
-        let (fork, outer_usage) = (self.add_op(Op::EndSubtask, on_failure), self.current_usage);
+        let fork = self.add_op(Op::EndSubtask, on_failure);
+        let outer_usage = self.current_usage;
         self.current_usage = Usage {
             mean: outer_usage.mean * f64::from(lists.repeat_count),
             max: outer_usage.max.saturating_mul(lists.repeat_count),

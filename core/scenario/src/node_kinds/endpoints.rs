@@ -53,7 +53,8 @@ pub(crate) fn check_endpoint(
     path: &Path,
     issues: &mut Issues,
 ) {
-    let (mut to_visit, mut visited) = (vec![callee.to_owned()], SortedSet::new());
+    let mut to_visit = vec![callee.to_owned()];
+    let mut visited = SortedSet::new();
     while let Some(name) = to_visit.pop() {
         let (Some(kind), true) = (caller.kind_of(&name), visited.insert(name.clone())) else {
             continue;
@@ -69,8 +70,8 @@ pub(crate) fn check_endpoint(
             }
             continue;
         }
-        let (traits, callees) =
-            (kind.traits(), kind.callees(validation_site(caller.scenario, &name)));
+        let traits = kind.traits();
+        let callees = kind.callees(validation_site(caller.scenario, &name));
         if callees.is_empty() || traits.calls_later || traits.has_protocol || traits.keeps_writes {
             let kind_name = caller.scenario.nodes[&name].kind.word();
             let problem = format!(

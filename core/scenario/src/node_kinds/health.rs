@@ -73,7 +73,9 @@ pub(crate) fn check_endpoint(
     else {
         return;
     };
-    let (path, node, endpoint_name) = (path.child("endpoint"), shorten(node), shorten(endpoint));
+    let path = path.child("endpoint");
+    let node = shorten(node);
+    let endpoint_name = shorten(endpoint);
     let problem = match kind.handlers() {
         _ if check == CheckType::Tcp => format!(
             "expected no endpoint in a TCP check, found \"{endpoint_name}\"; set `check` to http, or remove `endpoint`"

@@ -16,7 +16,8 @@ impl Series {
     pub fn sum(mut changes: Vec<(Instant, i64)>) -> Self {
         // Increments come first at an instant, so the sum is never negative.
         sort::by_key(&mut changes, |(at, delta)| (*at, -delta));
-        let (mut series, mut sum) = (Self::default(), 0);
+        let mut series = Self::default();
+        let mut sum = 0;
         for (at, delta) in changes {
             sum += delta;
             series.set(at, sum.max(0) as u32);
@@ -161,7 +162,9 @@ impl PartitionHistory {
     /// Builds the history of a log with one reader that moves to each of `offsets` in turn. The reader may move backwards.
     pub fn read(published: &[Instant], offsets: &[(Instant, u32)]) -> Self {
         let mut lag: Vec<_> = published.iter().map(|at| (*at, 1)).collect();
-        let (mut offset, mut consumed, mut previous_offset) = (Series::default(), Vec::new(), 0);
+        let mut offset = Series::default();
+        let mut consumed = Vec::new();
+        let mut previous_offset = 0;
         for &(at, next_offset) in offsets {
             let advance = i64::from(next_offset)
                 - std::mem::replace(&mut previous_offset, i64::from(next_offset));

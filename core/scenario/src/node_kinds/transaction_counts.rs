@@ -11,7 +11,8 @@ use super::two_phase::observer::fold::transactions;
 
 /// Each orchestrator's node, with the numbers of transactions that it began and that it committed.
 pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
-    let (plan, recording) = (facts.plan, facts.recording);
+    let plan = facts.plan;
+    let recording = facts.recording;
     let nodes = (0..).zip(&plan.shape.topology.nodes);
     let mut counts: Vec<_> = nodes
         .filter(|(_, node)| node.kind == "orchestrator")
@@ -41,7 +42,9 @@ pub(crate) fn transaction_counts(facts: &Facts<'_>) -> Vec<(u16, u64, u64)> {
 /// A period ends before the fault if its decision precedes the fault and arrives while the coordinator is down.
 pub(crate) fn exposed_periods(facts: &Facts<'_>, fault: &PlannedFault) -> Vec<(Instant, Instant)> {
     let coordinators = &fault.processes;
-    let (plan, recording, mut periods) = (facts.plan, facts.recording, Vec::new());
+    let plan = facts.plan;
+    let recording = facts.recording;
+    let mut periods = Vec::new();
     let is_orchestrator = |process: &u32| {
         plan.shape.topology.nodes[usize::from(plan.shape.processes[*process as usize].node)].kind
             == "orchestrator"

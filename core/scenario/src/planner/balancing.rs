@@ -81,8 +81,8 @@ pub(super) fn check(
     let Some(node) = scenario.nodes.get(callee) else {
         return;
     };
-    let (instances, weight_count) =
-        (super::deployments::hosting(scenario, callee, node).processes(), call.weights.len());
+    let instances = super::deployments::hosting(scenario, callee, node).processes();
+    let weight_count = call.weights.len();
     if weight_count > instances as usize {
         let callee = shorten(callee);
         let problem = format!(

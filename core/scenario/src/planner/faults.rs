@@ -58,7 +58,8 @@ pub(super) fn resolve(
     settings: &mut Vec<Arc<Settings>>,
     tables: &mut Tables,
 ) -> Result<ResolvedFaults, Issues> {
-    let (mut affected_count, mut issues) = (0, Issues::default());
+    let mut affected_count = 0;
+    let mut issues = Issues::default();
     check_names(scenario, &mut issues);
     let mut resolved = ResolvedFaults::default();
     for (position, (index, fault)) in chaos::expand_faults(scenario, shape).iter().enumerate() {
@@ -284,7 +285,8 @@ impl TargetResolver<'_> {
 
     /// Reports a disk fault whose target has no disk, or has one that cannot be erased.
     fn check_disks(&mut self, impact: &Impact) {
-        let (shape, settings) = (self.shape, self.settings);
+        let shape = self.shape;
+        let settings = self.settings;
         let node = |process: u32| usize::from(shape.processes[process as usize].node);
         let leaders = impact.dynamic_target.iter().flat_map(|target| &target.leaders);
         let leaders = leaders.map(|leader| shape.topology.nodes[usize::from(leader.store)].first);

@@ -97,7 +97,8 @@ fn scaled_user_count(count: u32, load: f64) -> u32 {
 
 /// Reports settings that cannot have an effect in this scenario.
 pub(super) fn notices(scenario: &Scenario) -> Vec<Notice> {
-    let (global, path) = (&scenario.global, Path::root().child("global"));
+    let global = &scenario.global;
+    let path = Path::root().child("global");
     let mut notices = Vec::new();
     if global.errors.0 > 0.0 && !scenario.nodes.values().any(error_rate_applies) {
         let problem = "the scenario has no service or store, so the error rate has no effect";

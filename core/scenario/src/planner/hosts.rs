@@ -53,7 +53,8 @@ pub(super) fn selection_rules(call: &WholeCall) -> Option<HostRules> {
         scenario::RetryHost::Same => RetryHost::Same,
         scenario::RetryHost::Untried => RetryHost::Untried,
     };
-    let (keys, eject) = (&call.keys, ejection_rules(call));
+    let keys = &call.keys;
+    let eject = ejection_rules(call);
     let mut rules = HostRules::new(retry, call.backups);
     rules.retries_resets = keys.retry.after_reset;
     rules.reselect = reselect.unwrap_or(0);
@@ -86,7 +87,8 @@ pub(super) fn check(
     let instances =
         node.map(|node| node_kinds::initial_hosting(scenario, callee, node).processes());
     if let Some(instances) = instances.filter(|count| call.backups > 0 && call.backups >= *count) {
-        let (callee, backups) = (shorten(callee), call.backups);
+        let callee = shorten(callee);
+        let backups = call.backups;
         let problem = format!(
             "expected fewer backups than the number of instances of {callee} ({instances}), found {backups}"
         );

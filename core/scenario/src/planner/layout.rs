@@ -28,7 +28,8 @@ pub(super) fn build_shape(scenario: &Scenario) -> Result<Shape, Issues> {
 
 fn lay_out_nodes(scenario: &Scenario) -> Shape {
     let mut topology = Topology::default();
-    let (mut processes, mut multi_zone_monitors) = (Vec::new(), Vec::new());
+    let mut processes = Vec::new();
+    let mut multi_zone_monitors = Vec::new();
     for (index, (name, node)) in scenario.nodes.iter().enumerate() {
         let first_process = processes.len() as u32;
         let hosting = deployments::hosting(scenario, name, node);
@@ -109,7 +110,8 @@ fn add_routes(shape: &mut Shape, scenario: &Scenario) -> Result<(), Issues> {
 }
 
 fn add_route(shape: &mut Shape, name: String, from: u16, to: u16) -> Result<u16, Issues> {
-    let (callers, callees) = (shape.replicas(from), shape.replicas(to));
+    let callers = shape.replicas(from);
+    let callees = shape.replicas(to);
     let link_count = shape.link_profiles.len() + (callers * callees * 2) as usize;
     if link_count > MAX_LINKS {
         let problem = format!(
@@ -152,10 +154,8 @@ fn route_label(shape: &Shape, name: &str, from: u16, to: u16) -> String {
 
 fn add_links(shape: &mut Shape, route: u16, from: u16, to: u16) {
     let first_process = |node: u16| shape.topology.nodes[node as usize].first;
-    let (callers, callees) = (
-        first_process(from)..first_process(from) + shape.replicas(from),
-        first_process(to)..first_process(to) + shape.replicas(to),
-    );
+    let callers = first_process(from)..first_process(from) + shape.replicas(from);
+    let callees = first_process(to)..first_process(to) + shape.replicas(to);
     let mut profile_cache = SortedMap::new();
     for caller in callers {
         for callee in callees.clone() {
@@ -201,7 +201,8 @@ fn distance(from_zone: &str, to_zone: &str) -> Distance {
         return Distance::Zone;
     }
     let region = |zone: &str| zone.split('/').next().unwrap_or_default().to_owned();
-    let (from_region, to_region) = (region(from_zone), region(to_zone));
+    let from_region = region(from_zone);
+    let to_region = region(to_zone);
     match from_region.cmp(&to_region) {
         std::cmp::Ordering::Equal => Distance::Region,
         std::cmp::Ordering::Less => Distance::Wide(from_region, to_region),

@@ -31,7 +31,8 @@ pub(super) fn empty_region_notices(scenario: &Scenario, shape: &Shape) -> Vec<No
 
 /// Warns about a cross-zone or cross-region latency that applies to no link.
 pub(super) fn unused_latency_notices(scenario: &Scenario, shape: &Shape) -> Vec<Notice> {
-    let (network, defaults) = (&scenario.network, Network::default());
+    let network = &scenario.network;
+    let defaults = Network::default();
     let is_used = |distribution: &Distribution| {
         shape
             .distances
@@ -50,10 +51,8 @@ pub(super) fn unused_latency_notices(scenario: &Scenario, shape: &Shape) -> Vec<
                 &["nodes.*.zone", "nodes.*.zones", "nodes.*.replicas", "nodes.*.replication"],
             )
         {
-            let (path, problem) = (
-                Path::root().child("network").child(key),
-                format!("has no effect, because no link connects {ends}"),
-            );
+            let path = Path::root().child("network").child(key);
+            let problem = format!("has no effect, because no link connects {ends}");
             notices.push(Notice::new(&path, problem, "set the nodes' `zones`, or use `latency`"));
         }
     }
@@ -104,7 +103,8 @@ fn in_process_profile(link: &LinkProfile) -> LinkProfile {
 }
 
 fn profile(scenario: &Scenario, route: &str, distance: &Distance, is_gossip: bool) -> LinkProfile {
-    let (network, global) = (&scenario.network, &scenario.global);
+    let network = &scenario.network;
+    let global = &scenario.global;
     let link = network.links.get(route);
     let latency =
         link.and_then(|link| link.latency.as_ref()).unwrap_or_else(|| latency(network, distance));

@@ -100,7 +100,8 @@ pub(super) fn check_extension_keys(
     call: &WholeCall,
     issues: &mut Issues,
 ) {
-    let (keys, path) = (&call.keys, Path::root().child("calls").child(name));
+    let keys = &call.keys;
+    let path = Path::root().child("calls").child(name);
     let mut report =
         |policy, key, problem: &str| issues.add(&path.child(policy).child(key), problem);
     if keys.connections.connect_timeout.is_some() && call.reconnect.is_some() {

@@ -19,7 +19,8 @@ pub(super) fn end_superseded_sets(scenario: &Scenario, faults: &mut [PlannedFaul
     });
     let mut sets: Vec<_> = sets.collect();
     sort::by_key(&mut sets, |(from, index, _)| (*from, *index));
-    let (mut last_set_by_path, mut initial_document) = (SortedMap::new(), None);
+    let mut last_set_by_path = SortedMap::new();
+    let mut initial_document = None;
     for (from, index, set) in sets {
         if let Some(previous_index) = last_set_by_path.insert(&set.path, index) {
             faults[previous_index].replaced = faults[previous_index].replaced.min(from);

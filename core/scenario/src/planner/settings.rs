@@ -30,10 +30,12 @@ pub(super) fn resolve(
         profiles: links::profiles(scenario, shape),
         message_times: Vec::new(),
     };
-    let (mut options, mut issues) = (PlanOptions::default(), Issues::default());
+    let mut options = PlanOptions::default();
+    let mut issues = Issues::default();
     let mut leader_reads = Vec::new();
     for (node, name) in (0..).zip(scenario.nodes.keys()) {
-        let (keys, path) = (NodeKeys::of(scenario, name), Path::root().child("nodes").child(name));
+        let keys = NodeKeys::of(scenario, name);
+        let path = Path::root().child("nodes").child(name);
         options.lifecycles.push(node_kinds::resolve_lifecycle(
             scenario,
             shape,
@@ -47,7 +49,8 @@ pub(super) fn resolve(
         leader_reads.push(keys.followers.leader_reads);
     }
     for (route, plan) in shape.topology.routes.iter().zip(&shape.routes) {
-        let (name, call) = (&route.name, balancing::effective_call(scenario, &route.name));
+        let name = &route.name;
+        let call = balancing::effective_call(scenario, &route.name);
         policies::check_extension_keys(scenario, name, &call, &mut issues);
         let route_options = RouteOptions {
             waits_for_deadline: call.keys.retry.wait_for_deadline,

@@ -69,7 +69,8 @@ pub(super) fn find(shape: &Shape, target: &str) -> Lookup {
 pub(super) fn auxiliary_name_hint(shape: &Shape, target: &str) -> Option<String> {
     let (name, _) = target.split_once('/')?;
     let node = &shape.topology.nodes[shape.node(name)? as usize];
-    let (members, letter) = (node.members(), node.auxiliaries.letter());
+    let members = node.members();
+    let letter = node.auxiliaries.letter();
     (node.auxiliaries.count > 0)
         .then(|| format!("the process after {name}/{members} is named {name}/{letter}1; "))
 }

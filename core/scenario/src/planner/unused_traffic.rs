@@ -191,7 +191,8 @@ impl<'a> TrafficWalk<'a> {
 pub(crate) fn overridden_key_notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     let mut notices = Vec::new();
     for (client, workload) in &scenario.workload {
-        let (mix, default_mix): (_, Mix) = (workload.mix(), defaults());
+        let mix = workload.mix();
+        let default_mix: Mix = defaults();
         for (key, is_set) in [("keys", mix.keys != default_mix.keys), ("skew", mix.skew > 0.0)] {
             let mut is_used = false;
             for name in mix.requests.iter().filter(|_| is_set) {

@@ -29,7 +29,8 @@ pub fn plan_caveats(plan: &Plan) -> Vec<Caveat> {
 
 pub(super) fn run_caveats(plan: &Plan, recording: &Recording) -> Vec<Caveat> {
     let texts = |notices: &[Notice]| notices.iter().map(notice_text).collect();
-    let (assumptions, targets) = (Assumptions::of(plan), recording.resolved_targets.iter());
+    let assumptions = Assumptions::of(plan);
+    let targets = recording.resolved_targets.iter();
     let sources = [
         (CaveatCode::Truncated, Vec::from_iter(truncation_warning(plan, recording))),
         (

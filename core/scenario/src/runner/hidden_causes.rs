@@ -29,7 +29,8 @@ fn saturated_link(plan: &Plan, recording: &Recording, route: usize) -> Option<St
     let (shape, [settings]) = (&plan.shape, &plan.settings[..]) else {
         return None;
     };
-    let (route_shape, series) = (&shape.routes[route], &recording.routes[route]);
+    let route_shape = &shape.routes[route];
+    let series = &recording.routes[route];
     let mut bandwidth = 0.0;
     for caller in 0..shape.replicas(route_shape.from) {
         for callee in route_shape.endpoints.0..route_shape.endpoints.1 {
@@ -49,7 +50,8 @@ fn saturated_link(plan: &Plan, recording: &Recording, route: usize) -> Option<St
 }
 
 fn unretried_conflicts(plan: &Plan, recording: &Recording, route: usize) -> Option<String> {
-    let (call, outcomes) = (&plan.settings[0].routes[route], &recording.routes[route].outcomes);
+    let call = &plan.settings[0].routes[route];
+    let outcomes = &recording.routes[route].outcomes;
     let conflicts = outcomes[Outcome::Conflict as usize];
     let is_common = conflicts as f64 > MIN_CONFLICT_RATIO * outcomes.iter().sum::<u64>() as f64;
     (is_common && call.retry.attempts > 1 && !call.retried.contain(Outcome::Conflict)).then(|| {
@@ -62,7 +64,8 @@ fn unknown_keys(plan: &Plan, recording: &Recording, route: usize) -> Option<Stri
     let callee = usize::from(plan.shape.routes[route].to);
     let (keys, shards) = routed_keys(&plan.settings[0].nodes[callee])?;
     let not_found = |route: usize| recording.routes[route].outcomes[Outcome::NotFound as usize];
-    let (count, mut to_shards) = (not_found(route), shards.iter());
+    let count = not_found(route);
+    let mut to_shards = shards.iter();
     (count > 0 && to_shards.all(|shard_route| not_found(usize::from(*shard_route)) == 0)).then(|| {
         format!("{count} attempts failed as not found, because the router has only {keys} keys; raise its `keys` to those of the workload")
     })

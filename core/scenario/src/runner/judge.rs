@@ -23,10 +23,12 @@ pub fn judge(plan: &Plan, recording: &Recording) -> Summary {
 
 /// Like [`judge`], with the caveats behind the summary's `notices` and `truncated`.
 pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
-    let (plan, recording) = (facts.plan, facts.recording);
+    let plan = facts.plan;
+    let recording = facts.recording;
     let metrics = evaluation::measure(facts);
     let verdicts = evaluation::check(facts);
-    let (mut objectives, mut caveats) = (Vec::new(), caveats::run_caveats(plan, recording));
+    let mut objectives = Vec::new();
+    let mut caveats = caveats::run_caveats(plan, recording);
     for (want, goal) in &plan.goals {
         let (result, caveat) =
             qualify_result(facts, goal, &metrics, objective(want, goal, &metrics, &verdicts));
@@ -61,7 +63,8 @@ pub fn evaluate(facts: &Facts<'_>) -> (Summary, Vec<Caveat>) {
 
 /// By fault: the time at which a deployment controller completed, rolled back or superseded its rollout.
 fn rollout_ends(plan: &Plan, recording: &Recording) -> SortedMap<u32, Instant> {
-    let (mut running, mut ends) = (SortedMap::new(), SortedMap::new());
+    let mut running = SortedMap::new();
+    let mut ends = SortedMap::new();
     if plan.deployments.iter().all(|deployment| deployment.releases.is_empty()) {
         return ends;
     }
@@ -153,7 +156,8 @@ fn require_evidence(
         return result;
     }
     let metric = metrics.iter().find(|metric| metric.id == *id);
-    let (has_passed, says) = (result.holds == Holds::Yes, &result.says);
+    let has_passed = result.holds == Holds::Yes;
+    let says = &result.says;
     let is_zero = metric.is_some_and(|metric| metric.value == Some(0.0));
     let is_idle = || facts.plan.expected.requests > 0.0 && !evaluation::has_successes(facts);
     let message = if facts.recording.truncated.is_some() {

@@ -82,7 +82,8 @@ pub fn run_sampled(document: &Document, seed: u32, sample: Option<u32>) -> Resul
 
 /// Creates a simulation of `plan`. With `sample` set to `Some(n)`, it records one in `n` requests and has no event limit.
 pub fn simulation(plan: &Arc<Plan>, seed: u32, sample: Option<u32>) -> Simulation {
-    let (plan, seed) = (Arc::clone(plan), Seed(u64::from(seed)));
+    let plan = Arc::clone(plan);
+    let seed = Seed(u64::from(seed));
     match sample {
         None => Simulation::new(plan, seed),
         Some(interval) => {

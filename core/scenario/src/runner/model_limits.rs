@@ -287,13 +287,15 @@ struct UsedCall<'a> {
 impl<'a> UsedCall<'a> {
     fn new(plan: &'a Plan, recording: &'a Recording, index: usize) -> Option<Self> {
         recording.routes.get(index).filter(|series| series.was_used())?;
-        let (shape, route) = (&plan.shape, &plan.shape.routes[index]);
+        let shape = &plan.shape;
+        let route = &plan.shape.routes[index];
         let end = shape
             .routes
             .get(index + 1)
             .map_or(shape.link_profiles.len() as u32, |next| next.first_link);
         let links = route.first_link..end;
-        let (mut profiles, mut seen) = (Vec::new(), SortedSet::new());
+        let mut profiles = Vec::new();
+        let mut seen = SortedSet::new();
         for profile in &shape.link_profiles[links.start as usize..end as usize] {
             if seen.insert(*profile) {
                 profiles.push(*profile as usize);
@@ -304,7 +306,8 @@ impl<'a> UsedCall<'a> {
                 .iter()
                 .any(|settings| profiles.iter().any(|profile| test(&settings.profiles[*profile])))
         };
-        let (mut is_lossy, mut is_silenced) = (any_link(|link| link.loss > 0.0), false);
+        let mut is_lossy = any_link(|link| link.loss > 0.0);
+        let mut is_silenced = false;
         for fault in
             plan.faults.iter().filter(|fault| fault.from < recording.end && fault.does_something())
         {
@@ -389,7 +392,8 @@ impl<'a> UsedCall<'a> {
         if self.settings.has_pool || pause.turns.is_some() {
             return false;
         }
-        let (series, bin) = (&self.recording.routes[self.route], self.plan.bin.0);
+        let series = &self.recording.routes[self.route];
+        let bin = self.plan.bin.0;
         let paused_bins = pause.from.0.div_ceil(bin)..pause.to.0 / bin;
         let bins = (0..).zip(series.attempts.iter().zip(&series.refused));
         let sent = bins

@@ -98,7 +98,8 @@ pub fn controls(document: &Document, original: &Document) -> Vec<ControlState> {
     let (Ok(scenario), Ok(base_scenario)) = (document.scenario(), original.scenario()) else {
         return Vec::new();
     };
-    let (json, base_json) = (scenario.write(), base_scenario.write());
+    let json = scenario.write();
+    let base_json = base_scenario.write();
     let is_active = |control: &&Control| {
         unmet_condition(control, &json).is_none()
             && missing_targets(control, &scenario, &&json).is_empty()
@@ -124,7 +125,8 @@ pub(crate) fn unmet_condition(control: &Control, json: &Value) -> Option<String>
     control.when.iter().find_map(|(path, required_value)| {
         let actual_value = value_at(json, path).unwrap_or(&Value::Null);
         (!contains_values(actual_value, required_value)).then(|| {
-            let (wanted, found) = (input_text(required_value), input_text(actual_value));
+            let wanted = input_text(required_value);
+            let found = input_text(actual_value);
             format!("expected {path} to be {wanted}, found {found}; this control has no effect otherwise")
         })
     })
@@ -177,7 +179,8 @@ fn apply_control(
     let is_option = control.options.iter().any(|option| option.name == text.trim());
     let text = if is_option { text } else { labels::value_for_label(&labels, text) };
     if !control.options.is_empty() {
-        let (options, text) = (|| control.options.iter(), text.trim());
+        let options = || control.options.iter();
+        let text = text.trim();
         let option = options()
             .find(|option| option.name == text)
             .or_else(|| options().find(|option| option.name.replace(' ', "-") == text))

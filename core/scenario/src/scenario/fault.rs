@@ -365,7 +365,8 @@ impl Field for Fault {
         let common_fields = Occasion::read_fields(&mut object, issues);
         let kind = FaultKind::read_variant(tag, &mut object, issues);
         object.close(issues);
-        let (occasion, kind) = (common_fields?, kind?);
+        let occasion = common_fields?;
+        let kind = kind?;
         Some(Self { occasion, kind })
     }
 

@@ -7,8 +7,8 @@ use super::{Chaos, Fault, FaultKind, Scenario, Scope};
 
 /// Like [`Fault::sentence`] for the fault with this index, but includes its effect on disks.
 pub fn fault_sentence(scenario: &Scenario, index: usize) -> String {
-    let (sentence, keys) =
-        (scenario.faults[index].sentence(), FaultKeys::of(scenario, &index.to_string()));
+    let sentence = scenario.faults[index].sentence();
+    let keys = FaultKeys::of(scenario, &index.to_string());
     if keys.slow.disk {
         sentence.replacen("work on", "an fsync on", 1)
     } else if keys.crash.wipe_disk {

@@ -22,7 +22,8 @@ pub fn strict_json(text: &str) -> String {
     let mut json = String::with_capacity(text.len());
     let mut rest = text;
     // `pending_comma` is the offset of the last comma, while it may still turn out to be a trailing comma.
-    let (mut pending_comma, mut after_value) = (None, false);
+    let mut pending_comma = None;
+    let mut after_value = false;
     while let Some(character) = rest.chars().next() {
         if let Some(length) = comment_length(rest) {
             for byte in rest[..length].bytes() {

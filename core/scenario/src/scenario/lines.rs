@@ -37,7 +37,8 @@ fn parse_source(text: &str) -> Value {
 fn position_as_spelled(text: &str, path: &str) -> (usize, usize) {
     let text = text.trim_start_matches('\u{feff}');
     let json = super::strict_json(text);
-    let (mut offset, mut rest) = (0, json.as_str());
+    let mut offset = 0;
+    let mut rest = json.as_str();
     for part in path.split('.') {
         let Some((entry, value)) = find_entry(rest, part) else {
             break;

@@ -43,7 +43,8 @@ pub fn parameters(document: &Document, original: &Document, prefix: &str) -> Vec
             && value_at(&scenario_json, path).is_none()
     };
     // Cap time sliders at the run's duration instead of the one-day limit.
-    let (duration, rules) = (current_scenario.duration.as_secs(), original.challenge_rules());
+    let duration = current_scenario.duration.as_secs();
+    let rules = original.challenge_rules();
     let editable_params = params
         .into_iter()
         .filter(|(path, param)| is_editable(path, param) && !is_opaque_group(path, param));
@@ -175,7 +176,8 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
     let target_json = target.write();
     let mut params = Vec::new();
     target.list("", &mut params);
-    let (mut document, mut settings) = (from.clone(), Vec::new());
+    let mut document = from.clone();
+    let mut settings = Vec::new();
     let mut current_json = document.scenario().ok()?.write();
     for (path, param) in params {
         let (group, _) = path.rsplit_once('.').unwrap_or_default();
@@ -185,7 +187,8 @@ pub fn differences(from: &Document, to: &Document) -> Option<Vec<(String, String
         let text_in = |value: &Value| {
             display_text(param.kind, value_at(value, &path).unwrap_or(&Value::Null))
         };
-        let (text, old_text) = (text_in(&target_json), text_in(&current_json));
+        let text = text_in(&target_json);
+        let old_text = text_in(&current_json);
         let is_group = param.kind == Kind::Group;
         if text == old_text || is_group && text != NONE && old_text != NONE {
             continue;
@@ -269,7 +272,8 @@ pub(crate) fn unknown_path_error(scenario: &Scenario, path: &str) -> String {
     }
     for (dot, _) in path.rmatch_indices('.') {
         let (group, rest) = path.split_at(dot + 1);
-        let (known_keys, key) = (keys_under(group), rest.split('.').next().unwrap_or_default());
+        let known_keys = keys_under(group);
+        let key = rest.split('.').next().unwrap_or_default();
         if known_keys.contains(&key) {
             return format!(
                 "expected the path of a parameter, found that `{key}` contains no parameter with that name"

@@ -111,7 +111,8 @@ pub(super) fn unknown_key_error<'a>(
         .or_else(|| nearest_key(key, &spellings))
         .or_else(|| nearest_key(key, &known_keys))
     {
-        let (key, suggestion) = (shorten(key), shorten(standard_name(closest_key)));
+        let key = shorten(key);
+        let suggestion = shorten(standard_name(closest_key));
         return format!("found the unknown key \"{key}\"; did you mean `{suggestion}`?");
     }
     for name in &mut known_keys {

@@ -85,11 +85,9 @@ pub(crate) fn assigns_timestamps(node: &NodeSettings) -> bool {
 
 /// True if a store's reads can miss an acknowledged write, but no setting makes its replicas lag.
 pub(crate) fn has_weak_reads_without_lag(node: &NodeSettings) -> bool {
-    let (quorum, followers, leaders) = (
-        node.machine_as::<QuorumSettings>(),
-        node.machine_as::<LeaderFollowerSettings>(),
-        node.machine_as::<MultiLeaderSettings>(),
-    );
+    let quorum = node.machine_as::<QuorumSettings>();
+    let followers = node.machine_as::<LeaderFollowerSettings>();
+    let leaders = node.machine_as::<MultiLeaderSettings>();
     quorum.is_some_and(|mode| mode.read + mode.write <= mode.replicas)
         || followers
             .is_some_and(|mode| mode.replicas > 1 && mode.reads != Reads::Leader && mode.lag.0 == 0)

@@ -34,7 +34,8 @@ pub(crate) struct Wipes(Vec<(usize, Instant, u32)>);
 
 impl Derived for Wipes {
     fn of(facts: &Facts<'_>) -> Self {
-        let (plan, recording) = (facts.plan, facts.recording);
+        let plan = facts.plan;
+        let recording = facts.recording;
         let is_wipe = |fault: &PlannedFault| {
             fault.from <= recording.end && PlanOptions::wipes_disk(plan, fault)
         };

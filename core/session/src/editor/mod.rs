@@ -355,7 +355,8 @@ impl DraftDesign {
                     design.redirect_call(&caller, part, callee);
                 }
                 _ if self.has_single_callee(&caller)? => {
-                    let (caller, part) = (self.node_label(&caller), self.node_label(part));
+                    let caller = self.node_label(&caller);
+                    let part = self.node_label(part);
                     let message = format!(
                         "{part} is the only node that {caller} calls, so it cannot be removed; first connect the caller to another node, or remove {caller}"
                     );

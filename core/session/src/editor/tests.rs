@@ -198,7 +198,8 @@ fn any_parameter_can_be_a_control() {
 #[test]
 fn toggling_a_zone_spreads_or_moves_a_node() {
     let toggle_zone = |document: &Document, node: &str, zone: &str| {
-        let (node, zone) = (node.to_owned(), zone.to_owned());
+        let node = node.to_owned();
+        let zone = zone.to_owned();
         edit(document, &Edit::Zone { node, zone }).map(|edited| edited.document)
     };
     let zone_names = |document: &Document, node| {
@@ -328,7 +329,8 @@ fn a_saga_gains_and_loses_steps_and_compensations() {
 
 #[test]
 fn removing_a_node_removes_the_step_lists_that_only_called_it() {
-    let (call_a, call_b) = (json!([{ "call": "a", "endpoint": "any" }]), json!([{ "call": "b" }]));
+    let call_a = json!([{ "call": "a", "endpoint": "any" }]);
+    let call_b = json!([{ "call": "b" }]);
     let steps = json!([{ "repeat": 3, "do": call_a }, { "async": [call_a] }, { "parallel": [call_a, call_b] }]);
     let document = remove(&extended_design(&[("nodes.service.handlers.any", steps)]), "a");
     let remaining_steps = document.get("nodes.service.handlers.any");

@@ -233,7 +233,8 @@ impl<'a> ClipTiming<'a> {
     fn slow_down_waits(&self, clip: &mut Clip) {
         let mut added_seconds = 0.0;
         for index in 1..clip.pace.len() {
-            let ((from, start), (to, end)) = (clip.pace[index - 1], clip.pace[index]);
+            let (from, start) = clip.pace[index - 1];
+            let (to, end) = clip.pace[index];
             let shortfall_seconds = ((to - from) / self.playback_second()).min(MAX_WAIT_SECONDS)
                 - (end + added_seconds - start);
             if shortfall_seconds > 0.0 && self.is_stated && (from..to).contains(&self.moment) {
@@ -249,7 +250,8 @@ impl<'a> ClipTiming<'a> {
 
     /// Adds the fault before a witness and its consequence, for a figure that shows the whole run.
     fn extend_with_context(&self, clip: &mut Clip, observed: f64) {
-        let (playback_second, (start, end)) = (self.playback_second(), clip.range);
+        let playback_second = self.playback_second();
+        let (start, end) = clip.range;
         let nearby_range = start - MAX_WITNESS_DISTANCE * playback_second
             ..=start + MAX_WITNESS_DISTANCE * playback_second;
         let end = if nearby_range.contains(&observed) { observed } else { start }

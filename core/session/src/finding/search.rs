@@ -37,7 +37,8 @@ impl<'a> FindingSearch<'a> {
         [before, shown]: [Option<&'a Profile>; 2],
         headline: Option<&String>,
     ) -> Self {
-        let (outline, brief) = (&question.design.outline, &question.brief);
+        let outline = &question.design.outline;
+        let brief = &question.brief;
         let mut subjects = match &brief.check {
             Some(subject) => vec![subject.clone()],
             None => subjects::highlighted_ids(outline, brief.step),
@@ -214,10 +215,8 @@ impl<'a> FindingSearch<'a> {
     /// The id of the figure to show. If a setting has removed the chosen figure's mechanism, the most specific available figure is used instead.
     fn choose_figure(&self, location: Option<&CauseLocation<'_>>) -> String {
         let FindingInputs { document, design, brief, .. } = self.inputs;
-        let (names, step) = (
-            self.replay.figures(),
-            brief.step.and_then(|index| design.outline.tries.get(index as usize)),
-        );
+        let names = self.replay.figures();
+        let step = brief.step.and_then(|index| design.outline.tries.get(index as usize));
         let derive_figure = || {
             let subject = self
                 .subject_ids

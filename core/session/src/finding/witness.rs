@@ -124,7 +124,8 @@ impl WitnessPicker<'_> {
 
     /// The loop for a screen without a cause: whatever the figure shows at the stated time.
     pub(super) fn default_clip(&self) -> Clip {
-        let (at, recording) = (Instant::from_secs(self.timing.moment), self.replay.recording());
+        let at = Instant::from_secs(self.timing.moment);
+        let recording = self.replay.recording();
         let first_request =
             recording.operations.partition_point(|request| request.arrived < at) as u32;
         let requests = (first_request..)

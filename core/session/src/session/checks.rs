@@ -166,7 +166,8 @@ mod tests {
             ("availability >= 99.99%", "passed with a warning", false),
         ] {
             let (summary, caveats) = run_with_slo(slo);
-            let (check, point) = (&checks(&summary, &caveats)[0], Point::of(&summary, &caveats));
+            let check = &checks(&summary, &caveats)[0];
+            let point = Point::of(&summary, &caveats);
             assert_eq!((check.holds, check.outcome()), (Holds::Yes, outcome));
             assert_eq!((check.is_plain_pass(), point.passes), (is_green, is_green));
             assert!(point.failed.is_empty());

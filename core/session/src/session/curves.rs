@@ -24,7 +24,8 @@ pub const HOME_CURVES: &str = "home";
 /// True if two values of a metric differ by more than 10 %. For a higher-is-better percentage such as availability, 10 % of its distance from 100 % is
 /// enough. Any percentage must also differ by more than one percentage point.
 pub fn is_clear_change(metric: &Metric, from: f64, to: f64) -> bool {
-    let (magnitude, difference) = (from.abs().min(to.abs()), (to - from).abs());
+    let magnitude = from.abs().min(to.abs());
+    let difference = (to - from).abs();
     let threshold = match (metric.unit, metric.better) {
         (Unit::Share, Better::Higher) => (0.1 * magnitude.min(1.0 - from.max(to))).max(0.01),
         (Unit::Share, _) => (0.1 * magnitude).max(0.01),

@@ -80,8 +80,8 @@ impl Design {
             (name.clone(), label.to_owned())
         };
         let faults = document.get("faults").and_then(Value::as_array);
-        let (controls, global) =
-            (controls(document, original), global_controls(document, original));
+        let controls = controls(document, original);
+        let global = global_controls(document, original);
         let mut control_paths = Vec::new();
         for control in &scenario.controls {
             for path in control.path.iter().chain(&control.also) {

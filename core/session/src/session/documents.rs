@@ -76,7 +76,8 @@ mod tests {
     fn the_least_recently_used_document_is_evicted() {
         let documents = Documents::default();
         let read = |title| documents.read(&format!(r#"{{"v":1,"title":"{title}"}}"#)).unwrap();
-        let (used, unused) = (read(0), read(1));
+        let used = read(0);
+        let unused = read(1);
         for title in 2..10 {
             assert_ne!(read(title), used);
             assert!(Arc::ptr_eq(&read(0), &used));

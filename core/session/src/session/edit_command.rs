@@ -75,8 +75,8 @@ impl Intention {
         seed: u32,
         documents: &Documents,
     ) -> Result<Amended, Issues> {
-        let (read_current, read_original) =
-            (|| documents.read(scenario), || documents.read(original));
+        let read_current = || documents.read(scenario);
+        let read_original = || documents.read(original);
         let design_with_plan = |document: Document, plan| {
             let text = document.text();
             let document = documents.cache_edited(&text, document, plan)?;
@@ -89,7 +89,8 @@ impl Intention {
         let design_of = |document| design_with_plan(document, None);
         match self {
             Self::Set(name, previous_label) if name.ends_with(NAMED) => {
-                let (current, node) = (read_current()?, name.split('.').nth(1).unwrap_or_default());
+                let current = read_current()?;
+                let node = name.split('.').nth(1).unwrap_or_default();
                 let (document, new) = rename_to_match_label(&current, node, previous_label).unzip();
                 Ok(Amended::Edited {
                     design: design_of(document.unwrap_or_else(|| Document::clone(&current)))?,

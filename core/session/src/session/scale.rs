@@ -46,7 +46,8 @@ impl Scale {
     /// too close to an end or an anchor.
     #[must_use]
     pub fn coarse(&self, anchors: &[f64]) -> Self {
-        let (last_position, ends) = (self.last(), [self.value(0), self.value(self.last())]);
+        let last_position = self.last();
+        let ends = [self.value(0), self.value(self.last())];
         let anchors = anchors.iter().filter(|value| (ends[0]..=ends[1]).contains(value));
         let mut values: Vec<f64> = anchors.chain(&ends).copied().collect();
         let fixed_positions: Vec<_> =

@@ -25,8 +25,8 @@ pub(super) fn apply_setting(document: &mut Document, name: &str, text: &str) -> 
 ///
 /// Only the planner can validate an SLO, so this function plans the scenario to reject an invalid SLO before the next run.
 fn set_slo(document: &mut Document, index: &str, text: &str) -> Result<(), Issues> {
-    let (mut slos, text) =
-        (document.value()["objectives"].as_array().cloned().unwrap_or_default(), text.trim());
+    let mut slos = document.value()["objectives"].as_array().cloned().unwrap_or_default();
+    let text = text.trim();
     match index.parse::<usize>() {
         Ok(index) if text.is_empty() && index < slos.len() => drop(slos.remove(index)),
         Err(_) if index == "new" => slos.push(text.into()),

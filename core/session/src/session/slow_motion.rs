@@ -88,7 +88,8 @@ impl SpeedProfile {
     /// Sets the speeds so that playback follows `instants`, an ascending list of `(simulated time, playback time)` pairs in seconds.
     pub(crate) fn with_keyframes(self, instants: &[(f64, f64)], duration: f64) -> Self {
         let ranges = instants.windows(2).map(|pair| {
-            let ((from, start), (to, end)) = (pair[0], pair[1]);
+            let (from, start) = pair[0];
+            let (to, end) = pair[1];
             let speed = (to - from) / (end - start).max(0.01);
             SlowRange {
                 from,
@@ -102,7 +103,8 @@ impl SpeedProfile {
 
     /// The speed factor at an instant, and the next instant at which it may change.
     fn speed_segment_at(&self, at: f64) -> (f64, f64) {
-        let (mut factor, mut end) = (1.0_f64, f64::INFINITY);
+        let mut factor = 1.0_f64;
+        let mut end = f64::INFINITY;
         match self.witness_ranges.iter().find(|range| at < range.to) {
             Some(range) if range.from <= at => return (range.speed_factor, range.to),
             Some(range) => end = range.from,

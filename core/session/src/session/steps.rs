@@ -14,7 +14,9 @@ const SLIDER_HEADROOM: f64 = 2.0;
 
 /// Splits an introduction into pages of two sentences. An empty text has one page.
 pub fn introduction_pages(text: &str) -> Vec<&str> {
-    let (mut pages, mut start, mut sentences) = (Vec::new(), 0, 0);
+    let mut pages = Vec::new();
+    let mut start = 0;
+    let mut sentences = 0;
     for (index, window) in text.as_bytes().windows(3).enumerate() {
         if matches!(window, [b'.' | b'?' | b'!', b' ' | b'\n', b'A'..=b'Z']) {
             sentences += 1;

@@ -8,7 +8,8 @@ use crate::scene::Anchor;
 
 /// Draws the histogram with failures stacked on successes. The histogram's name starts at the x coordinate `left`.
 pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64) {
-    let (bins, em) = (&drawing.histogram, canvas.em);
+    let bins = &drawing.histogram;
+    let em = canvas.em;
     let Some(peak) = bins.iter().map(|bin| bin.0 + bin.1).max() else {
         return;
     };
@@ -20,8 +21,8 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, rect: Rect, left: f64
     let bin_width = rect.width / bins.len() as f64;
     let height_per_count = rect.height / f64::from(peak.max(1)) * if peak < 3 { 0.6 } else { 1.0 };
     let column = |index: usize, below: u32, count: u32| {
-        let (x, height) =
-            (rect.x + index as f64 * bin_width, (f64::from(count) * height_per_count).max(1.5));
+        let x = rect.x + index as f64 * bin_width;
+        let height = (f64::from(count) * height_per_count).max(1.5);
         let y = rect.bottom() - f64::from(below) * height_per_count - height;
         Rect::new(x, y, (bin_width * 0.8).clamp(1.5, em * 2.0), height)
     };

@@ -82,12 +82,14 @@ impl<'a> LabelWriter<'a> {
             matches!(bar.label.style, Style::Bad | Style::Waiting | Style::Repeat) == is_urgent
         };
         for (Bar { from, label, .. }, y) in plot.bars_or_marks(true).rev().filter(is_in_pass) {
-            let (center, size) = (Point::new(plot.x(*from), y), plot.mark_radius * 2.0);
+            let center = Point::new(plot.x(*from), y);
+            let size = plot.mark_radius * 2.0;
             let around = Rect::around(center, size, plot.bar_height.max(size));
             self.write(label, |writer| writer.write_beside(label, around));
         }
         for (bar, y) in plot.bars_or_marks(false).filter(is_in_pass) {
-            let (rect, label) = (plot.bar_bounds(bar, y), &bar.label);
+            let rect = plot.bar_bounds(bar, y);
+            let label = &bar.label;
             let short = Label { style: label.style, text: bar.short.clone() };
             self.write(label, |writer| {
                 let prefers_short = writer.canvas.is_narrow()

@@ -106,7 +106,8 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
 
 /// Writes the names between `left` and the lanes, and makes each process clickable.
 fn draw_names(canvas: &mut Canvas, plot: &Plot<'_>, left: f64) {
-    let (em, spacing) = (canvas.em, plot.lane_spacing);
+    let em = canvas.em;
+    let spacing = plot.lane_spacing;
     for &(_, lane, y) in &plot.lanes {
         let row =
             |x: f64, right: f64, height: f64| Rect::new(x, y - height / 2.0, right - x, height);
@@ -183,7 +184,8 @@ fn draw_axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rec
     canvas.layer = Layer::Wires;
     for band in &drawing.bands {
         let class = if band.label.style == Style::Bad { "f-band is-bad" } else { "f-band" };
-        let (rect, middle) = (plot.bar_bounds(band, 0.0), whole.center().y);
+        let rect = plot.bar_bounds(band, 0.0);
+        let middle = whole.center().y;
         canvas.draw_rect(
             Paint::Class(class),
             Rect { y: whole.y, height: whole.height, ..rect },
@@ -197,10 +199,12 @@ fn draw_axis(canvas: &mut Canvas, drawing: &Drawing, plot: &Plot<'_>, whole: Rec
     for (_, _, y) in &plot.lanes {
         lines.add_polyline(&[plot.rect.x, plot.rect.right()].map(|x| Point::new(x, *y)));
     }
-    let (font, mut next_free_x) = (canvas.label_font(Style::Plain), 0.0);
+    let font = canvas.label_font(Style::Plain);
+    let mut next_free_x = 0.0;
     canvas.layer = Layer::Labels;
     for (position, text) in &drawing.ticks {
-        let (foot, width) = (Point::new(plot.x(*position), whole.bottom()), font.width(text));
+        let foot = Point::new(plot.x(*position), whole.bottom());
+        let width = font.width(text);
         let x = foot.x.min(canvas.sheet.width - width / 2.0 - 2.0);
         if x - width / 2.0 > next_free_x {
             lines.add_polyline(&[foot.shifted(0.0, -2.0), foot.shifted(0.0, 3.0)]);
@@ -294,7 +298,8 @@ fn draw_arrows<'a>(
             Point::new(plot.x(message.bar.from), from.2 + edge),
             Point::new(plot.x(message.bar.to), to.2 - edge),
         ];
-        let (mut path, width) = (Path::default(), arrow_width(canvas, message.bar.label.style));
+        let mut path = Path::default();
+        let width = arrow_width(canvas, message.bar.label.style);
         if message.is_lost {
             ends[1] = ends[1].towards(
                 ends[0],
@@ -356,7 +361,8 @@ fn draw_playhead(
 ) {
     canvas.raise_text();
     canvas.layer = Layer::Tokens;
-    let (now, x) = (drawing.now, plot.x(drawing.now));
+    let now = drawing.now;
+    let x = plot.x(drawing.now);
     if now >= 1.0 {
         return draw_final_highlight(canvas, plot, now);
     }
@@ -396,7 +402,9 @@ fn draw_final_highlight(canvas: &mut Canvas, plot: &Plot<'_>, now: f64) {
     let Some((bar, y)) = highlight else {
         return;
     };
-    let (phase, rect, mut ring) = ((now * 3.0).fract(), plot.bar_bounds(bar, y), Path::default());
+    let phase = (now * 3.0).fract();
+    let rect = plot.bar_bounds(bar, y);
+    let mut ring = Path::default();
     if bar.from < bar.to {
         ring.add_polyline(&[rect.x, rect.right()].map(|x| Point::new(x, rect.bottom() + 3.0)));
     } else {
@@ -407,7 +415,8 @@ fn draw_final_highlight(canvas: &mut Canvas, plot: &Plot<'_>, now: f64) {
 
 /// A vertical line that leaves a gap at each label.
 fn draw_cursor_line(canvas: &mut Canvas, x: f64, whole: Rect) {
-    let (mut path, mut y) = (Path::default(), whole.y);
+    let mut path = Path::default();
+    let mut y = whole.y;
     while y < whole.bottom() {
         let below =
             canvas.texts.iter().filter(|rect| rect.x < x && x < rect.right() && y < rect.bottom());

@@ -22,7 +22,8 @@ pub(super) fn draw(canvas: &mut Canvas, sets: &[LaneSet], plot: &Plot<'_>) {
         width: columns_width(canvas, sets),
         ..plot.rect
     };
-    let (middle, radius) = (area.center().x, (plot.lane_spacing * 0.36).min(canvas.em * 0.9));
+    let middle = area.center().x;
+    let radius = (plot.lane_spacing * 0.36).min(canvas.em * 0.9);
     let is_shared = |lane: &u32| sets.len() > 1 && sets.iter().all(|set| set.lanes.contains(lane));
     for (_, _, y) in replicas.iter().filter(|(lane, _, _)| is_shared(lane)) {
         let capsule =

@@ -32,7 +32,8 @@ pub(crate) fn diagrams() -> Vec<(&'static str, Scene)> {
         evidence_processes: vec![2, 6],
         interactive: true,
     };
-    let (across, down) = (Direction::Across, Direction::Down);
+    let across = Direction::Across;
+    let down = Direction::Down;
     vec![
         ("chain", chain().draw_diagram(across, &no_marks)),
         ("chain-down", chain().draw_diagram(down, &no_marks)),
@@ -63,7 +64,8 @@ pub(crate) fn charts() -> Vec<(&'static str, Scene)> {
 
 fn line_charts() -> Vec<(&'static str, Scene)> {
     let faults = faults();
-    let (latency, answers) = (latency_chart(), responses_chart());
+    let latency = latency_chart();
+    let answers = responses_chart();
     let mut slower_run = latency.clone();
     for value in slower_run.lines.iter_mut().flat_map(|line| &mut line.values) {
         *value *= 1.6;
@@ -88,7 +90,8 @@ fn line_charts() -> Vec<(&'static str, Scene)> {
 }
 
 fn distributions() -> Vec<(&'static str, Scene)> {
-    let (data, marks) = (histogram(), percentile_marks());
+    let data = histogram();
+    let marks = percentile_marks();
     vec![
         ("histogram", chart::histogram(&data, None, 380.0, 180.0, &marks)),
         ("cdf", chart::cdf(&data, None, 380.0, 180.0, &marks)),
@@ -120,7 +123,8 @@ fn sweep_chart() -> Scene {
 fn heat_map() -> Scene {
     let answers =
         Answers { metrics: Vec::new(), holds: vec![("p99 <= 250ms".to_owned(), Holds::Yes)] };
-    let (across, up) = (["100/s", "200/s", "300/s"], ["1", "2"]);
+    let across = ["100/s", "200/s", "300/s"];
+    let up = ["1", "2"];
     let mean = |value: f64| Estimate::of(&[value]);
     let means = [mean(0.02), mean(0.3), None, mean(0.01), mean(0.02), mean(0.2)];
     let map = chart::Map {

@@ -31,11 +31,13 @@ pub(crate) fn time_range_scenes() -> Vec<(&'static str, Scene)> {
         interactive: false,
     };
     let phone_options = StretchOptions { width: 390.0, interactive: true, ..wide_options };
-    let (history, evidence_ids) = (operations(), [7, 9]);
+    let history = operations();
+    let evidence_ids = [7, 9];
     let no_highlight = Highlight::default();
     let highlight = Highlight { evidence: &evidence_ids, chosen: Some(3) };
     let topology = chain().topology;
-    let (unselected, with_selection) = (space_time(false), space_time(true));
+    let unselected = space_time(false);
+    let with_selection = space_time(true);
     let with_histogram = SpaceTime {
         traffic: (0..120).map(|part| (part * 37 % 23) * u32::from(part / 40 != 1)).collect(),
         ..space_time(false)

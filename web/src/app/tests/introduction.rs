@@ -80,8 +80,8 @@ fn a_click_step_waits_on_the_page_and_in_an_embed() {
     for lab in labs {
         for view in ["", "&embed=1"] {
             let state = open_simple_view(&format!("lab={lab}{view}"));
-            let (last_step, fault_count) =
-                (Step::Try(state.outline().tries.len() as u32 - 1), state.design().faults);
+            let last_step = Step::Try(state.outline().tries.len() as u32 - 1);
+            let fault_count = state.design().faults;
             let state = state.after(Action::Approach(last_step));
             assert!(matches!(state.pending_target(), Some(Target::Part(_))), "{lab}{view}");
             let after_step = state.after(Action::Step(last_step));

@@ -369,7 +369,8 @@ fn a_link_may_open_a_tab_and_select() {
 fn comparing_two_scenarios_pins_the_first_as_baseline() {
     let state = start_lab();
     let before = document_of(state.design());
-    let (mut other_baseline, mut after) = (before.clone(), before.clone());
+    let mut other_baseline = before.clone();
+    let mut after = before.clone();
     other_baseline.set("workload.users.rate", json!("200/s")).unwrap();
     after.set("workload.users.rate", json!("300/s")).unwrap();
     let compare = |baseline: &Document| Action::Compare(baseline.text(), after.text());
@@ -402,7 +403,8 @@ fn comparing_two_scenarios_pins_the_first_as_baseline() {
 #[test]
 fn diagram_edits_can_be_undone() {
     let add = |kind: &str, at: &str| {
-        let (kind, at) = (kind.to_owned(), Some(at.to_owned()));
+        let kind = kind.to_owned();
+        let at = Some(at.to_owned());
         Action::Edit(Edit::Add { kind, at })
     };
     let before = start_lab().after(Action::Editor(true));

@@ -53,7 +53,8 @@ fn a_lab_is_saved_only_after_an_edit_in_the_workspace() {
 
 #[test]
 fn a_refused_file_does_not_become_the_text_of_the_open_design() {
-    let (name, text) = (String::new(), "{}".to_owned());
+    let name = String::new();
+    let text = "{}".to_owned();
     let ownership = Ownership { text: Some(text.clone()), ..Ownership::default() };
     let open = Action::Open(Source::File { name, text }, HistoryMode::Push);
     assert!(!start_lab().reduce(open).after(Action::SetOwnership(ownership)).is_user_design());

@@ -19,8 +19,8 @@ fn queued_changes_keep_their_order_while_the_worker_is_busy() {
     };
     let busy_state = actions().into_iter().fold(start_lab(), Reducible::reduce);
     assert!(busy_state.edits.is_busy() && !busy_state.settings.is_changed());
-    let (slow_state, fast_state) =
-        (busy_state.process_requests(), actions().into_iter().fold(start_lab(), SyncWorker::after));
+    let slow_state = busy_state.process_requests();
+    let fast_state = actions().into_iter().fold(start_lab(), SyncWorker::after);
     assert_eq!((slow_state.design().text(), slow_state.seed()), (fast_state.design().text(), 4));
     assert_eq!(
         (&**slow_state.edits.field_inputs(), slow_state.edits.field_inputs().len()),
@@ -49,7 +49,8 @@ fn a_slider_that_is_faster_than_the_worker_shows_its_last_value_and_skips_others
 #[test]
 fn an_imported_model_opens_as_one_step_of_undo() {
     let before = start_lab().after(set_control("rate", "200/s", false));
-    let (name, text) = (String::new(), before.design().text().replace("200/s", "20/s"));
+    let name = String::new();
+    let text = before.design().text().replace("200/s", "20/s");
     let open = Action::Open(Source::File { name, text }, HistoryMode::Undoable);
     let model = Rc::clone(&before).after(open);
     assert!(model.settings.lab().is_none() && !model.settings.is_changed());
@@ -79,7 +80,8 @@ fn a_heavy_scenario_runs_shortened_until_the_drag_ends() {
 #[test]
 fn opening_a_file_succeeds_or_reports_an_error() {
     let open_file = |text: &str| {
-        let (name, text) = ("mine.json".to_owned(), text.to_owned());
+        let name = "mine.json".to_owned();
+        let text = text.to_owned();
         start_lab().after(Action::Open(Source::File { name, text }, HistoryMode::Push))
     };
     let text = netsplit_model::presets::first().text;
@@ -109,7 +111,8 @@ fn every_lab_survives_the_transfer_from_the_worker() {
 
 #[test]
 fn a_step_waits_for_the_reader_to_reach_its_design() {
-    let (mut step_count, mut waiting_count) = (0, 0);
+    let mut step_count = 0;
+    let mut waiting_count = 0;
     for preset in netsplit_model::presets::all() {
         let lab = Rc::new(open(&Link::open(&format!("lab={}", preset.id), "")));
         for step in (0..lab.outline().tries.len() as u32).map(Step::Try) {
@@ -187,7 +190,8 @@ fn an_embedded_step_before_the_first_fault_keeps_its_answer_back() {
     {
         let mut opened = Opened::of(&Link::to(document.clone())).unwrap();
         opened.view.push(("embed".to_owned(), view.to_owned()));
-        let (summary, frame) = (Box::new(summary.clone()), Frame::default());
+        let summary = Box::new(summary.clone());
+        let frame = Frame::default();
         let result = Action::Received(Box::new(Response::Ran { run: 1, summary, frame }));
         let entry = EntryContext { embeds_steps: true, ..EntryContext::default() };
         let state = State::start(&opened, Environment { entry, ..Environment::default() });

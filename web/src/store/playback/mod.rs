@@ -325,7 +325,8 @@ impl Playback {
         if let Some(at) = clip.message_time {
             return self.follow_message(clip, at, design);
         }
-        let ((from, to), still_time) = (clip.range, clip.still);
+        let (from, to) = clip.range;
+        let still_time = clip.still;
         let can_continue = !clip.has_slow_motion() || clip.focus == self.clip.focus;
         let is_requested = self.shown_check.is_some() && self.is_loop_provisional() && self.is_held;
         (self.clip, self.loop_state) = (Shared::new(clip), LoopState::Found);
@@ -400,7 +401,8 @@ impl Playback {
     /// all changes, so a frame that changes both the figure and the timeline costs much more.
     pub(crate) fn timeline_time(&self, design: &Design) -> f64 {
         const MAX_LAG_SECONDS: f64 = 0.1;
-        let (last, profile) = (self.last_timeline_time, self.clip.speed(&design.outline));
+        let last = self.last_timeline_time;
+        let profile = self.clip.speed(&design.outline);
         let lag = profile.distance(last, self.cursor) / self.speed(design);
         let is_recent = self.is_playing && last <= self.cursor && lag < MAX_LAG_SECONDS;
         if is_recent { last } else { self.cursor }

@@ -164,7 +164,8 @@ fn cost_and_latency(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
 }
 
 fn apply_on_click(design: &DesignResult, dispatch: &Dispatch) -> Callback<MouseEvent> {
-    let (settings, dispatch) = (design.settings.clone(), dispatch.clone());
+    let settings = design.settings.clone();
+    let dispatch = dispatch.clone();
     Callback::from(move |_| dispatch.dispatch(Action::Change(settings.clone())))
 }
 

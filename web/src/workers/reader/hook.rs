@@ -20,7 +20,8 @@ pub(crate) struct QueryResult<T> {
 pub(crate) fn use_query<Q: Query>(query: Option<Q>) -> QueryResult<Q::Answer> {
     let last_result = use_state(|| (None::<Q>, Rc::<Q::Answer>::default()));
     let is_in_flight = use_mut_ref(|| false);
-    let (value, is_current) = (Rc::clone(&last_result.1), last_result.0 == query);
+    let value = Rc::clone(&last_result.1);
+    let is_current = last_result.0 == query;
     use_effect(move || {
         if let Some(query) = query.filter(|_| !is_current)
             && !is_in_flight.replace(true)

@@ -83,8 +83,8 @@ impl Query for PathControls {
     type Answer = Vec<ControlState>;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (current, original) =
-            (documents.read(&self.scenario)?, documents.read(&self.original)?);
+        let current = documents.read(&self.scenario)?;
+        let original = documents.read(&self.original)?;
         Ok(self.paths.iter().filter_map(|path| path_control(&current, &original, path)).collect())
     }
 }
@@ -118,8 +118,8 @@ impl Query for Parameters {
     type Answer = Listing;
 
     fn answer(&self, documents: &Documents) -> Result<Self::Answer, Issues> {
-        let (current, original) =
-            (documents.read(&self.scenario)?, documents.read(&self.original)?);
+        let current = documents.read(&self.scenario)?;
+        let original = documents.read(&self.original)?;
         let groups = self.paths.iter().map(|path| parameters(&current, &original, path));
         let controls = current.get("controls").and_then(Value::as_array);
         let paths = controls.into_iter().flatten().map(|control| &control["path"]);
@@ -261,7 +261,8 @@ impl Query for NodeZones {
         let document = documents.read(&self.scenario)?;
         let zones = Zones::of(&document, &self.node).unwrap_or_default();
         let is_refused = |zone: &&String| {
-            let (node, zone) = (self.node.clone(), (*zone).clone());
+            let node = self.node.clone();
+            let zone = (*zone).clone();
             let edited = edit(&document, &Edit::Zone { node, zone });
             !edited.is_ok_and(|edited| document.check_solution(&edited.document).is_ok())
         };

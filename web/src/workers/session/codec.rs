@@ -84,7 +84,8 @@ pub(super) fn encode_batch(
     replies: &[Reply],
     updates: &[Update],
 ) -> (Array, Array) {
-    let (batch, buffers) = (Array::new(), Array::new());
+    let batch = Array::new();
+    let buffers = Array::new();
     let push_update = |update: &Update| {
         batch.push(&protocol::pack(update));
         batch.push(&JsValue::NULL);

@@ -138,8 +138,8 @@ impl SessionClient {
         long_runs::set_progress(self, None);
         let mut state = self.0.borrow_mut();
         let had_started = state.client.take().is_some_and(|client| client.is_ready());
-        let (pending_lanes, on_report) =
-            (std::mem::take(&mut state.lanes), state.on_report.clone());
+        let pending_lanes = std::mem::take(&mut state.lanes);
+        let on_report = state.on_report.clone();
         drop(state);
         // A worker that could not start is replaced only by the next request.
         if had_started {
@@ -183,7 +183,8 @@ impl SessionClient {
     /// Sends an edit together with the run that follows it. A later request for the same run is ignored.
     pub fn make_move(&self, request: Move) {
         self.resume();
-        let (mut state, edit) = (self.0.borrow_mut(), Request::Read(request.edit.clone()));
+        let mut state = self.0.borrow_mut();
+        let edit = Request::Read(request.edit.clone());
         if state.client.is_none() {
             drop(state);
             return self.handle_locally(&edit);

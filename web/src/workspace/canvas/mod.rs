@@ -152,7 +152,8 @@ fn use_view(props: &CanvasProps, interaction: &Interaction) -> Rc<CanvasView> {
 
 /// The highlight of a drop target, and the field that renames a node.
 fn overlays(handlers: &Handlers) -> Html {
-    let (view, interaction) = (&handlers.view, handlers.interaction.borrow());
+    let view = &handlers.view;
+    let interaction = handlers.interaction.borrow();
     let overlay_for =
         |index: usize| view.overlay_style(index).zip(view.props.topology.nodes.get(index));
     let on_close = handlers.callback(|canvas, _, (): &()| canvas.renamed = None);

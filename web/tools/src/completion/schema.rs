@@ -35,7 +35,8 @@ impl<'a> SchemaLocation<'a> {
         // A tag key (such as `kind`) selects the variant, so consider every variant rather than only the current one.
         let is_tag =
             forms.iter().any(|form| tag_property(form).is_some_and(|(key, _)| key == part));
-        let (mut canonical, mut schemas) = (part, Vec::new());
+        let mut canonical = part;
+        let mut schemas = Vec::new();
         for form in if is_tag { forms } else { self.matching_alternatives() } {
             if let Some((key, schema)) = property(form, part) {
                 canonical = key;

@@ -154,7 +154,8 @@ impl Optimizer {
 
     /// The next run to evaluate. `None` if the search is over, or must wait for the results of runs in flight.
     pub fn next_trial(&mut self) -> Option<(TrialNumber, DesignTrial)> {
-        let (round, place) = (self.round, self.started);
+        let round = self.round;
+        let place = self.started;
         let scheduled_run = self.slots.get(place as usize)?;
         let trial = DesignTrial {
             document: self.document.clone(),
@@ -228,7 +229,8 @@ impl Optimizer {
     }
 
     fn plan_round(&self) -> (Phase, Vec<ScheduledRun>) {
-        let (seeds, confirmation_seeds) = (self.options.seeds, self.options.confirmation_seeds);
+        let seeds = self.options.seeds;
+        let confirmation_seeds = self.options.confirmation_seeds;
         // The number of runs per design doubles each round, so a design that fails early wastes few runs.
         let screening_batch = |candidate: &Candidate| {
             let completed_runs = candidate.screening.len() as u32;

@@ -55,10 +55,9 @@ impl DesignTrial {
     }
 
     fn measure_design(&self, design: &Design) -> RunSample {
-        let (plan, (answers, backlog)) = (
-            design.plan(),
-            design.run_for_capacity(self.seed, &[&self.cost, &self.latency, "availability"]),
-        );
+        let plan = design.plan();
+        let (answers, backlog) =
+            design.run_for_capacity(self.seed, &[&self.cost, &self.latency, "availability"]);
         let is_cost_fixed = self.cost == DEFAULT_COST_METRIC && plan.deployments.is_empty();
         let cost = if is_cost_fixed { Some(plan.price) } else { answers.value(&self.cost) };
         let outcomes = answers.holds.iter().map(|(_, holds)| *holds);

@@ -67,7 +67,8 @@ pub(super) fn check_space(
     let first_design = first_valid_design(document, space, |_| true)?;
     if first_design.1.plan().goals.is_empty() {
         let problem = r#"expected at least one SLO to meet, found none; add one, such as "objectives": [{ "want": "p99 <= 250ms" }]"#;
-        let (path, problem) = ("objectives".to_owned(), problem.to_owned());
+        let path = "objectives".to_owned();
+        let problem = problem.to_owned();
         return Err(Issue { path, problem }.into());
     }
     // The optimizer skips invalid combinations, but a value that is invalid in every combination is an input error.
@@ -93,7 +94,8 @@ pub(super) fn check_space(
 pub(crate) fn require_fault_targets(design: Design) -> Result<Design, Issues> {
     match netsplit_model::planner::missing_target(design.plan()) {
         Some(notice) => {
-            let (path, problem) = (notice.path.clone(), notice.problem.clone());
+            let path = notice.path.clone();
+            let problem = notice.problem.clone();
             Err(Issue { path, problem }.into())
         }
         None => Ok(design),

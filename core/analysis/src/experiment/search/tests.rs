@@ -80,7 +80,8 @@ fn search_finds_a_fault_that_the_failure_requires() {
     let remaining_faults = document_faults(&finding.link.document);
     assert_eq!(remaining_faults.len(), 1, "{remaining_faults:?}");
     let violations = |document: &Document| {
-        let (document, seed) = (document.clone(), finding.link.seed);
+        let document = document.clone();
+        let seed = finding.link.seed;
         let checks = vec![finding.want.clone()];
         Trial { other_luck: None, document, seed, wants: checks }.run()
     };

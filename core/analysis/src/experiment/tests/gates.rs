@@ -33,8 +33,8 @@ fn run_gateway(bulkhead: &Value) -> Run {
 
 #[test]
 fn a_bulkhead_protects_calls_to_the_healthy_callee() {
-    let (without_bulkhead, with_bulkhead) =
-        (run_gateway(&Value::Null), run_gateway(&json!({ "permits": 10 })));
+    let without_bulkhead = run_gateway(&Value::Null);
+    let with_bulkhead = run_gateway(&json!({ "permits": 10 }));
     let successes = |run: &Run| run.attempts("gateway->b", Outcome::Success);
     assert!(successes(&without_bulkhead) < 700, "{}", successes(&without_bulkhead));
     assert!(successes(&with_bulkhead) > 1400, "{}", successes(&with_bulkhead));

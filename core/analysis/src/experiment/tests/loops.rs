@@ -36,7 +36,8 @@ fn closed_loop_users_repeat_their_journey() {
         let requests = requests.filter(move |operation| operation.user == user);
         requests.map(|operation| operation.kind).collect::<Vec<_>>()
     };
-    let (read, write) = (Verb::Read, Verb::Write);
+    let read = Verb::Read;
+    let write = Verb::Write;
     let expected_kinds = [write, read, read, write, read, read, write];
     for user in 0..2 {
         assert_eq!(request_kinds_of(user)[..7], expected_kinds);
@@ -83,7 +84,8 @@ fn delaying_one_message_kind_keeps_other_random_draws() {
             json!({ "loop": "open", "to": "db", "rate": "50/s", "mix": { "reads": "50%" } });
         run_workload(&workload, kinds).recording.operations.clone()
     };
-    let (baseline, with_delay) = (run_with(&json!({})), run_with(&json!({ "write": "exp(30ms)" })));
+    let baseline = run_with(&json!({}));
+    let with_delay = run_with(&json!({ "write": "exp(30ms)" }));
     let mut delayed_count = 0;
     for (original, delayed) in baseline.iter().zip(&with_delay) {
         assert_eq!(

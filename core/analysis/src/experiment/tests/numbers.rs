@@ -130,7 +130,8 @@ fn a_truncated_run_is_checked_only_on_observed_data() {
         let simulation = Simulation::new(Arc::clone(&plan), Seed(1)).with_budget(events);
         judge(&plan, &simulation.run())
     };
-    let (full_run, truncated_run) = (run_with_budget(u64::MAX), run_with_budget(30_000));
+    let full_run = run_with_budget(u64::MAX);
+    let truncated_run = run_with_budget(30_000);
     assert!(truncated_run.truncated.is_some() && truncated_run.duration > truncated_run.window.1);
     assert_eq!(metric_value(&truncated_run, "availability"), 1.0);
     assert_near(metric_value(&truncated_run, "mean"), metric_value(&full_run, "mean"), 0.1);
@@ -233,7 +234,8 @@ fn the_goodput_line_excludes_fallbacks() {
     let document =
         scenario("50/s", &app, &[("nodes.extra", service("1ms", 5, 1)), ("faults", crash)]);
     let summary = run(&document, 1).unwrap().summary;
-    let (goodput, requests) = (line_values(&summary, "goodput"), chart(&summary, "answers"));
+    let goodput = line_values(&summary, "goodput");
+    let requests = chart(&summary, "answers");
     let [before, after] = [8.0, 15.0].map(|seconds| requests.place(seconds).unwrap());
     assert_near(goodput[before], 50.0, 0.01);
     assert!(goodput[after] == 0.0);

@@ -80,10 +80,8 @@ fn idempotent_only_does_not_retry_writes() {
     let run_with_retry = |idempotent_only: bool| {
         run_with_errors(&json!({ "retry": { "attempts": 2, "idempotent_only": idempotent_only } }))
     };
-    let (attempts_retrying_all, attempts_retrying_reads) = (
-        route_a_to_b(&run_with_retry(false)).attempts,
-        route_a_to_b(&run_with_retry(true)).attempts,
-    );
+    let attempts_retrying_all = route_a_to_b(&run_with_retry(false)).attempts;
+    let attempts_retrying_reads = route_a_to_b(&run_with_retry(true)).attempts;
     // Half of the requests fail, and half of those are reads.
     assert!((1450..=1550).contains(&attempts_retrying_all), "{attempts_retrying_all}");
     assert!((1200..=1300).contains(&attempts_retrying_reads), "{attempts_retrying_reads}");
@@ -117,7 +115,8 @@ fn a_deadline_ends_a_call_with_all_its_attempts() {
         let latencies = operations.filter_map(ClientRequest::latency);
         latencies.map(netsplit_base::time::Span::as_secs).fold(0.0, f64::max)
     };
-    let (without_deadline, with_deadline) = (run_with(Value::Null), run_with(json!("1500ms")));
+    let without_deadline = run_with(Value::Null);
+    let with_deadline = run_with(json!("1500ms"));
     assert!(max_latency(&without_deadline) > 4.9, "{}", max_latency(&without_deadline));
     assert!((1.49..1.53).contains(&max_latency(&with_deadline)), "{}", max_latency(&with_deadline));
     assert!(route_a_to_b(&with_deadline).attempts < route_a_to_b(&without_deadline).attempts);
@@ -135,7 +134,8 @@ fn deadline_propagation_prevents_wasted_work() {
         document.set("nodes.b", single_threaded).unwrap();
         run_checked(&document)
     };
-    let (baseline, with_propagation) = (run_with(false), run_with(true));
+    let baseline = run_with(false);
+    let with_propagation = run_with(true);
     assert!(
         metric_value(&with_propagation, "wasted") < metric_value(&baseline, "wasted") / 2.0,
         "{} and {}",
@@ -143,8 +143,8 @@ fn deadline_propagation_prevents_wasted_work() {
         metric_value(&baseline, "wasted")
     );
     // Without propagation, B keeps serving requests that have already timed out.
-    let (baseline, with_propagation) =
-        (metric_value(&baseline, "availability"), metric_value(&with_propagation, "availability"));
+    let baseline = metric_value(&baseline, "availability");
+    let with_propagation = metric_value(&with_propagation, "availability");
     assert!(baseline < 0.4 && with_propagation > 0.85, "{baseline} and {with_propagation}");
 }
 
@@ -170,7 +170,8 @@ fn fallback_responses_are_counted_separately() {
         let breaker = json!({ "failures": 3, "open": "5s" });
         run_with_slowdown(&json!({ "timeout": "500ms", "breaker": breaker, "fallback": fallback }))
     };
-    let (baseline, with_fallback) = (run_with("none"), run_with("static"));
+    let baseline = run_with("none");
+    let with_fallback = run_with("static");
     assert!(metric_value(&baseline, "availability") < 0.85);
     assert_eq!(metric_value(&with_fallback, "availability"), 1.0);
     assert_eq!(metric_value(&baseline, "goodput"), metric_value(&with_fallback, "goodput"));

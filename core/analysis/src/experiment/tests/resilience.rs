@@ -62,7 +62,8 @@ fn adaptive_limits_keep_the_queue_of_an_overloaded_callee_short() {
     for algorithm in ["aimd", "gradient"] {
         let limit = json!({ "by": algorithm, "slow": "100ms" });
         let run = run_checked(app_scenario(&app, &json!({ "timeout": "1s", "limit": limit }), 400));
-        let (goodput, p99) = (metric_value(&run, "goodput"), metric_value(&run, "p99_success"));
+        let goodput = metric_value(&run, "goodput");
+        let p99 = metric_value(&run, "p99_success");
         assert!(goodput > 170.0 && p99 < 0.4, "{algorithm}: {goodput} a second, {p99} s");
     }
 }
@@ -76,7 +77,8 @@ fn client_throttling_relieves_a_rejecting_callee() {
         route.outcomes[Outcome::Rejected as usize]
     };
     let throttle = json!({ "limit": { "by": "throttle", "window": "5s" } });
-    let (without_throttle, with_throttle) = (rejections(&json!({})), rejections(&throttle));
+    let without_throttle = rejections(&json!({}));
+    let with_throttle = rejections(&throttle);
     assert!(with_throttle * 5 < without_throttle, "{with_throttle} of {without_throttle}");
 }
 
@@ -156,7 +158,8 @@ fn cancellation_stops_wasted_work() {
         metric_value(&run_checked(scenario), "wasted")
     };
     // Work is exponential (memoryless), so without cancellation an abandoned request takes another 100 ms on average.
-    let (waste_with_cancel, baseline_waste) = (run_with(true), run_with(false));
+    let waste_with_cancel = run_with(true);
+    let baseline_waste = run_with(false);
     assert!(baseline_waste > 0.6, "{baseline_waste}");
     assert!(waste_with_cancel < 0.001 || waste_with_cancel < baseline_waste, "{waste_with_cancel}");
 }
@@ -171,7 +174,8 @@ fn a_partial_fan_out_avoids_stragglers() {
         ] } });
         run_checked(scenario_json)
     };
-    let (wait_for_all, wait_for_95) = (run_with(None), run_with(Some(95)));
+    let wait_for_all = run_with(None);
+    let wait_for_95 = run_with(Some(95));
     let slow_ratio = |run: &Run| {
         let requests = run.recording.operations.iter();
         let slow_requests =
@@ -238,7 +242,8 @@ fn outlier_detection_ejects_and_readmits_a_failing_instance() {
         run_checked(scenario_json)
     };
     let error_count = |run: &Run| run.ended(Outcome::Error);
-    let (baseline, with_ejection) = (run_with(&Value::Null), run_with(&json!({ "lasts": "2s" })));
+    let baseline = run_with(&Value::Null);
+    let with_ejection = run_with(&json!({ "lasts": "2s" }));
     // Without ejection, one in twenty of 2,400 requests fails. With it, five fail before each ejection.
     assert!((100..=140).contains(&error_count(&baseline)), "{}", error_count(&baseline));
     assert!((10..=15).contains(&error_count(&with_ejection)), "{}", error_count(&with_ejection));
@@ -259,7 +264,8 @@ fn a_breaker_backs_off_after_failed_probes() {
         run.ended(Outcome::Refused)
     };
     // Three failures open the breaker. It then probes every 0.5 s without growth, or after 0.5, 1, 2, 4, 4 and 4 s with growth.
-    let (without_growth, with_growth) = (probe_count(1.0), probe_count(2.0));
+    let without_growth = probe_count(1.0);
+    let with_growth = probe_count(2.0);
     assert!((28..=34).contains(&without_growth), "{without_growth}");
     assert!((7..=9).contains(&with_growth), "{with_growth}");
 }

@@ -44,8 +44,8 @@ fn each_request_type_has_its_handler_weight_and_metrics() {
     assert_eq!(value("availability of slow"), Some(1.0));
     assert_eq!(value("availability of never"), None);
     assert!(run.summary.objectives[0].says.contains("for Slow"));
-    let (total_goodput, slow_goodput) =
-        (value("goodput").unwrap(), value("goodput of slow").unwrap());
+    let total_goodput = value("goodput").unwrap();
+    let slow_goodput = value("goodput of slow").unwrap();
     assert!(
         (slow_goodput / total_goodput - 0.25).abs() < 0.03,
         "{slow_goodput} of {total_goodput}"

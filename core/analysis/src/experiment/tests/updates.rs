@@ -68,7 +68,8 @@ fn compare_and_set_prevents_lost_updates() {
         let run = run_concurrent_updates(&replication, &update_steps(), &json!({}));
         assert_eq!(linearizability_outcome(&run), Holds::Yes);
         assert_no_lost_update(&run);
-        let (successes, failures) = (run.ended(Outcome::Success), run.ended(Outcome::Conflict));
+        let successes = run.ended(Outcome::Success);
+        let failures = run.ended(Outcome::Conflict);
         let conflicts = cas_calls(&run).filter(|call| call.is_conflict()).count();
         assert!(
             successes > 100 && failures > 20 && conflicts == failures,

@@ -182,7 +182,8 @@ pub(super) fn allows_fallback(system: &System<'_>, call: &Call<'_>) -> bool {
 
 /// Returns the change that enables idempotency keys at a node, if the node supports them and does not use them yet.
 pub(super) fn deduplication_fix(system: &System<'_>, node: u16) -> Option<Change> {
-    let (name, parameters) = (&system.node(node).name, system.parameters(node));
+    let name = &system.node(node).name;
+    let parameters = system.parameters(node);
     let mut replication = parameters["replication"].clone();
     let (field, value) = if parameters["idempotent"] == false {
         ("idempotent", json!(true))
@@ -297,7 +298,8 @@ pub(super) fn find_missing_breakers(system: &System<'_>) -> Vec<Finding> {
         let attempt_wait = call.max_attempt_duration().filter(|_| call.settings.eject.is_none())?;
         let exhausted_pool = pool_exhaustion(system, call)?;
         (exhausted_pool.is_shared || system.faulted_nodes().any(|node| node == call.to)).then(|| {
-            let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
+            let caller = &system.node(call.from).name;
+            let callee = &system.node(call.to).name;
             let problem = format!(
                 "the call has no active circuit breaker: if {callee} hangs, each attempt waits {}, and {caller} runs out of threads within {} (cascading failure)",
                 format_duration(attempt_wait),
@@ -328,7 +330,8 @@ pub(super) fn find_missing_bulkheads(system: &System<'_>) -> Vec<Finding> {
         let exhausted_pool = pool_exhaustion(system, call)?;
         let threads = exhausted_pool.threads;
         exhausted_pool.is_shared.then(|| {
-            let (caller, callee) = (&system.node(call.from).name, &system.node(call.to).name);
+            let caller = &system.node(call.from).name;
+            let callee = &system.node(call.to).name;
             let permits = (threads / f64::from(system.initial_replicas(call.from)) / 2.0).max(1.0);
             let problem = format!(
                 "if {callee} hangs, calls to it exhaust the thread pool of {caller} (size {threads}) within {}, which also blocks unrelated requests",

@@ -108,7 +108,8 @@ pub(super) fn find_synchronous_notifications(system: &System<'_>) -> Vec<Finding
         let Some(last_subscriber) = subscribers.last() else {
             continue;
         };
-        let (caller, subscriber_list) = (&handler.node.name, subscribers.join(", "));
+        let caller = &handler.node.name;
+        let subscriber_list = subscribers.join(", ");
         findings.push(Finding {
             path: handler.path(),
             problem: format!(
@@ -224,7 +225,8 @@ pub(super) fn find_sequential_calls(system: &System<'_>) -> Vec<Finding> {
                 json!({ "parallel": parallel_branches })
             }
         };
-        let (caller, callee) = (&handler.node.name, callees[0]);
+        let caller = &handler.node.name;
+        let callee = callees[0];
         let mut fix = vec![(handler.path(), handler.replace_steps(parallel_step, is_call))];
         let zones = |name: &str| node_kinds::of(&system.scenario.nodes[name]).hosting().zones;
         let is_cross_zone = zones(caller) != zones(callee);
@@ -260,9 +262,10 @@ fn find_n_plus_one_calls(handler: &Handler<'_>) -> Vec<Finding> {
             _ => None,
         });
         let callees: Vec<_> = callees.collect();
-        let (callee, calls) = (callees.first()?, callees.len() * repeat.repeat as usize);
-        let (path, concurrency) =
-            (format!("{}.{index}", handler.block.path), repeat.repeat.min(10));
+        let callee = callees.first()?;
+        let calls = callees.len() * repeat.repeat as usize;
+        let path = format!("{}.{index}", handler.block.path);
+        let concurrency = repeat.repeat.min(10);
         (repeat.concurrency == 1 && repeat.repeat > 1 && calls >= MIN_SEQUENTIAL_CALLS).then(|| Finding {
             problem: format!(
                 "{} makes {calls} sequential calls in a loop (N+1 queries), so their latencies add up",
@@ -288,7 +291,8 @@ pub(super) fn find_long_chains(system: &System<'_>) -> Vec<Finding> {
     let mut findings: Vec<Finding> = Vec::new();
     for chain in chains {
         let names: Vec<_> = chain.iter().map(|node| system.node(*node).name.as_str()).collect();
-        let (caller, callee) = (names[MIN_CHAIN_LENGTH - 3], names[MIN_CHAIN_LENGTH - 2]);
+        let caller = names[MIN_CHAIN_LENGTH - 3];
+        let callee = names[MIN_CHAIN_LENGTH - 2];
         let call_path = parameter_path("calls", &format!("{caller}->{callee}"), "");
         if findings.iter().any(|finding| finding.path == call_path) {
             continue;

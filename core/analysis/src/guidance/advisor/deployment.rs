@@ -77,7 +77,8 @@ pub(super) fn find_missing_health_checks(system: &System<'_>) -> Vec<Finding> {
         let is_balancer = system.parameters(call.from)["kind"] == "balancer";
         let Change { description: remedy, settings: fix } =
             health_check_fix(system, &call).filter(|_| is_balancer && !avoids_failed)?;
-        let (balancer, callee) = (&system.node(call.from).name, &system.node(call.to).name);
+        let balancer = &system.node(call.from).name;
+        let callee = &system.node(call.to).name;
         Some(Finding {
             path: call.policy_path(""),
             problem: format!(
@@ -95,8 +96,8 @@ pub(super) fn find_missing_health_checks(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn find_unlimited_ejection(system: &System<'_>) -> Vec<Finding> {
     let check_call = |call: Call<'_>| {
         let eject = &system.policies(&call)["eject"];
-        let (max_ejected, panic) =
-            (parse_parameter::<Share>(&eject["most"])?, parse_parameter::<Share>(&eject["panic"])?);
+        let max_ejected = parse_parameter::<Share>(&eject["most"])?;
+        let panic = parse_parameter::<Share>(&eject["panic"])?;
         let callee = system.node(call.to);
         (max_ejected.0 >= 1.0 && panic.0 <= 0.0 && callee.members() > 1).then(|| Finding {
             path: call.policy_path(""),
@@ -201,10 +202,12 @@ fn cpu_time(steps: &[Step]) -> f64 {
 /// and exponential work.
 fn peak_cpu_demand(system: &System<'_>, node: u16, period: f64) -> Option<f64> {
     let replicas = system.max_replicas(node) as f64;
-    let (mut mean, mut variance) = (0.0, 0.0);
+    let mut mean = 0.0;
+    let mut variance = 0.0;
     for (flow, rate) in system.inbound_flows(node) {
         let handler = system.handlers(node)?.get(system.handler_for(flow)?)?;
-        let (requests, work) = (rate * period / replicas, cpu_time(handler));
+        let requests = rate * period / replicas;
+        let work = cpu_time(handler);
         mean += requests * work;
         variance += requests * 2.0 * work * work;
     }
@@ -214,12 +217,13 @@ fn peak_cpu_demand(system: &System<'_>, node: u16, period: f64) -> Option<f64> {
 pub(super) fn find_cpu_throttling(system: &System<'_>) -> Vec<Finding> {
     check_each_service(system, |index, name, parameters| {
         let cpu = &parameters["cpu"];
-        let (limit, period) = (cpu["limit"].as_f64()?, parse_parameter::<Span>(&cpu["period"])?);
+        let limit = cpu["limit"].as_f64()?;
+        let period = parse_parameter::<Span>(&cpu["period"])?;
         let core_limits = [&cpu["cores"], &parameters["concurrency"]];
         let core_limits = core_limits.into_iter().filter_map(Value::as_f64);
         let can_exceed = core_limits.fold(f64::INFINITY, f64::min) > limit;
-        let (quota, demand) =
-            (period.scaled(limit), peak_cpu_demand(system, index, period.as_secs())?);
+        let quota = period.scaled(limit);
+        let demand = peak_cpu_demand(system, index, period.as_secs())?;
         (can_exceed && demand > quota.as_secs()).then(|| {
             let problem = format!(
                 "the CPU limit of {name} allows {} of CPU time every {}, but a burst of requests needs about {}: the replica is throttled until the next period, which raises tail latency",
@@ -276,7 +280,8 @@ pub(super) fn find_missing_readiness_probes(system: &System<'_>) -> Vec<Finding>
 
 /// The number of extra replicas that a rollout starts when the service is at its maximum size.
 fn surge_replicas(system: &System<'_>, node: u16) -> u64 {
-    let (rollout, replicas) = (&system.parameters(node)["rollout"], system.max_replicas(node));
+    let rollout = &system.parameters(node)["rollout"];
+    let replicas = system.max_replicas(node);
     match rollout["strategy"].as_str() {
         None | Some("recreate") => 0,
         Some("blue-green") => replicas,

@@ -87,8 +87,8 @@ pub(super) fn describe_fix(fix: &[(String, Value)]) -> String {
     };
     let mut settings: Vec<(String, Vec<&str>)> = Vec::new();
     for edit in fix {
-        let (setting, topic) =
-            (describe_edit(edit), split_topic_path(&edit.0).map(|(topic, _)| topic));
+        let setting = describe_edit(edit);
+        let topic = split_topic_path(&edit.0).map(|(topic, _)| topic);
         match settings.iter_mut().find(|(known, _)| *known == setting) {
             Some((_, topics)) => topics.extend(topic),
             None => settings.push((setting, topic.into_iter().collect())),
@@ -309,7 +309,8 @@ pub(super) fn find_shared_databases(system: &System<'_>) -> Vec<Finding> {
 fn dedicated_node_fix(system: &System<'_>, caller: &str, node: &str) -> Vec<(String, Value)> {
     let document = system.document;
     let value = |path: &str| document.get(path).cloned().unwrap_or_default();
-    let (old_call, copy_name) = (format!("{caller}->{node}"), format!("{caller}-{node}"));
+    let old_call = format!("{caller}->{node}");
+    let copy_name = format!("{caller}-{node}");
     let mut copy = value(&parameter_path("nodes", node, ""));
     if let Some(copy) = copy.as_object_mut() {
         copy.remove("place");

@@ -150,7 +150,8 @@ pub(super) fn resource_usages(system: &System<'_>, run: &Run) -> Vec<ResourceUsa
 /// Estimates the utilisation of a call's limits by Little's law. Each request holds a connection or permit for a network round trip plus its time in
 /// the callee.
 fn call_usages(system: &System<'_>, run: &Run, call: &Call<'_>) -> Vec<ResourceUsage> {
-    let (plan, route) = (&system.plan, usize::from(call.route));
+    let plan = &system.plan;
+    let route = usize::from(call.route);
     let outcomes = &run.routes[route].outcomes;
     let count = |outcome: Outcome| outcomes.get(outcome as usize).map_or(0.0, |n| *n as f64);
     let completed_count = outcomes.iter().sum::<u64>() as f64;

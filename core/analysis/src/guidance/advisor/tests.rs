@@ -47,7 +47,8 @@ fn every_rule_has_a_case_and_a_lab() {
 #[test]
 fn each_rule_detects_and_fixes_its_mistake_without_false_positives() {
     assert_eq!(triggered_rules(&lint_free_design()), [""; 0]);
-    let (cases, mut mismatches) = (rule_test_cases(), Vec::new());
+    let cases = rule_test_cases();
+    let mut mismatches = Vec::new();
     for case in cases["mistakes"].as_array().unwrap() {
         let rule = case["rule"].as_str().unwrap();
         let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
@@ -66,7 +67,8 @@ fn each_rule_detects_and_fixes_its_mistake_without_false_positives() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn each_fix_improves_the_metrics_of_its_rule() {
-    let (cases, mut ineffective_fixes) = (rule_test_cases(), Vec::new());
+    let cases = rule_test_cases();
+    let mut ineffective_fixes = Vec::new();
     for case in cases["mistakes"].as_array().unwrap() {
         let flawed_design = with_changes(&lint_free_design(), &case["mistake"]);
         let advice = advise(&flawed_design).unwrap().swap_remove(0);

@@ -8,7 +8,8 @@ impl DesignBuilder<'_> {
     /// Adds the database, or several shards behind a router.
     pub(super) fn add_database(&mut self, cell: &Cell) {
         let caller = if self.has_inline_cache() { "cache" } else { "app" };
-        let (caller, db) = (cell.node_name(caller), cell.node_name("db"));
+        let caller = cell.node_name(caller);
+        let db = cell.node_name("db");
         let kind = if self.has_leader() { "database" } else { "store" };
         let mut store = json!({
             "kind": kind, "zones": cell.zones, "queue": 160,

@@ -105,7 +105,9 @@ pub(super) fn has_one_zone(baseline: &Sample) -> bool {
 
 /// Describes the assumptions on which an experiment's finding depends.
 pub(super) fn for_finding(experiment: &Experiment, baseline: &Sample) -> Vec<String> {
-    let (name, document, shape) = (&experiment.target, &baseline.document, &baseline.plan.shape);
+    let name = &experiment.target;
+    let document = &baseline.document;
+    let shape = &baseline.plan.shape;
     let mut assumptions = Vec::new();
     match experiment.weakness {
         Weakness::Zone if has_one_zone(baseline) => {
@@ -161,7 +163,8 @@ pub(super) fn describe_side_effect(
 /// The assumptions and gaps of the whole stress test, as sentences.
 pub(super) fn for_baseline(baseline: &Sample) -> Vec<String> {
     let mut notes = Assumptions::of(&baseline.plan).caveats();
-    let (document, topology) = (&baseline.document, &baseline.plan.shape.topology);
+    let document = &baseline.document;
+    let topology = &baseline.plan.shape.topology;
     let mut routes = topology.routes.iter();
     if routes.any(|route| document.is_assumed(&format!("calls.{}.timeout", route.name))) {
         notes.push("Where the imported files show no timeout, retry or fallback, the model assumes that there is none. Set the real policies under `calls`.".to_owned());

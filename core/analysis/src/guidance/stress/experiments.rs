@@ -39,7 +39,8 @@ pub(super) struct Experiment {
 /// # Errors
 /// If the document is invalid.
 pub fn without_incidents(document: &Document) -> Result<(Document, usize), Issues> {
-    let (faults, mut fault_free) = (document.scenario()?.faults.clone(), document.clone());
+    let faults = document.scenario()?.faults.clone();
+    let mut fault_free = document.clone();
     let total = faults.len();
     let is_background = |fault: &&netsplit_model::scenario::Fault| {
         fault.occasion.at.0 == 0
@@ -101,7 +102,8 @@ pub(super) fn fault_experiments(baseline: &Sample) -> Vec<Experiment> {
 
 /// Maps each zone to the node indices of the servers that start in it.
 pub(super) fn servers_by_zone(plan: &Plan) -> SortedMap<&str, Vec<u16>> {
-    let (topology, mut zones) = (&plan.shape.topology, SortedMap::<_, Vec<_>>::new());
+    let topology = &plan.shape.topology;
+    let mut zones = SortedMap::<_, Vec<_>>::new();
     let nodes = topology.nodes.iter().zip(0..);
     for (_, node) in nodes.filter(|(node, _)| node.kind != "client") {
         for process in plan.initial_processes(node) {
@@ -118,11 +120,14 @@ fn crash_fault(target: &str) -> Value {
 
 /// The faults for a node with this many initial instances, each with its weakness and title.
 fn node_faults(node: &NodeShape, instances: usize) -> Vec<(Weakness, String, Value)> {
-    let (name, label, single_point) = (&node.name, &node.label, Weakness::SinglePointOfFailure);
+    let name = &node.name;
+    let label = &node.label;
+    let single_point = Weakness::SinglePointOfFailure;
     let mut faults = if instances == 1 {
         vec![(single_point, format!("{label} crashes"), crash_fault(name))]
     } else {
-        let (leader, first_instance) = (format!("leader:{name}"), format!("{name}/1"));
+        let leader = format!("leader:{name}");
+        let first_instance = format!("{name}/1");
         vec![
             (single_point, format!("The leader of {label} crashes"), crash_fault(&leader)),
             (
@@ -164,7 +169,8 @@ pub(super) fn load_experiment(baseline: &Sample, factor: f64) -> Option<Experime
     let mut document = baseline.document.clone();
     let current_load = document.get("global.load").and_then(Value::as_f64).unwrap_or(1.0);
     document.set("global.load", json!(current_load * factor)).ok()?;
-    let (plan, run) = (&baseline.plan, &baseline.runs[0]);
+    let plan = &baseline.plan;
+    let run = &baseline.runs[0];
     let window = run.window.1 - run.window.0;
     let min_window = (window / factor)
         .max(MIN_WINDOW_SECS)

@@ -198,7 +198,8 @@ impl Finding {
             .filter(|route| !self.baseline.is_assumed(&format!("calls.{}.retry", route.route)))
             .max_by(|left, right| ratio(left).total_cmp(&ratio(right)));
         if let Some(route) = worst_route.filter(|route| ratio(route) >= AMPLIFICATION_THRESHOLD) {
-            let (name, ratio) = (&route.route, ratio(route));
+            let name = &route.route;
+            let ratio = ratio(route);
             self.amplification = Some(ratio);
             self.evidence
                 .push(format!("Retry amplification: {name} makes {ratio:.1} attempts per call."));

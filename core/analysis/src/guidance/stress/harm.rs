@@ -87,7 +87,8 @@ impl ComparisonMode {
 
 impl Degradation {
     pub(super) fn of(comparison: ComparisonMode, baseline: &Sample, after: &Run) -> Self {
-        let (plan, before) = (&baseline.plan, &*baseline.runs[after.seed as usize - 1]);
+        let plan = &baseline.plan;
+        let before = &*baseline.runs[after.seed as usize - 1];
         let mut degradation = Self::default();
         for ((_, old), (slo, new)) in before.slo_outcomes().zip(after.slo_outcomes()) {
             match (old, new) {
@@ -151,7 +152,9 @@ impl Degradation {
         }
         self.severity += 0.1 * routes.len() as f64;
         for (old, new) in routes.into_iter().filter_map(route_pair).take(MAX_LISTED) {
-            let (name, old, new) = (&old.route, success_count(old), success_count(new));
+            let name = &old.route;
+            let old = success_count(old);
+            let new = success_count(new);
             self.evidence.push(format!(
                 "Only {new} calls on {name} succeed (baseline: {old}), and clients do not see the others fail."
             ));
@@ -227,7 +230,8 @@ fn significant_slowdown(
     let excess_factor = new / max_latency.max(MIN_SLOWDOWN * old).max(1e-9);
     (excess_factor > 1.0).then(|| {
         let [old, new] = [old, new].map(|value| Unit::Seconds.print(value));
-        let (quantile, name) = (QUANTILES[index].0, &before.name);
+        let quantile = QUANTILES[index].0;
+        let name = &before.name;
         let text = format!("the {quantile} latency of {name} is {new} (baseline: {old})");
         (0.02 * libm::log2(excess_factor), text)
     })

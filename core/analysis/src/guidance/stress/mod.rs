@@ -204,7 +204,8 @@ impl StressReport {
 
     /// A one-line summary, such as `3 of 12 experiments did harm`.
     pub fn headline(&self) -> String {
-        let (harmful, untested) = (self.findings.len(), self.not_tested.len());
+        let harmful = self.findings.len();
+        let untested = self.not_tested.len();
         let total = counted(harmful + self.survived.len() + untested, "experiment");
         match untested {
             0 => format!("{harmful} of {total} did harm"),
@@ -242,7 +243,8 @@ fn run_baseline(
         let sample = run_first_seed(fault_free, simulator).filter(|sample| !sample.is_truncated());
         sample.ok_or_else(|| Issues::from(Issue::whole(problem.to_owned())))
     };
-    let (mut sample, mut notes) = (measure(&fault_free)?, Vec::new());
+    let mut sample = measure(&fault_free)?;
+    let mut notes = Vec::new();
     if removed_faults > 0 {
         notes.push(format!(
             "The stress test injects its own faults, so it ignores the {} defined in the scenario.",

@@ -51,7 +51,8 @@ pub fn measure_causes(replay: &Replay, run: &Run) {
         return;
     }
     set_causes(replay, &|| {
-        let (recording, facts) = (&run.recording, Facts::new(&run.plan, &run.recording));
+        let recording = &run.recording;
+        let facts = Facts::new(&run.plan, &run.recording);
         let is_needed = HARMS.iter().any(|harm| {
             harm.metric().is_some_and(|id| run.summary.metric(id).is_some())
                 && !harm.parts(&facts).is_empty()

@@ -100,12 +100,11 @@ impl<'a> RunConditions<'a> {
 
     /// Classifies the time of a message on a link. A stream records a lost packet only as a delay beyond the link's latency.
     pub(super) fn classify_transit(&self, link: u32, from: Instant, to: Instant) -> Delay {
-        let (settings, index) = (
-            settings_at(self.plan, from),
-            usize::from(self.plan.shape.link_profiles[link as usize]),
-        );
+        let settings = settings_at(self.plan, from);
+        let index = usize::from(self.plan.shape.link_profiles[link as usize]);
         let profile = &settings.profiles[index];
-        let (mut loss, mut added_latency) = (profile.loss + profile.added_loss, Span::ZERO);
+        let mut loss = profile.loss + profile.added_loss;
+        let mut added_latency = Span::ZERO;
         for effect in self.link_fault_effects(link, from, to) {
             match effect {
                 Effect::Cut => return Delay::Partition,
@@ -132,7 +131,8 @@ impl<'a> RunConditions<'a> {
                 .max()
                 .unwrap_or_default()
         });
-        let (shape, mut tolerance) = (&self.plan.shape, profile.retransmit.scaled(0.25));
+        let shape = &self.plan.shape;
+        let mut tolerance = profile.retransmit.scaled(0.25);
         // A caller may time out long before a retransmission. Peer messages and reordered datagrams have delays that the sample lacks.
         if profile.reorder == 0.0
             && !shape.is_between_peers(shape.topology.links[link as usize].route as u16)
@@ -232,7 +232,8 @@ impl<'a> RunConditions<'a> {
         else {
             return (0, 0);
         };
-        let (mut cut, mut down) = (0, 0);
+        let mut cut = 0;
+        let mut down = 0;
         for peer in self.replicas(process, key).filter(|peer| *peer != process) {
             let links =
                 [self.request_link(route, process, peer), self.request_link(route, peer, process)];
@@ -347,11 +348,12 @@ pub(super) fn paxos_parameters(
 /// The periods from the start of each process's losing ballot until its next ballot. Once it has learned the winner, it is in backoff.
 fn preemption_periods(plan: &Plan, recording: &Recording) -> Vec<Vec<DelayPeriod>> {
     let processes = &plan.shape.processes;
-    let (mut periods, mut open_ballots) =
-        (vec![Vec::new(); processes.len()], vec![None; processes.len()]);
+    let mut periods = vec![Vec::new(); processes.len()];
+    let mut open_ballots = vec![None; processes.len()];
     let mut backoff_starts = vec![None; processes.len()];
     // Both maps are keyed by node and Paxos decree.
-    let (mut promised, mut chosen) = (SortedMap::new(), SortedMap::new());
+    let mut promised = SortedMap::new();
+    let mut chosen = SortedMap::new();
     for observation in &recording.observations {
         let Observed::Decree { decree, ballot, change } = observation.what else {
             continue;

@@ -235,8 +235,8 @@ impl CriticalPathBuilder<'_> {
 
     /// Adds a message's network time. The wait for a paused or throttled receiver counts at the receiver.
     fn add_transit(&mut self, link: u32, from: Instant, to: Instant) {
-        let (circumstances, ends) =
-            (&self.run.conditions, &self.run.plan.shape.topology.links[link as usize]);
+        let circumstances = &self.run.conditions;
+        let ends = &self.run.plan.shape.topology.links[link as usize];
         let mut outages = circumstances.outages[ends.to as usize].iter();
         let pause = outages.find(|outage| outage.to == to && outage.status == Status::Paused);
         let (receiver_delay, arrival) =
@@ -297,12 +297,15 @@ impl CriticalPathBuilder<'_> {
 
     /// Adds the waits and the attempts that did not produce the response.
     fn add_unsuccessful_attempts(&mut self, call: &Call, caller: u32, from: Instant, to: Instant) {
-        let (shape, circumstances) = (&self.run.plan.shape, &self.run.conditions);
+        let shape = &self.run.plan.shape;
+        let circumstances = &self.run.conditions;
         let store =
             shape.topology.nodes[usize::from(shape.routes[usize::from(call.route)].to)].first;
-        let (call_place, mut until) = (Place::Call(call.route), to);
+        let call_place = Place::Call(call.route);
+        let mut until = to;
         while from < until {
-            let (wait, attempt) = (call.wait_before(until), call.attempt_before(until));
+            let wait = call.wait_before(until);
+            let attempt = call.attempt_before(until);
             debug_assert!(wait.is_some() || attempt.is_some(), "a call waits for nothing");
             let (delay, place, since) = match (wait, attempt) {
                 (Some(wait), _) if wait.spent == Spent::Backoff => {
@@ -379,7 +382,8 @@ impl CriticalPathBuilder<'_> {
 
     /// Adds a task by walking back from its response, always through the work or call that ended last.
     fn add_task(&mut self, task: &Task, to: Instant) {
-        let (process, begun) = (task.process, task.begun.min(to));
+        let process = task.process;
+        let begun = task.begun.min(to);
         let mut until = to;
         while begun < until {
             let work = task.last_work(until);

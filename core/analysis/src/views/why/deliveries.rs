@@ -79,7 +79,8 @@ fn apply_event_change(
     route: u16,
     (seen, event, change): (&Observation, EventId, EventChange),
 ) {
-    let (ends, at) = (&shape.routes[route as usize], seen.at);
+    let ends = &shape.routes[route as usize];
+    let at = seen.at;
     let key = (ends.from, event.number(), ends.to);
     if let EventChange::Published { request } = change {
         deliveries.entry(key).or_insert(Delivery {

@@ -132,7 +132,8 @@ impl EventSample {
             published.iter().filter(|delivery| delivery.handled_at.is_some()).count();
         let mut ranked = stratified_sample(&published, MAX_RANKED);
         let count = ranked.len();
-        let (slow, typical_count) = ((count / 100 + 1).min(count), count.div_ceil(10));
+        let slow = (count / 100 + 1).min(count);
+        let typical_count = count.div_ceil(10);
         let end = |delivery: &Delivery| delivery.handled_at.unwrap_or(recording.end);
         sort::by_key(&mut ranked, |delivery| end(delivery) - delivery.published_at);
         let typical_deliveries =
@@ -231,8 +232,8 @@ impl TracedRun<'_> {
             [route.from, route.to].map(|node| &shape.topology.nodes[node as usize]);
         let [at_broker, at_subscriber] =
             [broker, subscriber].map(|node| Place::Process(node.first));
-        let (published, end) =
-            (delivery.published_at, delivery.handled_at.unwrap_or(self.recording.end));
+        let published = delivery.published_at;
+        let end = delivery.handled_at.unwrap_or(self.recording.end);
         let (first_sent, last_sent) = delivery.attempt_times.unwrap_or((end, end));
         let journey = self.request_trace(delivery.request);
         let publish_start =

@@ -139,8 +139,8 @@ impl FailureSample {
 
     fn describe(&self, main: Option<&FailureCause>) -> String {
         let format_count = |number: usize| Unit::Count.print(number as f64);
-        let (total, failed) =
-            (format_count(self.request_count as usize), format_count(self.failure_count as usize));
+        let total = format_count(self.request_count as usize);
+        let failed = format_count(self.failure_count as usize);
         let Some(main) = main else {
             return format!("No request failed ({total} in total).");
         };
@@ -174,7 +174,8 @@ impl RootCause {
 
     /// The cause in words. A process is named if it is the only one of `places`.
     fn describe(self, places: &SortedSet<Place>, shape: &Shape) -> String {
-        let (outcome, name) = (self.outcome_word(), self.place.name(shape));
+        let outcome = self.outcome_word();
+        let name = self.place.name(shape);
         let description = match places.first() {
             Some(Place::Process(process)) if places.len() == 1 => {
                 format!("{outcome} at {}", shape.topology.processes[*process as usize].label)
@@ -296,7 +297,8 @@ impl TracedRun<'_> {
 
     /// The state of a callee that explains its response to an attempt.
     fn callee_state(&self, request: u32, journey: &Journey, attempt: &Attempt) -> Option<Cause> {
-        let (process, circumstances) = (attempt.to?, &self.conditions);
+        let process = attempt.to?;
+        let circumstances = &self.conditions;
         let is_down = [attempt.sent, attempt.over]
             .iter()
             .any(|at| circumstances.outage_at(process, *at) == Some(Delay::Downtime));

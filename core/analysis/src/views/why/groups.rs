@@ -108,7 +108,8 @@ fn slowest_at(recording: &Recording, at: Instant) -> Vec<u32> {
 
 /// A stratified random sample of at most `max` items. A fixed stride would correlate with round robin.
 pub(super) fn stratified_sample<T: Copy>(population: &[T], max: usize) -> Vec<T> {
-    let (count, random) = (population.len().min(max) as u64, Luck::new(Seed(0)));
+    let count = population.len().min(max) as u64;
+    let random = Luck::new(Seed(0));
     let pick = |range: u64| {
         let [from, to] = [range, range + 1].map(|range| range * population.len() as u64 / count);
         let draw = random.draw(Entity::named("why"), Purpose::Chaos, DrawKey::ordinal(range));

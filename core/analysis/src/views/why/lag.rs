@@ -48,7 +48,8 @@ impl LogGrowth {
 impl TracedRun<'_> {
     /// The reachable follower that completes a leader's majority, if it lags at an instant.
     pub(super) fn lagging_follower(&self, leader: u32, at: Instant) -> Option<u32> {
-        let (plan, circumstances) = (self.plan, &self.conditions);
+        let plan = self.plan;
+        let circumstances = &self.conditions;
         let (store, _) = plan.led_stores().find(|(store, leadership)| {
             *leadership == Leadership::ByMajority && store.processes().contains(&leader)
         })?;

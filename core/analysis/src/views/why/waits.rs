@@ -23,7 +23,8 @@ impl<'a> CriticalPathBuilder<'a> {
         (from, mut to): (Instant, Instant),
         mut end: Instant,
     ) {
-        let (plan, journey) = (self.run.plan, self.trace);
+        let plan = self.run.plan;
+        let journey = self.trace;
         let node = plan.shape.processes[process as usize].node;
         // No task waits for the calls of a saga's steps.
         while plan.orchestrator(process).is_some()
@@ -61,14 +62,16 @@ impl<'a> CriticalPathBuilder<'a> {
         if from >= to {
             return;
         }
-        let (run, here) = (self.run, Place::Process(process));
+        let run = self.run;
+        let here = Place::Process(process);
         if run.plan.shape.traits[usize::from(here.node(&run.plan.shape))].grants_locks {
             return self.add_wait(process, (Delay::Lock, here), from, to);
         }
         let lag = run
             .lagging_follower(process, from)
             .map(|follower| (Delay::FollowerLag, Place::Process(follower)));
-        let (mut next_delay, mut vote) = (Delay::Unknown, None);
+        let mut next_delay = Delay::Unknown;
+        let mut vote = None;
         let locks = &run.observation_index.locks;
         let mut chain = run.lineage.chain(process, end);
         let mut foreign_syncs = 0;
@@ -247,9 +250,11 @@ impl<'a> CriticalPathBuilder<'a> {
         activity: &Activity,
         since: Instant,
     ) -> (Delay, Place) {
-        let (plan, circumstances) = (self.run.plan, &self.run.conditions);
+        let plan = self.run.plan;
+        let circumstances = &self.run.conditions;
         let process = activity.process.unwrap_or(waiter);
-        let (place, middle) = (Place::Process(process), since + (activity.to - since).scaled(0.5));
+        let place = Place::Process(process);
+        let middle = since + (activity.to - since).scaled(0.5);
         match activity.trigger {
             Trigger::Message(link) | Trigger::Retransmission(link) => {
                 let route = plan.shape.topology.links[link as usize].route as u16;
@@ -316,7 +321,8 @@ impl<'a> CriticalPathBuilder<'a> {
         to: Instant,
     ) {
         for outage in &self.run.conditions.outages[process as usize] {
-            let (begins, ends) = (outage.from.max(from), outage.to.min(to));
+            let begins = outage.from.max(from);
+            let ends = outage.to.min(to);
             if begins < ends {
                 self.add_unless_stalled(process, cause, from, begins);
                 self.add_segment(outage_delay(outage), Place::Process(process), begins, ends);

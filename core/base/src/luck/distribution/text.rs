@@ -47,7 +47,8 @@ fn parse_distribution(text: &str, depth: u32) -> Result<Distribution, String> {
     let Some((offset, rest)) = text.split_once('+') else {
         return parse_duration(text).map(Distribution::Constant);
     };
-    let (offset, rest) = (parse_duration(offset)?, parse_function(rest.trim(), depth)?);
+    let offset = parse_duration(offset)?;
+    let rest = parse_function(rest.trim(), depth)?;
     Ok(Distribution::Shifted { offset, rest: Box::new(rest) })
 }
 

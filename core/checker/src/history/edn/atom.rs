@@ -100,13 +100,14 @@ fn parse_radix(word: &str) -> Option<Form> {
 /// Parses a ratio and reduces it. A denominator of 1 gives an integer.
 fn parse_ratio(word: &str) -> Option<Form> {
     let (numerator, denominator) = word.split_once('/')?;
-    let (numerator, denominator): (i128, i128) =
-        (numerator.parse().ok()?, denominator.parse().ok()?);
+    let numerator: i128 = numerator.parse().ok()?;
+    let denominator: i128 = denominator.parse().ok()?;
     if denominator <= 0 || numerator == i128::MIN || word.contains("/+") {
         return None;
     }
     let divisor = gcd(numerator.abs(), denominator);
-    let (numerator, denominator) = (numerator / divisor, denominator / divisor);
+    let numerator = numerator / divisor;
+    let denominator = denominator / divisor;
     Some(match denominator {
         1 => Form::number(numerator.to_string()),
         _ => Form::Number(format!("{numerator}/{denominator}")),

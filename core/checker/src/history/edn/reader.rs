@@ -184,7 +184,8 @@ impl<'a> Reader<'a> {
 
     /// Parses a regular expression literal, keeping its backslashes.
     fn parse_regex(&mut self) -> Result<Form, Issue> {
-        let (start, line) = (self.rest, self.line);
+        let start = self.rest;
+        let line = self.line;
         self.bump();
         loop {
             match self.bump() {

@@ -241,7 +241,8 @@ fn binary_files_are_rejected_with_their_format() {
 fn json_entries_may_span_lines() {
     let line =
         |kind: &str| format!("{{\"process\":0,\"type\":\"{kind}\",\"f\":\"write\",\"value\":3}}");
-    let (invoke, ok) = (line("invoke"), line("ok"));
+    let invoke = line("invoke");
+    let ok = line("ok");
     let multiline = |text: &str| text.replace(',', ",\n");
     for (text, source) in [
         (format!("[{invoke},{ok}]"), 1),

@@ -214,7 +214,8 @@ impl ValueInterner<'_> {
                 Some(Access { written_value: Some(self.intern(key, value)), ..access })
             }
             (Call::CompareAndSet { expected, new }, _) => {
-                let (read_value, written) = (self.intern(key, expected), self.intern(key, new));
+                let read_value = self.intern(key, expected);
+                let written = self.intern(key, new);
                 // A compare-and-set that leaves the value unchanged is a read.
                 let is_read_only = read_value == written;
                 (access.is_known || !is_read_only).then_some(Access {

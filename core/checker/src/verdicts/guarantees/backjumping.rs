@@ -152,7 +152,8 @@ impl Search<'_> {
 
     /// Follows the wait-for edges from `goal` until it is placed or a cycle is found.
     fn place_with_dependencies(&mut self, goal: usize) -> Result<(), SearchFailure> {
-        let (mut path, mut visited) = (vec![goal], SortedSet::from([goal]));
+        let mut path = vec![goal];
+        let mut visited = SortedSet::from([goal]);
         while let Some(&node) = path.last() {
             self.spend_steps(1 + self.learned_nogoods.get(&node).map_or(0, Vec::len))?;
             match self.wait_reason(node).map(|wait| wait.blocking_nodes(node)[0]) {
@@ -209,7 +210,8 @@ impl Search<'_> {
     /// Explores the wait-for graph from a node on a cycle. Either places a node, or learns a nogood and backjumps.
     fn resolve_cycle(&mut self, start: usize) -> Result<(), SearchFailure> {
         let mut nogood = Nogood::default();
-        let (mut stack, mut visited) = (vec![start], SortedSet::from([start]));
+        let mut stack = vec![start];
+        let mut visited = SortedSet::from([start]);
         while let Some(node) = stack.pop() {
             let Some(wait) = self.wait_reason(node) else {
                 return self.place(node);

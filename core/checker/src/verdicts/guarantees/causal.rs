@@ -58,7 +58,8 @@ fn implied_edges(
     known_edges: &[WriteOrderEdge],
 ) -> Result<Option<Vec<WriteOrderEdge>>, StepsExhausted> {
     graph.spend_steps(graph.causal_predecessors.len() + known_edges.len())?;
-    let (mut edges, mut stack) = (known_edges.to_vec(), Vec::new());
+    let mut edges = known_edges.to_vec();
+    let mut stack = Vec::new();
     let mut visited = vec![0_u32; graph.causal_predecessors.len()];
     // Stores each read's session, and the number of writes to its key in its causal past.
     let mut past_by_read = vec![(0, 0); graph.causal_predecessors.len()];

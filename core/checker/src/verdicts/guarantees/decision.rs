@@ -143,7 +143,8 @@ impl<'d> GuaranteeChecker<'d> {
                 return Decision::Exhausted;
             }
             let step_limit = self.steps_left.get().min(STEPS_PER_OPERATION * accesses.len() as u64);
-            let (mut steps, mut end) = (step_limit, accesses.len());
+            let mut steps = step_limit;
+            let mut end = accesses.len();
             let mut violation = None;
             // Each round leaves out the violating read and all later reads, to find the first violation.
             let decision = loop {

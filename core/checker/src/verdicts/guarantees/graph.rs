@@ -74,7 +74,8 @@ impl<'d> CausalGraph<'d> {
     }
 
     fn add_session(&mut self, operations: impl Iterator<Item = u32>) {
-        let (mut frontier, mut in_flight) = (None, BinaryHeap::<Reverse<(u32, u32)>>::new());
+        let mut frontier = None;
+        let mut in_flight = BinaryHeap::<Reverse<(u32, u32)>>::new();
         for index in operations {
             while let Some(&Reverse((successor, completed_index))) = in_flight.peek()
                 && successor <= index
@@ -95,7 +96,8 @@ impl<'d> CausalGraph<'d> {
     /// The ranks of a topological order that also respects the sorted `edges`; `None` if there is a cycle.
     pub(super) fn topological_ranks(&self, edges: &[WriteOrderEdge]) -> Option<Vec<u32>> {
         const IN_PROGRESS: u32 = u32::MAX;
-        let (mut ranks, mut count) = (vec![0; self.causal_predecessors.len()], 0);
+        let mut ranks = vec![0; self.causal_predecessors.len()];
+        let mut count = 0;
         let roots = self.completed.iter().rev();
         let mut stack: Vec<_> = roots.map(|node| (*node, false)).collect();
         while let Some((node, is_finished)) = stack.pop() {

@@ -177,7 +177,8 @@ pub(super) fn check(
         dependency_traversal: Traversal::new(graph, guarantee),
         constrained_reads: 0,
     };
-    let (mut end, mut violation) = (u32::MAX, None);
+    let mut end = u32::MAX;
+    let mut violation = None;
     for reads in &graph.reads_by_session {
         scan.session += 1;
         scan.first_reads.clear();
@@ -227,7 +228,8 @@ pub(super) fn may_fail_in_real_time(
         else {
             continue;
         };
-        let (key, first_newer) = (graph.access(read).key, graph.access(source).real_time_successor);
+        let key = graph.access(read).key;
+        let first_newer = graph.access(source).real_time_successor;
         let writes = &writes_by_key[key as usize];
         let newer_writes = &writes[..writes.partition_point(|(write, _)| *write >= first_newer)];
         let min_rank = newer_writes.last().map_or(u32::MAX, |(_, rank)| *rank);

@@ -100,7 +100,8 @@ fn shortest_cycle_through(
 
 /// Reconstructs the cycle through `start` from the search's parent edges.
 fn trace_cycle(start: u32, parent_edges: &SortedMap<u32, Edge>) -> Vec<Edge> {
-    let (mut cycle, mut node) = (Vec::new(), start);
+    let mut cycle = Vec::new();
+    let mut node = start;
     while let Some(edge) = parent_edges.get(&node) {
         cycle.push(*edge);
         node = edge.from;

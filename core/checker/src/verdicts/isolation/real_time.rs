@@ -101,7 +101,8 @@ fn infer_version_order(history: &History, periods: &[Period]) -> Vec<Update> {
 
 /// Maps each `(item, start time)` of a writer to the item's earliest-finishing writer that began at or after that time.
 fn earliest_finishing_writers(periods: &[Period]) -> SortedMap<(u32, u32), u32> {
-    let (mut earliest_by_item, mut writers) = (SortedMap::new(), SortedMap::new());
+    let mut earliest_by_item = SortedMap::new();
+    let mut writers = SortedMap::new();
     for (index, period) in periods.iter().enumerate().rev() {
         let candidate = (period.ended, index as u32);
         for &item in &period.written {

@@ -64,8 +64,8 @@ struct Explanation<'a> {
 impl Explanation<'_> {
     /// Describes the last operation and its outcome.
     fn describe_result(&self) -> String {
-        let (client, at) =
-            (self.client_label(self.violating_operation), self.time_phrase(self.violation_time));
+        let client = self.client_label(self.violating_operation);
+        let at = self.time_phrase(self.violation_time);
         match (&self.violating_operation.call, &self.violating_operation.outcome) {
             (Call::Read, Completion::Returned(value)) => {
                 format!("the read by {client} {at} returned {}", format_value(value))
@@ -92,8 +92,8 @@ impl Explanation<'_> {
         if self.describe_unwritten(self.required_value()?).is_some() {
             return None;
         }
-        let (superseded_at, read_start) =
-            (self.conflicting_operation()?.known()?, self.violating_operation.invoked);
+        let superseded_at = self.conflicting_operation()?.known()?;
+        let read_start = self.violating_operation.invoked;
         let is_slow = self.violation_time.at.abs_diff(read_start.at)
             > read_start.at.abs_diff(superseded_at.at);
         (self.violating_operation.call == Call::Read
@@ -124,10 +124,8 @@ impl Explanation<'_> {
             other.call == self.violating_operation.call && **other != self.violating_operation
         };
         let others = self.evidence.iter().filter(is_same_call);
-        let (is_acquire, other) = (
-            self.violating_operation.call == Call::Acquire,
-            others.max_by_key(|other| other.known()),
-        );
+        let is_acquire = self.violating_operation.call == Call::Acquire;
+        let other = others.max_by_key(|other| other.known());
         let Some(other) = other else {
             let state = if is_acquire { "free" } else { "held" };
             return format!(", but the lock cannot have been {state}");
@@ -193,7 +191,8 @@ impl Explanation<'_> {
                 return Some(format!(", but no operation wrote {}", format_value(value)));
             }
         };
-        let (call, client) = (format_call(&writer.call), self.client_label(writer));
+        let call = format_call(&writer.call);
+        let client = self.client_label(writer);
         let at = self.time_phrase(moment);
         Some(format!(", but the {call} by {client} {event} {at}"))
     }
@@ -249,8 +248,8 @@ impl Explanation<'_> {
             }
             _ => "",
         };
-        let (client, at) =
-            (self.client_label(blocker), self.time_phrase(blocker.known().unwrap_or_default()));
+        let client = self.client_label(blocker);
+        let at = self.time_phrase(blocker.known().unwrap_or_default());
         match (&blocker.call, &blocker.outcome) {
             (Call::Read, Completion::Returned(value)) => {
                 format!(

@@ -120,7 +120,8 @@ mod tests {
             final_hash ^ final_hash >> 29 ^ final_hash >> 58
         };
         // The second word cancels the difference between the first words.
-        let (key, colliding_key) = ([1, 7], [2, 7 ^ hash_state(1) ^ hash_state(2)]);
+        let key = [1, 7];
+        let colliding_key = [2, 7 ^ hash_state(1) ^ hash_state(2)];
         assert_eq!(digest(&key), digest(&colliding_key));
         let mut memo = VisitedSet::new();
         assert!(memo.insert(&key));

@@ -208,7 +208,8 @@ mod tests {
 
     #[test]
     fn models_allow_only_their_operations() {
-        let (expected, new) = (Value::Int(1), Value::Int(2));
+        let expected = Value::Int(1);
+        let new = Value::Int(2);
         let calls = [
             Call::Read,
             Call::Write(Value::Int(1)),

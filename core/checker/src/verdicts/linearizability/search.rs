@@ -364,13 +364,15 @@ impl<'p> Search<'p> {
     }
 
     fn unlink(&mut self, node: u32) {
-        let (previous, next) = (self.previous[node as usize], self.next[node as usize]);
+        let previous = self.previous[node as usize];
+        let next = self.next[node as usize];
         self.next[previous as usize] = next;
         self.previous[next as usize] = previous;
     }
 
     fn link(&mut self, node: u32) {
-        let (previous, next) = (self.previous[node as usize], self.next[node as usize]);
+        let previous = self.previous[node as usize];
+        let next = self.next[node as usize];
         self.next[previous as usize] = node;
         self.previous[next as usize] = node;
     }

@@ -161,7 +161,8 @@ impl<'h> ValueTable<'h> {
                 self.add_write(value, NO_INDEX, span, is_known);
             }
             (Call::CompareAndSet { expected, new }, _) => {
-                let (old_value, value) = (self.intern(expected)?, self.intern(new)?);
+                let old_value = self.intern(expected)?;
+                let value = self.intern(new)?;
                 if old_value != value {
                     self.add_write(value, old_value, span, is_known);
                 } else if is_known {

@@ -102,8 +102,10 @@ impl<'a> Analysis<'a> {
         level: IsolationLevel,
         syntax: &WorkloadSyntax,
     ) -> Result<(Self, Vec<Read<'a>>), Issue> {
-        let (mut keys, mut by_value) = (KeyInterner::default(), SortedMap::new());
-        let (mut writes, mut reads) = (Vec::<Write<'a>>::new(), Vec::new());
+        let mut keys = KeyInterner::default();
+        let mut by_value = SortedMap::new();
+        let mut writes = Vec::<Write<'a>>::new();
+        let mut reads = Vec::new();
         for (step, transaction) in steps.iter().zip(0..) {
             let mut latest_writes = SortedMap::new();
             for (function, key, value) in parse_micro_ops(step)? {
@@ -214,7 +216,8 @@ impl<'a> Analysis<'a> {
 
     /// The verdict and the names of its anomalies. `has_reads` is false if no read constrains the history.
     pub(super) fn finish(mut self, has_reads: bool, max_steps: u64) -> (Judgement, Vec<String>) {
-        let (count, name) = (self.steps.len(), self.level.name());
+        let count = self.steps.len();
+        let name = self.level.name();
         let inconclusive = |reason: &str| {
             let message = format!(
                 "{}: inconclusive. {reason}",

@@ -135,7 +135,8 @@ impl EvidenceFormatter<'_> {
             ],
             AnomalyDetail::Text(text) => {
                 let step = |index: u32| &self.steps[index as usize];
-                let (line, key) = (step(reader).line, self.keys.name_of(key));
+                let line = step(reader).line;
+                let key = self.keys.name_of(key);
                 let mut involved_steps = vec![step(reader.min(other)), step(reader.max(other))];
                 involved_steps.dedup();
                 let message = format!(

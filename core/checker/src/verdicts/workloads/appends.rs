@@ -152,7 +152,8 @@ impl<'a> ListChecker<'a> {
             }
             if let Some(previous) = append.previous.filter(|id| Some(*id) != preceding_id) {
                 let line = self.analysis.step(append.writer).line;
-                let (previous, value) = (self.analysis.write_by_id(previous).value, append.value);
+                let previous = self.analysis.write_by_id(previous).value;
+                let value = append.value;
                 let text = format!("but line {line} appended {previous} directly before {value}");
                 return Err(read.anomaly_involving(
                     AnomalyKind::IncompatibleOrder,

@@ -10,7 +10,9 @@ use crate::history::workload::End;
 
 pub(super) fn check(steps: &[Step], initial: Option<i64>) -> Result<Judgement, Issue> {
     let mut total = None;
-    let (mut read_count, mut account_count, mut evidence) = (0, 0, Vec::new());
+    let mut read_count = 0;
+    let mut account_count = 0;
+    let mut evidence = Vec::new();
     for step in steps {
         match (step.function.as_str(), step.end) {
             ("read", End::Done) => {}

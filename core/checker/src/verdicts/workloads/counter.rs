@@ -64,11 +64,13 @@ impl DeltaSums {
 }
 
 fn check_bounds(events: Vec<(u32, CounterEvent<'_>)>, initial: i64) -> Result<Judgement, Issue> {
-    let (mut invoked_sums, mut acked_sums) = (DeltaSums::default(), DeltaSums::default());
+    let mut invoked_sums = DeltaSums::default();
+    let mut acked_sums = DeltaSums::default();
     invoked_sums.add(initial);
     acked_sums.add(initial);
     let mut in_flight_reads = netsplit_base::internal::SortedMap::new();
-    let (mut read_count, mut evidence) = (0, Vec::new());
+    let mut read_count = 0;
+    let mut evidence = Vec::new();
     for (_, event) in events {
         match event {
             CounterEvent::AddBegins(delta) => invoked_sums.add(delta),

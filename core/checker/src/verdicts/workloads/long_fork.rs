@@ -36,7 +36,8 @@ pub(super) fn is_read_only_history(steps: &[Step]) -> bool {
 }
 
 pub(super) fn check(steps: &[Step]) -> Result<Judgement, Issue> {
-    let (mut values, mut reads) = (SortedMap::new(), Vec::new());
+    let mut values = SortedMap::new();
+    let mut reads = Vec::new();
     for step in steps.iter().filter(|step| step.end == End::Done) {
         reads.push(GroupRead::parse(step, &mut values)?);
     }
@@ -112,7 +113,8 @@ fn describe_overlap(reads: &[&GroupRead<'_>]) -> Option<String> {
 impl<'a> GroupRead<'a> {
     /// Collects a transaction's reads. `values` tracks each key's value, so that a second value for a key can be rejected.
     fn parse(step: &'a Step, values: &mut SortedMap<&'a Value, &'a Tree>) -> Result<Self, Issue> {
-        let (mut keys, mut seen) = (Vec::new(), Vec::new());
+        let mut keys = Vec::new();
+        let mut seen = Vec::new();
         for (function, key, value) in parse_micro_ops(step)? {
             let has_value = *value != Tree::Leaf(Value::Nil);
             let is_second_value = has_value && *values.entry(key).or_insert(value) != value;
@@ -142,7 +144,8 @@ impl<'a> GroupRead<'a> {
 }
 
 fn find_fork<'a>(left: &GroupRead<'a>, right: &GroupRead<'a>) -> Option<Fault> {
-    let (left_only_key, right_only_key) = (left.key_missed_by(right)?, right.key_missed_by(left)?);
+    let left_only_key = left.key_missed_by(right)?;
+    let right_only_key = right.key_missed_by(left)?;
     let message = format!(
         "Long fork: the read on line {} sees the write to key {left_only_key} but not to key {right_only_key}, while the read on line {} sees the write to key {right_only_key} but not to key {left_only_key}.",
         left.step.line, right.step.line

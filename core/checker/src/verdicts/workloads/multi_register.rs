@@ -103,7 +103,8 @@ impl<'a> Transaction<'a> {
             let has_known_result =
                 step.end == End::Done && (nil == Nil::Absent || *value != Value::Nil);
             if is_write || has_known_result {
-                let (key, value) = (keys.intern(key) as usize, values.intern(value));
+                let key = keys.intern(key) as usize;
+                let value = values.intern(value);
                 accesses.push(Access { is_write, key, value });
             }
         }
@@ -148,8 +149,9 @@ impl<'a> Search<'a> {
 
     /// The largest number of completions that any order explains; `None` if the step budget runs out.
     fn max_explained(&self, mut steps: u64) -> Option<usize> {
-        let (mut stack, mut visited_states, mut furthest) =
-            (vec![self.initial_state()], SortedSet::new(), 0);
+        let mut stack = vec![self.initial_state()];
+        let mut visited_states = SortedSet::new();
+        let mut furthest = 0;
         while let Some(state) = stack.pop() {
             furthest = state.explained_count.max(furthest);
             if furthest == self.completions.len() {

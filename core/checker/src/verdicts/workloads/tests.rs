@@ -298,7 +298,8 @@ fn reads_alone_show_a_long_fork() {
 
 #[test]
 fn only_operations_that_overlap_need_a_process() {
-    let (invocation, completion) = ("{:type :invoke, :f :read}\n", "{:type :ok, :f :read}\n");
+    let invocation = "{:type :invoke, :f :read}\n";
+    let completion = "{:type :ok, :f :read}\n";
     let read = |events: [&str; 4]| workload::read(events.concat().as_bytes());
     assert_eq!(read([invocation, completion, invocation, completion]).unwrap().len(), 2);
     let error = read([invocation, invocation, completion, completion]).unwrap_err().to_string();

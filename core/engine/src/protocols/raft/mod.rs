@@ -225,7 +225,8 @@ impl Protocol for RaftReplica {
     }
 
     fn observe_step(&mut self, run: &mut dyn Runtime) {
-        let (role, term) = (raft::role(self.raft.role()), self.raft.term() as u32);
+        let role = raft::role(self.raft.role());
+        let term = self.raft.term() as u32;
         self.observer.record_role(role, term, run);
         self.observe_members(run);
     }

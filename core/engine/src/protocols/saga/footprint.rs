@@ -42,8 +42,9 @@ impl Footprint {
         kind: RequestKind,
     ) -> Self {
         let callee = |route: u16| plan.shape.routes[route as usize].to;
-        let (mut footprint, mut visited, mut pending_endpoints) =
-            (Self::default(), BTreeSet::new(), vec![start]);
+        let mut footprint = Self::default();
+        let mut visited = BTreeSet::new();
+        let mut pending_endpoints = vec![start];
         while let Some((node, endpoint)) = pending_endpoints.pop() {
             if !visited.insert((node, endpoint)) {
                 continue;

@@ -211,7 +211,8 @@ impl<M, P: Clone + 'static, T, R, V> TransactionLog<P, Output<M, P, T, R, V>> {
             Storage::Disk { disk, .. } => return part(disk, outputs, |_| observation.take()),
             Storage::Group(log) => log,
         };
-        let (mut immediate_outputs, mut awaited_index) = (Vec::new(), None);
+        let mut immediate_outputs = Vec::new();
+        let mut awaited_index = None;
         for output in outputs {
             match output {
                 Output::Persist(record) => {

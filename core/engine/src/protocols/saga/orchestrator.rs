@@ -214,7 +214,8 @@ impl OrchestratorDriver {
     }
 
     fn send_command(&mut self, route: u16, command: Order<Command>, run: &mut dyn Runtime) {
-        let (key, saga) = (command.key(), command.key().saga);
+        let key = command.key();
+        let saga = command.key().saga;
         self.pending_commands.end(key, Outcome::Timeout, run);
         let (is_action, kind) = match command {
             Order::Act { .. } => (true, MessageKind::Act),
@@ -425,7 +426,8 @@ impl Driver for OrchestratorDriver {
         if self.log.redirect().is_some() {
             return;
         }
-        let (key, is_awaited) = (report.key(), self.machine.awaits(report));
+        let key = report.key();
+        let is_awaited = self.machine.awaits(report);
         self.step(key.saga, Input::Received(report), run);
         // A late or duplicate report matches no outstanding command.
         if is_awaited {

@@ -129,8 +129,8 @@ fn compensation_match(
     if compensation.node != action.node {
         return CompensationMatch::Unrelated;
     }
-    let (compensation_changes, action_changes) =
-        (column_changes(plan, compensation), column_changes(plan, action));
+    let compensation_changes = column_changes(plan, compensation);
+    let action_changes = column_changes(plan, action);
     let inverse = action_changes.iter().map(|&(column, delta)| (column, delta.wrapping_neg()));
     let is_undone = |(column, _): &(u32, i64)| {
         compensation_changes.iter().any(|(undone_column, _)| undone_column == column)

@@ -115,7 +115,8 @@ impl StoredLog {
         run: &mut dyn Runtime,
     ) -> Option<Completed> {
         if outcome != Outcome::Success {
-            let (timer, setting) = (AGAIN, number);
+            let timer = AGAIN;
+            let setting = number;
             run.wake_after(pause, TimerKey { timer, setting });
             return None;
         }
@@ -143,7 +144,8 @@ impl StoredLog {
 
     /// After a recovery read, splits the acknowledged records of `log` into `(returned by the store, lost by the store)`.
     pub fn returned<R: Copy>(&mut self, log: &[R]) -> (Vec<R>, Vec<R>) {
-        let (mut kept_records, mut lost_records) = (Vec::new(), Vec::new());
+        let mut kept_records = Vec::new();
+        let mut lost_records = Vec::new();
         for segment in &self.segments {
             let destination = if segment.is_lost { &mut lost_records } else { &mut kept_records };
             destination.extend(&log[segment.records.clone()]);

@@ -36,7 +36,8 @@ pub fn part<M, P, T, R, V>(
     outputs: Vec<Output<M, P, T, R, V>>,
     mut observation: impl FnMut(&P) -> Option<Observed>,
 ) -> Vec<Output<M, P, T, R, V>> {
-    let (mut immediate_outputs, mut has_new_record) = (Vec::new(), false);
+    let mut immediate_outputs = Vec::new();
+    let mut has_new_record = false;
     for output in outputs {
         match output {
             Output::Persist(record) => {

@@ -75,7 +75,8 @@ struct ProcessLoad {
 impl Recorder {
     /// Creates a recorder for a run of `plan`, at the given level of detail.
     pub fn new(plan: &Plan, level: Level) -> Self {
-        let (bin_count, shape) = (plan.bins(), &plan.shape);
+        let bin_count = plan.bins();
+        let shape = &plan.shape;
         let expected_entries = match level {
             Level::Full => plan.expected.events * plan.tracing.share * ENTRIES_PER_EVENT,
             Level::Totals | Level::Sample(_) => 0.0,
@@ -202,7 +203,8 @@ impl Recorder {
                 operation.value = value;
             }
         };
-        let (operations, factor) = (&mut self.recording.operations, self.recording.sampled);
+        let operations = &mut self.recording.operations;
+        let factor = self.recording.sampled;
         let Some(sampled) = &mut self.sampled_requests else {
             return operations.get_mut(request as usize).map_or((), mark_completed);
         };
@@ -321,8 +323,8 @@ impl Recorder {
     /// Counts the departure of a request that was admitted at `arrived`.
     #[inline(always)]
     pub fn left(&mut self, now: Instant, process: u32, arrived: Instant) {
-        let (left_in_window, arrived_in_window) =
-            (self.is_in_window(now), self.is_in_window(arrived));
+        let left_in_window = self.is_in_window(now);
+        let arrived_in_window = self.is_in_window(arrived);
         let index = self.node_by_process[process as usize] as usize;
         let node = &mut self.recording.nodes[index];
         node.left += 1;

@@ -39,7 +39,9 @@ impl Simulation {
 
     /// Starts a round trip of a handshake. Each round trip is one attempt of the call.
     fn send_connect(&mut self, id: CallId, call: &Call) {
-        let (process, route, context) = (call.process, call.route, call.context);
+        let process = call.process;
+        let route = call.route;
+        let context = call.context;
         let caller_replica = self.shape.processes[process as usize].replica;
         let request = Request {
             call: id,
@@ -66,10 +68,8 @@ impl Simulation {
         instance: Option<u32>,
     ) -> (CallId, Call, bool) {
         let connection_number = self.processes[process].connections.next_sequence();
-        let (entity, route_entity) = (
-            self.shape.processes[process as usize].entity,
-            self.shape.routes[route as usize].entity,
-        );
+        let entity = self.shape.processes[process as usize].entity;
+        let route_entity = self.shape.routes[route as usize].entity;
         // `u64::MAX` keeps these random draws separate from those of a driver's calls on this route.
         let stream_key = Fortune::of_request(entity, u32::from(route), connection_number)
             .call(route_entity, u64::MAX);

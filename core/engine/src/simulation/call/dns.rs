@@ -14,8 +14,8 @@ impl Simulation {
         let Some(ttl) = self.settings.routes[route as usize].dns_ttl else {
             return;
         };
-        let (now, cached_record) =
-            (self.local_now(process), self.policies.cached_dns(process, route));
+        let now = self.local_now(process);
+        let cached_record = self.policies.cached_dns(process, route);
         if let Some(record) = cached_record.filter(|record| now < record.expires) {
             // A record cached before the first election has no primary, so it is refreshed as soon as a primary exists.
             if record.primary.is_some() || self.current_primary(route).is_none() {
@@ -55,7 +55,8 @@ impl Simulation {
     /// The primary replica to exclude from load balancing, if the call is a read that should go to followers.
     pub(super) fn avoided_primary(&mut self, id: CallId) -> Option<u32> {
         let call = self.calls.get(id)?;
-        let (process, route) = (call.process, call.route);
+        let process = call.process;
+        let route = call.route;
         if self.settings.routes[route as usize].needs_leader(call.context.verb) {
             return None;
         }

@@ -91,7 +91,9 @@ impl Caller for GateContext<'_> {
     }
 
     fn breaker_changed(&mut self, to: BreakerState, at: Instant, cause: Cause) {
-        let (now, process, route) = (self.simulation.now, self.process, self.route);
+        let now = self.simulation.now;
+        let process = self.process;
+        let route = self.route;
         let turn = self.simulation.recorder.next_turn();
         let observation = Observed::Breaker { route, to, cause, local: at, turn };
         self.simulation.recorder.observe(now, process, observation);
@@ -296,7 +298,9 @@ impl Simulation {
         let Some(call) = self.calls.wait_at_gate(id, gate, tickets) else {
             return;
         };
-        let (process, attempt, deadline) = (call.process, call.attempt, call.deadline);
+        let process = call.process;
+        let attempt = call.attempt;
+        let deadline = call.deadline;
         let wait = deadline.limit(self.local_now(process), Some(max_wait));
         if let Some(wait) = wait {
             self.schedule_on_local_clock(process, wait, Event::WaitedEnough { call: id, attempt });
@@ -320,7 +324,8 @@ impl Simulation {
         let (Some(gate_wait), true) = (call.at_gate, call.attempt == attempt) else {
             return;
         };
-        let (caller, deadline) = ((call.process, call.route, call.request()), call.deadline);
+        let caller = (call.process, call.route, call.request());
+        let deadline = call.deadline;
         let gate = usize::from(gate_wait.gate);
         // An attempt that was admitted at this same instant proceeds.
         let Some(Some(rejection)) = self.with_gate(caller, gate, |policy, _| policy.give_up(id))
@@ -378,8 +383,10 @@ impl Simulation {
             return;
         };
         call.attempt += 1;
-        let (route, original) = (call.route, call.is_original());
-        let (request, attempt) = (call.request(), call.attempt);
+        let route = call.route;
+        let original = call.is_original();
+        let request = call.request();
+        let attempt = call.attempt;
         if call.context.traced {
             self.recorder.record_failure(self.now, request, FailureSource::Policy(route), outcome);
         }
@@ -415,7 +422,8 @@ impl Simulation {
 
     /// Resets the admission policies and retry budgets of a crashed process. Only its endpoint lists survive.
     pub(in crate::simulation) fn reset_policies_of(&mut self, process: u32) {
-        let (shape, node) = (Arc::clone(&self.shape), self.processes[process].node);
+        let shape = Arc::clone(&self.shape);
+        let node = self.processes[process].node;
         for &route in &shape.routes_of[node as usize] {
             let now = self.local_now(process);
             let gates = self.policies.reset_after_crash(process, route, now).into_iter();

@@ -88,7 +88,8 @@ impl Simulation {
         };
         let mut call = Call::new(Caller::HealthCheck(sequence), process, route, callee, context);
         call.start_attempt(callee, Tickets::default(), self.now);
-        let (id, attempt) = (self.calls.insert(call), call.attempt);
+        let id = self.calls.insert(call);
+        let attempt = call.attempt;
         let link = route_plan.link(self.shape.processes[process as usize].replica, callee);
         let request = Request { call: id, traced, link, attempt, ..Request::internal(stream_key) };
         self.send(Packet { kind: MessageKind::Ping, ..request.packet() });
@@ -119,7 +120,9 @@ impl Simulation {
         let Some(call) = self.calls.remove(id) else {
             return;
         };
-        let (process, route, callee) = (call.process, call.route, call.callee);
+        let process = call.process;
+        let route = call.route;
+        let callee = call.callee;
         let Some(settings) = self.health_check_settings(route) else {
             return;
         };

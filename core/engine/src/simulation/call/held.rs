@@ -47,7 +47,8 @@ impl Simulation {
             return None;
         }
         let call = self.calls.get(id)?;
-        let (caller, task) = (call.origin(), self.connection_holder(call)?);
+        let caller = call.origin();
+        let task = self.connection_holder(call)?;
         let held_connections = self.calls.held_connections.get_mut(task)?;
         let (_, tickets) = held_connections
             .remove(held_connections.iter().position(|(route, _)| *route == caller.1)?);

@@ -72,7 +72,8 @@ impl Simulation {
         may_wait: bool,
     ) -> Option<Assignment> {
         let call = self.calls.get(id)?;
-        let (process, route) = (call.process, call.route);
+        let process = call.process;
+        let route = call.route;
         let settings = &self.settings.routes[route as usize];
         if saturated.is_empty() || settings.has_primary && settings.needs_leader(call.context.verb)
         {
@@ -100,7 +101,8 @@ impl Simulation {
         mut avoid: Vec<u32>,
     ) -> Option<Vec<u32>> {
         let call = self.calls.get(id)?;
-        let (process, route) = (call.process, call.route);
+        let process = call.process;
+        let route = call.route;
         let (first, end) = self.shape.routes[route as usize].endpoints;
         if rules.retry == RetryHost::Untried {
             avoid.extend(self.policies.tried_instances(id));

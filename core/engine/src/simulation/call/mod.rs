@@ -136,7 +136,8 @@ impl Simulation {
     fn choose_instance(&mut self, id: CallId, broken: &[u32]) -> Option<u32> {
         let call = self.calls.get(id)?;
         let previous_callee = (call.attempt > 0).then_some(call.callee);
-        let (process, route) = (call.process, call.route);
+        let process = call.process;
+        let route = call.route;
         let verb = call.context.verb;
         let rules = self.settings.routes[route as usize].hosts;
         if let Some(same_host) = rules.and_then(|rules| self.choose_same_host(id, rules)) {
@@ -276,7 +277,8 @@ impl Simulation {
             Caller::HealthCheck(number) => return self.finish_health_check(id, number, outcome),
             _ => {}
         }
-        let (caller, may_redirect) = (call.origin(), call.redirections < MAX_REDIRECTS);
+        let caller = call.origin();
+        let may_redirect = call.redirections < MAX_REDIRECTS;
         let verb = call.context.verb;
         self.record_attempt_end(id, caller.2, attempt, outcome);
         if !self.deployments.is_empty() {
@@ -302,7 +304,8 @@ impl Simulation {
         }
         self.release_attempt(caller, ended, outcome);
         let settings = &self.settings.routes[caller.1 as usize];
-        let (hedges, limits) = (settings.hedge.is_some(), settings.retry_limits.is_some());
+        let hedges = settings.hedge.is_some();
+        let limits = settings.retry_limits.is_some();
         if settings.has_primary {
             let (balancer, contact) = self.policies.leader_contact(caller.0, caller.1);
             contact.record_outcome(
@@ -342,7 +345,8 @@ impl Simulation {
             return;
         };
         let was_retry = call.take_retry_flag();
-        let (process, route) = (call.process, call.route);
+        let process = call.process;
+        let route = call.route;
         if let Some(limits) = self.policies.retry_limits(&self.settings, process, route) {
             limits.attempt_ended(outcome.is_sound(), was_retry);
         }
@@ -429,7 +433,8 @@ impl Simulation {
         let Some(call) = self.calls.get_mut(id) else {
             return;
         };
-        let (process, route) = (call.process, call.route);
+        let process = call.process;
+        let route = call.route;
         if self.settings.routes[route as usize].has_pool {
             return self.redirect_pooled(id, leader, tickets);
         }

@@ -17,7 +17,8 @@ impl Simulation {
         if std::mem::take(&mut call.is_redirected) {
             return Some(call.callee);
         }
-        let (process, route) = (call.process, call.route);
+        let process = call.process;
+        let route = call.route;
         self.driver_chosen_callee(id).or_else(|| {
             let mut avoid = broken.to_vec();
             if let Some(primary) = self.avoided_primary(id)

@@ -31,7 +31,8 @@ pub(crate) struct Clients {
 
 impl Clients {
     pub(crate) fn new(plan: &Plan, rng: Luck) -> Self {
-        let (entities, node_count) = (plan.shape.entities.iter(), plan.shape.traits.len());
+        let entities = plan.shape.entities.iter();
+        let node_count = plan.shape.traits.len();
         Self {
             arrival_gaps: entities.map(|entity| Gaps::new(rng, *entity)).collect(),
             open_requests: vec![0; node_count],

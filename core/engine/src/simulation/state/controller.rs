@@ -144,16 +144,16 @@ impl Controller {
             }
             Input::Analyse(_) => {}
             Input::Usage { totals, requested } => {
-                let (pods, replica_count) =
-                    (self.sample_pods(totals, requested, cx), self.deployment.desired());
+                let pods = self.sample_pods(totals, requested, cx);
+                let replica_count = self.deployment.desired();
                 let autoscaler = self.autoscaler.as_mut();
                 let decision =
                     autoscaler.map(|autoscaler| autoscaler.step(cx.now, replica_count, &pods));
                 self.autoscale(decision, cx);
             }
             Input::Lag(demand) => {
-                let (autoscaler, replica_count) =
-                    (self.autoscaler.as_mut(), self.deployment.desired());
+                let autoscaler = self.autoscaler.as_mut();
+                let replica_count = self.deployment.desired();
                 let decision = autoscaler
                     .map(|autoscaler| autoscaler.step_external(cx.now, replica_count, demand));
                 self.autoscale(decision, cx);
@@ -260,7 +260,8 @@ impl Controller {
         if count <= 0 {
             return;
         }
-        let (target, replicas) = (self.deployment.target(), cx.replicas);
+        let target = self.deployment.target();
+        let replicas = cx.replicas;
         let replica = |index: usize| &replicas[self.members[index].process as usize];
         let mut candidates: Vec<_> = (0..self.members.len()).collect();
         candidates.retain(|&index| {

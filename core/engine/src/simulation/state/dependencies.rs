@@ -115,7 +115,8 @@ mod tests {
     /// Replays `(user, key, write that is read)` requests, and returns the versions that the last request requires. Each write's version equals its
     /// value.
     fn last_required_versions(requests: &[(u32, u32, Option<u32>)]) -> Vec<(u16, u64)> {
-        let (mut dependencies, mut needed) = (CausalDependencies::default(), Vec::new());
+        let mut dependencies = CausalDependencies::default();
+        let mut needed = Vec::new();
         for (request, &(user, key, read)) in (0..).zip(requests) {
             needed = dependencies.begin_request(request, (0, user), key);
             let version = written_by(read.unwrap_or(request)).into();
@@ -127,7 +128,8 @@ mod tests {
     #[test]
     fn causal_dependencies_are_transitive() {
         for user in [2, 1000] {
-            let (read, write) = ((user, 8, Some(1)), (user, 9, None));
+            let read = (user, 8, Some(1));
+            let write = (user, 9, None);
             let chain = |first, second, observed_write| {
                 last_required_versions(&[
                     (1, 7, None),

@@ -40,7 +40,8 @@ pub(crate) struct Faults {
 
 impl Faults {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let (processes, links) = (plan.shape.processes.len(), plan.shape.link_profiles.len());
+        let processes = plan.shape.processes.len();
+        let links = plan.shape.link_profiles.len();
         Self {
             conditions: Conditions::usual(processes, links),
             effects: ActiveEffects::none(processes, links),

@@ -65,7 +65,8 @@ impl LeaderContact {
         outcome: Outcome,
         now: Instant,
     ) {
-        let (callee, is_write) = (attempt.callee, verb.mutates());
+        let callee = attempt.callee;
+        let is_write = verb.mutates();
         let is_leader = balancer.leader() == Some(callee);
         let streak = if is_write { &mut self.write_timeouts } else { &mut self.read_timeouts };
         let should_distrust = match outcome {

@@ -30,7 +30,8 @@ pub(crate) struct Listings {
 
 impl Listings {
     pub(crate) fn new(plan: &Plan) -> Self {
-        let (shape, routes) = (&plan.shape, &plan.settings[0].routes);
+        let shape = &plan.shape;
+        let routes = &plan.settings[0].routes;
         Self {
             reason_masks: vec![0; shape.processes.len()],
             unlisted: vec![Default::default(); shape.traits.len()],
@@ -66,7 +67,8 @@ impl Listings {
         reason: Unlisted,
         listed: bool,
     ) {
-        let (reasons, bit) = (&mut self.reason_masks[process as usize], 1 << reason as u8);
+        let reasons = &mut self.reason_masks[process as usize];
+        let bit = 1 << reason as u8;
         self.unlisted_count -= u32::from(*reasons != 0);
         *reasons = if listed { *reasons & !bit } else { *reasons | bit };
         self.unlisted_count += u32::from(*reasons != 0);

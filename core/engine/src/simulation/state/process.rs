@@ -172,8 +172,9 @@ impl Plan {
     pub(super) fn clock_epoch(&self) -> Instant {
         /// The epoch is a multiple of 1,001 days. Common window lengths divide this evenly, so time windows stay aligned.
         const EPOCH_GRANULARITY: u64 = 1001 * 86_400 * netsplit_base::time::SECOND;
-        let (mut total_setback, mut first_setback_at, mut min_rate) =
-            (0_u64, self.duration, 1.0_f64);
+        let mut total_setback = 0_u64;
+        let mut first_setback_at = self.duration;
+        let mut min_rate = 1.0_f64;
         for fault in self.faults.iter().filter(|fault| fault.from != Instant::NEVER) {
             if let Some(Effect::Clock { offset, rate }) = fault.effect {
                 min_rate *= rate.min(1.0);

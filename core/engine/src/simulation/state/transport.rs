@@ -180,7 +180,8 @@ impl Transport {
         path: LinkContext<'_>,
         mut out: DeliverySink<'_>,
     ) {
-        let (shape, link) = (&self.shape, packet.link);
+        let shape = &self.shape;
+        let link = packet.link;
         let (rng, condition) = path.rng_and_condition(&packet, shape);
         let profile = profile_of(shape, path.settings, link);
         let size = || message_size(shape, path.settings, link);
@@ -205,7 +206,8 @@ impl Transport {
         path: LinkContext<'_>,
         mut out: DeliverySink<'_>,
     ) {
-        let (shape, link) = (&self.shape, packet.link);
+        let shape = &self.shape;
+        let link = packet.link;
         let profile = profile_of(shape, path.settings, link);
         if path.condition.cut || !profile.stream {
             return self.send(packet, path, out);

@@ -45,7 +45,8 @@ impl WriteOrdinals {
             self.latest_by_request.resize((request + 1).next_multiple_of(256), END_OF_LIST);
         }
         let previous = self.latest_by_request[request];
-        let (mut cursor, mut ordinal) = (previous, 0);
+        let mut cursor = previous;
+        let mut ordinal = 0;
         while let Some(write) = self.entries.get(cursor as usize) {
             if (write.store, write.step) == (store, step) {
                 return write.ordinal;

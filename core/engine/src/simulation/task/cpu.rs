@@ -143,11 +143,13 @@ impl Simulation {
 
     /// Starts or ends throttling, and schedules the next wake-up unless an earlier one is pending.
     fn reschedule_cpu(&mut self, process: u32) {
-        let (node, now) = (self.processes[process].node, self.now);
+        let node = self.processes[process].node;
+        let now = self.now;
         let Some(cpu) = self.cpu(process) else {
             return;
         };
-        let (next_change, is_throttled) = (cpu.next_change(), cpu.is_throttled());
+        let next_change = cpu.next_change();
+        let is_throttled = cpu.is_throttled();
         let is_earlier = next_change < cpu.wake_at;
         cpu.wake_at = cpu.wake_at.min(next_change);
         // Threads that finish at this instant must not be throttled, so leave the decision to the wake-up that removes them.

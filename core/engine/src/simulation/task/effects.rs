@@ -36,7 +36,8 @@ impl Simulation {
 
     /// True if a write has its effect in this node: a store, or a service that calls no other node.
     pub(super) fn takes_effect_at(&self, node: usize, task: &Task) -> bool {
-        let (traits, machine) = (&self.shape.traits[node], &self.settings.nodes[node].machine);
+        let traits = &self.shape.traits[node];
+        let machine = &self.settings.nodes[node].machine;
         (traits.keeps_writes || traits.takes_events)
             && self.program_of(task).is_leaf()
             && machine.as_ref().is_none_or(|settings| settings.changes_data(&task.request))
@@ -96,7 +97,8 @@ impl Simulation {
         let Some(task) = self.tasks.get(id) else {
             return;
         };
-        let (process, request) = (task.process, task.request);
+        let process = task.process;
+        let request = task.request;
         let is_async = task.placement == Placement::Subtask { is_awaited: false };
         if work == Span::ZERO || task.is_health_check() {
             return;

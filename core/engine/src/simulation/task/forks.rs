@@ -24,7 +24,8 @@ impl Simulation {
         let Some(fork) = self.fork_of(task) else {
             return;
         };
-        let (initial_count, next_op) = (fork.count.min(fork.concurrency), fork.next);
+        let initial_count = fork.count.min(fork.concurrency);
+        let next_op = fork.next;
         let should_wait = fork.waits && initial_count > 0;
         if should_wait && let Some(task) = self.tasks.get_mut(id) {
             task.await_reply();
@@ -43,7 +44,8 @@ impl Simulation {
         let Some(fork) = self.fork_of(task).filter(|fork| index < fork.count) else {
             return false;
         };
-        let (subtask, is_awaited) = (task.subtask(fork, index), fork.waits);
+        let subtask = task.subtask(fork, index);
+        let is_awaited = fork.waits;
         let id = self.tasks.insert(subtask);
         self.tasks.push_ready(id);
         if is_awaited {

@@ -223,7 +223,8 @@ impl Simulation {
         let work_time = self.time_left(task).map_or(span, |remaining| remaining.min(span));
         if let Some(task) = self.tasks.get_mut(id) {
             task.start_work(self.now, span, work_time);
-            let (request, until) = (task.request.request, self.now + work_time);
+            let request = task.request.request;
+            let until = self.now + work_time;
             let step = Stepped::Works { task: id, until };
             self.recorder.step(self.now, request, step);
             self.schedule(until, Event::Worked(id));
@@ -299,7 +300,8 @@ impl Simulation {
         let Some(op) = self.program_of(task).op(task.op_index) else {
             return;
         };
-        let (count, mut context) = (op.routes().len(), task.call_context(op));
+        let count = op.routes().len();
+        let mut context = task.call_context(op);
         if !self.shape.endpoints.is_empty() {
             context.endpoint = self.endpoint_of_call(task, op);
         }

@@ -64,7 +64,8 @@ impl Simulation {
     /// Starts, queues or rejects a task.
     #[inline(always)]
     fn queue_task(&mut self, task: Task, priority: u8) {
-        let (process, request) = (task.process, task.request);
+        let process = task.process;
+        let request = task.request;
         let settings = self.settings.nodes[self.processes[process].node as usize].pool;
         let (id, admission) = self.tasks.admit(task, self.now, priority, &settings);
         match admission {
@@ -110,7 +111,8 @@ impl Simulation {
         else {
             return;
         };
-        let (request, deadline) = (task.request, task.deadline);
+        let request = task.request;
+        let deadline = task.deadline;
         let route = self.route_of(request.link);
         let hedge = self.settings.routes[route as usize].hedge;
         if hedge.is_some_and(|hedge| hedge.tied) && !self.is_past_deadline(task.process, deadline) {

@@ -141,7 +141,9 @@ fn align_items(old: &[Value], new: &[Value]) -> Vec<Option<usize>> {
                 score_if_paired.max(best_scores[from + 1][to]).max(best_scores[from][to + 1]);
         }
     }
-    let (mut origins, mut from, mut to) = (vec![None; new.len()], 0, 0);
+    let mut origins = vec![None; new.len()];
+    let mut from = 0;
+    let mut to = 0;
     while from < old.len() && to < new.len() {
         if best_scores[from][to] == best_scores[from + 1][to + 1] + score(from, to) {
             origins[to] = Some(from);

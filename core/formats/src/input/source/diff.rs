@@ -79,8 +79,8 @@ fn update_value(editor: &mut Editor<'_>, parent: &Node, entry: &Entry, old: &Val
         (Value::Object(old), Value::Object(new))
             if node.kind == Kind::Alias && can_use_merge_key(old, new) =>
         {
-            let (alias, padding) =
-                (&editor.source.text[node.range.clone()], editor.style.brace_padding);
+            let alias = &editor.source.text[node.range.clone()];
+            let padding = editor.style.brace_padding;
             editor
                 .splice(node.range.clone(), format!("{{{padding}{MERGE_KEY}: {alias}{padding}}}"));
         }

@@ -72,7 +72,8 @@ fn parse_raw(text: &str) -> Result<Value, Refusal> {
 fn rewrite(text: &str, mut current: Value, target: &Value) -> Option<String> {
     /// A value may need one pass each for dropping its tag or alias, renaming, removal and insertion.
     const PASSES_PER_VALUE: usize = 4;
-    let (mut text, mut style) = (text.to_owned(), None);
+    let mut text = text.to_owned();
+    let mut style = None;
     for _ in 0..PASSES_PER_VALUE * (align::value_count(&current) + align::value_count(target)) {
         if approx_equal(&current, target) {
             return Some(text);

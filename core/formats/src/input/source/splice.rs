@@ -15,7 +15,8 @@ pub(super) type Splice = (Range<usize>, String);
 /// Applies `splices` to `text`. Returns `None` if two ranges overlap.
 pub(super) fn apply(text: &str, mut splices: Vec<Splice>) -> Option<String> {
     splices.sort_by_key(|(range, _)| (range.start, range.end));
-    let (mut edited, mut copied_until) = (String::new(), 0);
+    let mut edited = String::new();
+    let mut copied_until = 0;
     for (range, replacement) in splices {
         edited.extend([text.get(copied_until..range.start)?, &replacement]);
         copied_until = range.end;
@@ -81,19 +82,22 @@ impl<'a> Editor<'a> {
 
     /// Replaces the value of an entry, preserving its key, anchor and trailing comment.
     pub(super) fn replace_value(&mut self, parent: &Node, entry: &Entry, value: &Value) {
-        let (source, range, head_end) = (self.source, entry.value.range.clone(), entry.head.end);
+        let source = self.source;
+        let range = entry.value.range.clone();
+        let head_end = entry.head.end;
         if let Some(tag) = &entry.tag {
             // The tag applies to the old value, so remove it now and replace the value in the next pass.
             return self.splice(tag.start..self.skip_spaces(tag.end), "");
         }
-        let (old_text, place) =
-            (&source.text[range.clone()], self.print_context(parent, entry, value));
+        let old_text = &source.text[range.clone()];
+        let place = self.print_context(parent, entry, value);
         let new_text = match value {
             Value::String(text) => print_block_scalar(old_text, text)
                 .unwrap_or_else(|| self.style.quote_like(old_text, text, place.in_flow)),
             _ => self.style.print_value(entry.name(), value, &place),
         };
-        let (head_line_end, is_block) = (source.line_end(head_end), new_text.starts_with('\n'));
+        let head_line_end = source.line_end(head_end);
+        let is_block = new_text.starts_with('\n');
         if range.start > head_line_end && (is_block || entry.value.kind == Kind::Block) {
             self.splice(self.extend_to_lines(range), if is_block { &new_text } else { "" });
             if !is_block {
@@ -123,7 +127,8 @@ impl<'a> Editor<'a> {
             return self.insert_into_empty(parent, key, value);
         };
         let context = self.print_context(parent, neighbour, value);
-        let (start, indent) = (neighbour.head.start, &context.indent);
+        let start = neighbour.head.start;
+        let indent = &context.indent;
         let separator = match context.layout {
             Layout::Inline => format!(",{}", self.style.separator_space),
             _ if context.in_flow => format!(",\n{indent}"),
@@ -151,8 +156,8 @@ impl<'a> Editor<'a> {
         let closing_bracket = parent.range.end - 1;
         let new_text = self.style.print_inline_entry(key, value);
         if self.source.starts_line(closing_bracket) {
-            let (at, indent) =
-                (self.source.line_start(closing_bracket), self.source.indentation(closing_bracket));
+            let at = self.source.line_start(closing_bracket);
+            let indent = self.source.indentation(closing_bracket);
             self.splice(at..at, format!("{indent}{}{new_text}\n", self.style.indent));
         } else {
             self.splice(closing_bracket..closing_bracket, new_text);
@@ -160,7 +165,8 @@ impl<'a> Editor<'a> {
     }
 
     fn insert_in_flow(&mut self, previous: &Entry, new_text: &str, place: &PrintContext) {
-        let (end, comma) = (previous.value.range.end, self.comma_after(previous));
+        let end = previous.value.range.end;
+        let comma = self.comma_after(previous);
         let previous_end = comma.map_or(end, |comma| comma + 1);
         if place.layout == Layout::Inline || !self.source.ends_line(previous_end) {
             return self.splice(end..end, format!(",{}{new_text}", self.style.separator_space));
@@ -173,7 +179,8 @@ impl<'a> Editor<'a> {
 
     /// Removes an entry. It must not be the only entry of a block collection.
     pub(super) fn remove(&mut self, parent: &Node, index: usize) {
-        let (source, entry) = (self.source, &parent.entries[index]);
+        let source = self.source;
+        let entry = &parent.entries[index];
         let Range { start, mut end } = entry.range();
         if parent.kind == Kind::Block {
             return self.remove_from_block(start..end);
@@ -199,7 +206,8 @@ impl<'a> Editor<'a> {
 
     /// Removes an entry, but leaves its comments in its place.
     pub(super) fn remove_keeping_comments(&mut self, parent: &Node, index: usize) {
-        let (source, entry) = (self.source, &parent.entries[index]);
+        let source = self.source;
+        let entry = &parent.entries[index];
         let start = entry.head.start;
         let Some(tail) = self.rest_of_line(entry).filter(|tail| self.has_comment(start..tail.end))
         else {
@@ -233,7 +241,8 @@ impl<'a> Editor<'a> {
 
     /// Returns the rest of an entry's last line, after any comma, provided that it is blank or a comment.
     pub(super) fn rest_of_line(&self, entry: &Entry) -> Option<Range<usize>> {
-        let (end, line_end) = (entry.value.range.end, self.source.line_end(entry.value.range.end));
+        let end = entry.value.range.end;
+        let line_end = self.source.line_end(entry.value.range.end);
         let start = self.comma_after(entry).map_or(end, |comma| comma + 1);
         (start <= line_end && self.source.ends_line(start)).then_some(start..line_end)
     }
@@ -245,7 +254,8 @@ impl<'a> Editor<'a> {
             let rest = text[self.source.line_end(range.end)..].trim_start();
             return self.splice(range.start..text.len() - rest.len(), "");
         }
-        let (mut lines, newline) = (self.extend_to_lines(range), self.style.newline);
+        let mut lines = self.extend_to_lines(range);
+        let newline = self.style.newline;
         let rest = &text[lines.end..];
         // Keep one of the blank lines around the entry.
         if text[..lines.start].ends_with(newline)
@@ -258,7 +268,8 @@ impl<'a> Editor<'a> {
 
     /// Chooses the indentation and layout for a value that replaces `entry` or is inserted next to it.
     fn print_context(&self, parent: &Node, entry: &Entry, value: &Value) -> PrintContext {
-        let (source, start) = (self.source, entry.head.start);
+        let source = self.source;
+        let start = entry.head.start;
         let in_flow = parent.kind == Kind::Flow;
         let mut siblings = std::iter::once(entry).chain(parent.entries.iter().rev());
         let is_table = parent.range == source.root.range

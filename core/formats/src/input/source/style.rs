@@ -37,7 +37,8 @@ impl Default for Style {
 impl Style {
     /// Infers each convention from its first occurrence in the text.
     pub(super) fn infer(source: &Source<'_>) -> Self {
-        let (text, entries) = (source.text, descendants(&source.root));
+        let text = source.text;
+        let entries = descendants(&source.root);
         let is_json = !is_yaml(text);
         let nested_indent = |is_map: bool| {
             let mut expanded_entries = entries

@@ -106,7 +106,8 @@ impl<'a> Source<'a> {
                 .filter(move |element| element.kind() == kind)
                 .map(|element| yaml_range(&element))
         };
-        let (mut anchors, mut aliases) = (BTreeMap::new(), Vec::new());
+        let mut anchors = BTreeMap::new();
+        let mut aliases = Vec::new();
         for element in tree.descendants_with_tokens() {
             let range = yaml_range(&element);
             let name = || &text[range.start + 1..range.end];
@@ -187,7 +188,8 @@ fn json_node(value: &ast::Value<'_>) -> Node {
         value: json_node(value),
     };
     let property = |property: &ast::ObjectProp<'_>| {
-        let (name, range) = (property.name.as_str().to_owned(), json_range(&property.name));
+        let name = property.name.as_str().to_owned();
+        let range = json_range(&property.name);
         make_entry(Some(Key { name, range }), property.start(), &property.value)
     };
     let item = |item: &ast::Value<'_>| make_entry(None, item.start(), item);
@@ -241,7 +243,10 @@ fn yaml_node(element: &SyntaxElement) -> Node {
 
 fn yaml_entry(element: &SyntaxElement) -> Entry {
     let start = yaml_range(element).start;
-    let (mut key, mut head, mut tag, mut value) = (None, start..start, None, None);
+    let mut key = None;
+    let mut head = start..start;
+    let mut tag = None;
+    let mut value = None;
     for part in significant_children(element) {
         match part.kind() {
             Yaml::BLOCK_MAP_KEY | Yaml::FLOW_MAP_KEY => key = yaml_key(&part),
@@ -260,7 +265,8 @@ fn yaml_entry(element: &SyntaxElement) -> Entry {
 
 fn yaml_key(element: &SyntaxElement) -> Option<Key> {
     let scalar = significant_children(element).pop()?;
-    let (mut name, range) = (scalar.to_string(), yaml_range(&scalar));
+    let mut name = scalar.to_string();
+    let range = yaml_range(&scalar);
     if scalar.kind() != Yaml::PLAIN_SCALAR
         && let Content::Scalar(unquoted, _) = &*tree::parse(&name).ok()?.first()?.content
     {

@@ -236,8 +236,8 @@ fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool)
     const PENDING_KEY: &str = "max_pending_requests";
     let mut policy = Policy::default();
     policy.section_paths.push(limits.register_section());
-    let (connections, pending) =
-        (limits.take_uint("max_connections"), limits.take_uint(PENDING_KEY));
+    let connections = limits.take_uint("max_connections");
+    let pending = limits.take_uint(PENDING_KEY);
     let requests = limits.take_uint("max_requests");
     if is_http2 && connections.is_some() && requests.is_none() {
         limits.add_note("max_connections", "does not limit concurrent requests over HTTP/2");

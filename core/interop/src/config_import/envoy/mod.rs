@@ -156,7 +156,8 @@ impl Config {
 
     fn add_cluster(&mut self, mut fields: Fields<'_>, name: Option<String>) {
         let name = fields.take_string("name").or(name).unwrap_or_default();
-        let (path, notes) = (fields.path_of("name"), fields.notes);
+        let path = fields.path_of("name");
+        let notes = fields.notes;
         let cluster = cluster::read_cluster(fields, !name.is_empty());
         match self.clusters.get(&name) {
             Some(existing) if existing.differs_from(&cluster) => {

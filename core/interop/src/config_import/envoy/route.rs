@@ -227,7 +227,8 @@ fn read_retry_policy(fields: &mut Fields<'_>) -> Retries {
     let retry_count =
         policy.value_or_noted_default(fields.take_uint("num_retries"), 1, "num_retries is 1");
     read_conditions(fields, &mut policy, retry_count);
-    let (mut base, mut cap) = (None, None);
+    let mut base = None;
+    let mut cap = None;
     if let Some(mut backoff) = fields.take_message("retry_back_off") {
         base = backoff.take_duration("base_interval");
         cap = backoff.take_duration("max_interval");

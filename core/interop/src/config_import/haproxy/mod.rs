@@ -222,7 +222,8 @@ impl ConfigFile {
 
 impl Section {
     fn apply_directive(&mut self, statement: LocatedDirective<'_>) {
-        let (directive, defaults) = (statement.directive, self.proxy.default_server);
+        let directive = statement.directive;
+        let defaults = self.proxy.default_server;
         match directive.name.as_str() {
             "server" if directive.args.len() < 2 => {
                 statement.report_invalid("a name and an address", directive.arg(0));

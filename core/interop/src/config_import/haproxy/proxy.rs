@@ -58,7 +58,8 @@ struct Timeouts {
 impl ProxySettings {
     /// Applies a proxy directive, such as `timeout server` or `retries`. Returns false if the directive is not recognised.
     pub(super) fn apply_directive(&mut self, statement: LocatedDirective<'_>) -> bool {
-        let (name, value) = (statement.directive.name.as_str(), statement.directive.arg(0));
+        let name = statement.directive.name.as_str();
+        let value = statement.directive.arg(0);
         // A timeout of zero is infinite, like a missing one.
         let parse_timeout =
             || syntax::read_duration(statement, value).filter(|time| *time > Span::ZERO);

@@ -22,7 +22,8 @@ const PREFIX_KEYWORDS: [&str; 8] = [
 pub(super) fn parse(text: &str) -> Result<Vec<Directive>, Refusal> {
     let mut directives = Vec::new();
     // `skip_depth` is the nesting depth of the conditional block whose later branches are being skipped.
-    let (mut open_blocks, mut skip_depth) = (Vec::new(), None);
+    let mut open_blocks = Vec::new();
+    let mut skip_depth = None;
     for (index, line) in text.lines().enumerate() {
         let Some(directive) = parse_directive(line, index + 1)? else {
             continue;
@@ -66,7 +67,8 @@ fn parse_directive(text: &str, line: usize) -> Result<Option<Directive>, Refusal
 }
 
 fn split_words(text: &str, line: usize) -> Result<Vec<String>, Refusal> {
-    let (mut words, mut word) = (Vec::new(), None::<String>);
+    let mut words = Vec::new();
+    let mut word = None::<String>;
     // The open quote and its column.
     let mut open_quote = None;
     let mut chars = text.chars().zip(1..);
@@ -111,7 +113,8 @@ pub(super) fn read_duration(statement: LocatedDirective<'_>, text: &str) -> Opti
         units.find_map(|unit| suffix.strip_prefix(unit)).filter(|_| suffix != text);
     let parsed_part = &text[..text.len() - ignored_suffix.map_or(0, str::len)];
     if parsed_part != text {
-        let (text, parsed_part) = (shorten(text), shorten(parsed_part));
+        let text = shorten(text);
+        let parsed_part = shorten(parsed_part);
         statement.add_note(&format!(
             "{text} is read as {parsed_part}, because HAProxy 2.6 ignores the characters after the unit"
         ));

@@ -202,7 +202,10 @@ fn take_positive_uint(fields: &mut Fields<'_>, key: &str) -> Option<u32> {
 
 fn read_connection_pool(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
-    let (mut connections, mut requests, mut pending, mut is_http2) = (None, None, None, false);
+    let mut connections = None;
+    let mut requests = None;
+    let mut pending = None;
+    let mut is_http2 = false;
     if let Some(mut tcp) = fields.take_message("tcp") {
         connections = take_positive_uint(&mut tcp, "maxConnections");
         policy.connect_timeout = tcp.take_duration("connectTimeout");

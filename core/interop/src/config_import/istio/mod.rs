@@ -72,7 +72,8 @@ pub(super) fn read(
     _: &ImportOptions,
     notes: &Notes,
 ) -> Result<BTreeMap<String, CallJson>, Refusal> {
-    let (mut routes, mut rules) = (Vec::new(), Vec::new());
+    let mut routes = Vec::new();
+    let mut rules = Vec::new();
     for document in &parse_documents(text)? {
         let metadata = |key: &str| document["metadata"][key].as_str().map(shorten);
         let resource = ResourceId {

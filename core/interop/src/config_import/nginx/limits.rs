@@ -107,7 +107,8 @@ pub(super) fn read_request_limit(
         return None;
     };
     report_key(statement, zone).then_some(())?;
-    let (mut burst, mut delay) = (0, 0);
+    let mut burst = 0;
+    let mut delay = 0;
     for argument in &statement.directive.args {
         match argument.split_once('=').unwrap_or((argument, "")) {
             ("zone", _) => {}

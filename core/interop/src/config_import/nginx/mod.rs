@@ -203,7 +203,8 @@ impl ConfigFile {
         context: &BlockContext,
         report: &NoteCollector<'_>,
     ) -> Result<(), Refusal> {
-        let (mut pass_directives, mut is_configured) = (Vec::new(), false);
+        let mut pass_directives = Vec::new();
+        let mut is_configured = false;
         for directive in block {
             let statement = LocatedDirective { directive, section_path: &context.path, report };
             let name = directive.name.as_str();

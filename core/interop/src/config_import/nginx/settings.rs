@@ -91,7 +91,8 @@ impl BlockSettings {
         statement: LocatedDirective<'_>,
         zones: &Zones,
     ) -> bool {
-        let (name, value) = (statement.directive.name.as_str(), statement.directive.arg(0));
+        let name = statement.directive.name.as_str();
+        let value = statement.directive.arg(0);
         if self.reuse.apply_directive(statement) {
             return true;
         }
@@ -128,7 +129,8 @@ impl BlockSettings {
 
     /// The policy of the calls that a module makes. `upstream` is none if the file does not list the servers.
     pub(super) fn module_policy(&self, module: usize, upstream: Option<&Upstream>) -> Policy {
-        let (name, module) = (MODULES[module], &self.modules[module]);
+        let name = MODULES[module];
+        let module = &self.modules[module];
         let mut policy = upstream.map(|upstream| upstream.policy.clone()).unwrap_or_default();
         policy.section_paths.extend_from_slice(&self.section_paths);
         let (seconds, description) = if self.is_stream {

@@ -34,7 +34,8 @@ pub(super) fn read_upstream(
 ) -> Upstream {
     let mut policy = Policy::default();
     policy.section_paths.push(report.notes.register_section(section));
-    let (mut peers, mut balance) = (Vec::new(), "round-robin");
+    let mut peers = Vec::new();
+    let mut balance = "round-robin";
     for directive in block {
         let statement = LocatedDirective { directive, section_path: section, report };
         match directive.name.as_str() {
@@ -110,7 +111,8 @@ fn scale_limits_by_workers(
 }
 
 fn read_server(statement: LocatedDirective<'_>) -> (Server, FailureLimit) {
-    let (mut server, mut limit) = (Server::default(), FailureLimit::default());
+    let mut server = Server::default();
+    let mut limit = FailureLimit::default();
     for argument in statement.directive.args.iter().skip(1) {
         let (key, value) = argument.split_once('=').unwrap_or((argument, ""));
         match key {

@@ -121,7 +121,8 @@ impl Maps {
 impl Map {
     fn new(source: String, entries: &[Directive]) -> Self {
         let parse_entry = |entry: &Directive| {
-            let (pattern, value) = (entry.name.as_str(), entry.arg(0));
+            let pattern = entry.name.as_str();
+            let value = entry.arg(0);
             // A regular expression capture contains part of the map's source variable.
             let uses_capture =
                 pattern.starts_with('~') && pattern.contains('(') && value.contains('$');

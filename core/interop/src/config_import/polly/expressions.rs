@@ -31,7 +31,9 @@ pub(super) fn parse_type_arguments<'t, 'a>(
     tokens: &'t [Token<'a>],
 ) -> Option<(&'a str, &'t [Token<'a>])> {
     const MAX_TOKENS: usize = 40;
-    let (mut depth, mut first_type, mut in_first_argument) = (0, "", true);
+    let mut depth = 0;
+    let mut first_type = "";
+    let mut in_first_argument = true;
     for (index, token) in tokens.iter().enumerate().take(MAX_TOKENS) {
         match token {
             Symbol("<") => depth += 1,
@@ -49,7 +51,9 @@ pub(super) fn parse_type_arguments<'t, 'a>(
 
 /// Splits a list at its commas, except those between type arguments.
 pub(super) fn split_at_commas<'t, 'a>(tokens: &'t [Token<'a>]) -> Vec<&'t [Token<'a>]> {
-    let (mut items, mut start, mut index) = (Vec::new(), 0, 0);
+    let mut items = Vec::new();
+    let mut start = 0;
+    let mut index = 0;
     while index < tokens.len() {
         if tokens[index] == Symbol(",") {
             items.push(&tokens[start..index]);

@@ -116,7 +116,8 @@ impl<'a> Interpreter<'a> {
         }
         self.depth += 1;
         self.hoist_declarations(statements, scope);
-        let (mut flow, early_returns) = (BlockExit::Next, self.early_returns);
+        let mut flow = BlockExit::Next;
+        let early_returns = self.early_returns;
         for statement in statements {
             match (self.execute_statement(statement, scope), &flow) {
                 (BlockExit::Next, _) => {}

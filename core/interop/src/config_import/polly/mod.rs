@@ -173,7 +173,8 @@ fn convert_pipelines(
         let name = std::iter::once(base_name.clone())
             .chain(numbered_names)
             .find(|name| !by_name.contains_key(name));
-        let (name, mut pipeline_problems) = (name.unwrap_or_default(), Problems::new());
+        let name = name.unwrap_or_default();
+        let mut pipeline_problems = Problems::new();
         let call =
             strategies::convert_pipeline(&mut interpreter, &name, pipeline, &mut pipeline_problems);
         problems.extend(

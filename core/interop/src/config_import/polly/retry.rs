@@ -79,7 +79,8 @@ fn configured_backoff(options: &mut OptionsReader<'_, '_>, retry_count: u32) -> 
     let delay = options.read_duration("Delay", Some(2.0));
     let cap = options.read_duration("MaxDelay", None);
     let has_jitter = options.read_bool("UseJitter", options.has_http_defaults) == Some(true);
-    let (backoff_type, first_delay) = (backoff_type?, delay?);
+    let backoff_type = backoff_type?;
+    let first_delay = delay?;
     let jitter_ratio = if has_jitter { 0.25 } else { 0.0 };
     let apply_cap = |delay: Span| delay.min(cap.unwrap_or(delay));
     Some(match backoff_type {

@@ -21,14 +21,16 @@ pub(super) fn convert_pipeline<'a>(
 ) -> CallJson {
     let strategies = expand_strategies(interpreter, name, pipeline, problems);
     let kinds: Vec<_> = strategies.iter().map(|(_, strategy)| strategy.kind).collect();
-    let (mut call, mut timeouts) = (CallJson::default(), Vec::new());
+    let mut call = CallJson::default();
+    let mut timeouts = Vec::new();
     for (index, (label, strategy)) in strategies.iter().enumerate() {
         let field_count = interpreter.objects[strategy.options_index].fields.len();
         if !interpreter.try_consume_steps(field_count * 10 + 100) {
             break;
         }
-        let (path, kind, inner_kinds) =
-            (format!("{name}.{label}"), strategy.kind, &kinds[index + 1..]);
+        let path = format!("{name}.{label}");
+        let kind = strategy.kind;
+        let inner_kinds = &kinds[index + 1..];
         if !matches!(kind, StrategyKind::Timeout | StrategyKind::RateLimiter)
             && kinds[..index].contains(&kind)
         {
@@ -76,7 +78,8 @@ fn expand_strategies<'a>(
     pipeline: &Pipeline<'a>,
     problems: &mut Problems,
 ) -> Vec<(String, Strategy)> {
-    let (mut strategies, mut extra_keys) = (Vec::new(), Vec::new());
+    let mut strategies = Vec::new();
+    let mut extra_keys = Vec::new();
     for strategy in &pipeline.strategies {
         let field_count = interpreter.objects[strategy.options_index].fields.len();
         if interpreter.try_consume_steps(field_count * 10) {

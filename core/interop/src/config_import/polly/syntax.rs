@@ -111,7 +111,8 @@ fn parse_statement<'a>(tokens: &mut &[Token<'a>], depth: usize) -> Option<Statem
         }
         [Name("if"), Group('(', condition), rest @ ..] => {
             *tokens = rest;
-            let (then_branch, mut else_branch) = (parse_body(tokens), Vec::new());
+            let then_branch = parse_body(tokens);
+            let mut else_branch = Vec::new();
             if let [Name("else"), rest @ ..] = *tokens {
                 *tokens = rest;
                 else_branch = parse_body(tokens);

@@ -24,7 +24,8 @@ pub(super) enum Token<'a> {
 
 /// The tokens of a source file.
 pub(super) fn tokenize(source: &str) -> Result<Vec<Token<'_>>, String> {
-    let (mut open_brackets, mut tokens) = (Vec::new(), Vec::new());
+    let mut open_brackets = Vec::new();
+    let mut tokens = Vec::new();
     let mut rest = source.trim_start();
     let syntax_error = |problem: &str, rest: &str| {
         let line = source[..source.len() - rest.len()].matches('\n').count() + 1;
@@ -109,14 +110,16 @@ fn starts_literal(text: &str) -> bool {
 /// The length of the character literal or the regular, verbatim, raw or interpolated string at the start of the text.
 fn literal_length(text: &str, depth: usize) -> Option<usize> {
     let start = text.find(['"', '\'']).filter(|_| depth < MAX_DEPTH)?;
-    let (is_verbatim, is_interpolated) = (text[..start].contains('@'), text[..start].contains('$'));
+    let is_verbatim = text[..start].contains('@');
+    let is_interpolated = text[..start].contains('$');
     let bytes = text.as_bytes();
     let quote_count = bytes[start..].iter().take_while(|byte| **byte == b'"').count();
     if quote_count >= 3 && !is_verbatim {
         let body_start = start + quote_count;
         return Some(body_start + text[body_start..].find(&text[start..body_start])? + quote_count);
     }
-    let (mut index, mut brace_depth) = (start + 1, 0_u32);
+    let mut index = start + 1;
+    let mut brace_depth = 0_u32;
     loop {
         let byte = *bytes.get(index)?;
         let is_doubled = bytes.get(index + 1) == Some(&byte);

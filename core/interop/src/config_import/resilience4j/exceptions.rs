@@ -23,7 +23,8 @@ pub(super) fn set_retry_on(settings: &InstanceSettings<'_>, call: &mut CallJson)
 
 fn listed_failures(settings: &InstanceSettings<'_>, key: &str) -> Option<Vec<&'static str>> {
     let list = settings.parse(key, "class names", |text| Some(text.to_owned()))?;
-    let (mut known_failures, mut unknown_classes) = (Vec::new(), Vec::new());
+    let mut known_failures = Vec::new();
+    let mut unknown_classes = Vec::new();
     for class in list.split(',').map(str::trim).filter(|class| !class.is_empty()) {
         let name = class.rsplit(['.', '$']).next().unwrap_or(class);
         match failures_of_exception(name) {

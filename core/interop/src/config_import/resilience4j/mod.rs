@@ -71,7 +71,8 @@ pub(super) fn read(
     if count > MAX_INSTANCES {
         return Err(format!("expected at most {MAX_INSTANCES} instances, found {count}").into());
     }
-    let (mut by_name, mut housekeeping_names) = (BTreeMap::<String, CallJson>::new(), Vec::new());
+    let mut by_name = BTreeMap::<String, CallJson>::new();
+    let mut housekeeping_names = Vec::new();
     for (module, sections) in MODULES.iter().zip(&by_module) {
         let (group_key, root_sections) = if reads_configs {
             ("configs", &sections.configs)
@@ -205,7 +206,8 @@ impl<'a> ModuleSections<'a> {
         section: &Section<'a>,
         environment: &Environment<'_>,
     ) -> Result<Vec<&'a str>, String> {
-        let (mut bases, mut section) = (Vec::new(), section);
+        let mut bases = Vec::new();
+        let mut section = section;
         while bases.len() < MAX_INHERITANCE_DEPTH {
             let reference = section.get("baseconfig").filter(|(_, value)| !value.is_empty());
             let base_name = match reference {

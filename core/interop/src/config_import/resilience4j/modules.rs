@@ -150,8 +150,8 @@ fn read_backoff(settings: &InstanceSettings<'_>) -> Backoff {
         return backoff;
     };
     backoff.mean_first_delay = first_delay;
-    let (factor, mut spread) =
-        (settings.read_number(MULTIPLIER_KEY), settings.read_number(JITTER_KEY));
+    let factor = settings.read_number(MULTIPLIER_KEY);
+    let mut spread = settings.read_number(JITTER_KEY);
     if !is_exponential {
         settings.report_if_set(
             &[MULTIPLIER_KEY, CAP_KEY],
@@ -176,8 +176,8 @@ fn read_backoff(settings: &InstanceSettings<'_>) -> Backoff {
     }
     let (jitter, _, simulated_spread) = backoff.closest_jitter();
     if (simulated_spread - backoff.jitter_ratio).abs() > 0.02 {
-        let (configured_percent, simulated_percent) =
-            (backoff.jitter_ratio * 100.0, simulated_spread * 100.0);
+        let configured_percent = backoff.jitter_ratio * 100.0;
+        let simulated_percent = simulated_spread * 100.0;
         let problem = format!(
             "±{configured_percent:.0}% is approximated by {jitter} jitter, ±{simulated_percent:.0}% around the same mean"
         );

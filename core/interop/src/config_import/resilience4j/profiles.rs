@@ -40,7 +40,8 @@ pub(super) fn active_documents<'a>(
     let active_profile_lists = profile_lists(&base_environment, chosen_profiles);
     let profiles = active_profile_lists.iter().flat_map(|list| profile_names(list)).collect();
 
-    let (mut selected, mut skipped) = (Vec::new(), Vec::new());
+    let mut selected = Vec::new();
+    let mut skipped = Vec::new();
     for document in documents {
         match profile_expression(document) {
             Some(expression) if !is_active(expression, &profiles)? => {

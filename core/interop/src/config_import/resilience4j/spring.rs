@@ -72,7 +72,8 @@ fn flatten(name: &str, value: &Value, document: &mut Document) -> Result<(), Str
 }
 
 fn parse_properties(text: &str) -> Result<Vec<Document>, String> {
-    let (mut documents, mut document) = (Vec::new(), Document::new());
+    let mut documents = Vec::new();
+    let mut document = Document::new();
     let mut list_indices: BTreeMap<String, usize> = BTreeMap::new();
     let mut lines = text.lines().map(str::trim);
     while let Some(first_line) = lines.next() {
@@ -83,7 +84,8 @@ fn parse_properties(text: &str) -> Result<Vec<Document>, String> {
         if first_line.is_empty() || first_line.starts_with(['#', '!']) {
             continue;
         }
-        let (mut line, mut last_line) = (first_line.to_owned(), first_line);
+        let mut line = first_line.to_owned();
+        let mut last_line = first_line;
         while (last_line.len() - last_line.trim_end_matches('\\').len()) % 2 == 1 {
             line.pop();
             last_line = lines.next().unwrap_or_default();

@@ -34,7 +34,8 @@ static_resources:
 fn routes_inherit_from_their_virtual_host_and_join_their_cluster() {
     let imported = detect_and_import(ENVOY_CONFIG);
     assert_eq!(policy_names(&imported), ["mail", "shop:/", "shop:/pay"]);
-    let (root, pay) = (&imported.policies["shop:/"], &imported.policies["shop:/pay"]);
+    let root = &imported.policies["shop:/"];
+    let pay = &imported.policies["shop:/pay"];
     assert_eq!([&root["timeout"], &root["deadline"]], ["500ms", "15s"]);
     assert_eq!(root["retry"]["attempts"], 5);
     assert_eq!(root["retry"]["active"], json!({ "share": "0%", "minimum": 3 }));

@@ -8,7 +8,8 @@ use super::{change, detect, detect_and_import, document_with_call, first_call};
 #[track_caller]
 fn assert_merged(text: &str, before: &Value, after: &Value) -> Vec<String> {
     let mut document = document_with_call(before);
-    let (format, existing) = (detect(text).unwrap(), first_call(&document));
+    let format = detect(text).unwrap();
+    let existing = first_call(&document);
     let merge = detect_and_import(text).merge(format, "web->shop", &existing).unwrap();
     change(&mut document, &merge.settings).unwrap();
     assert_eq!(first_call(&document), first_call(&document_with_call(after)), "{text}");
@@ -24,8 +25,8 @@ fn a_timeout_for_the_whole_call_is_the_deadline_of_a_call_with_retries() {
         "route: { cluster: shop, timeout: 5s }",
         "{ kind: VirtualService, spec: { http: [{ timeout: 5s }] } }",
     ] {
-        let (mut after, mut without_retries) =
-            (call_with_retries("5s"), json!({ "timeout": "5s" }));
+        let mut after = call_with_retries("5s");
+        let mut without_retries = json!({ "timeout": "5s" });
         if text.starts_with("methodConfig") {
             // Every gRPC channel reconnects with backoff.
             (after["reconnect"], without_retries["reconnect"]) = (json!({}), json!({}));

@@ -101,7 +101,8 @@ fn errors_have_a_line_and_a_column() {
 #[test]
 fn a_limit_key_is_followed_through_map_and_geo() {
     let geo = "geo $trusted { default 0; 10.0.0.0/8 1; }";
-    let (per_user, shared) = (Some(true), Some(false));
+    let per_user = Some(true);
+    let shared = Some(false);
     for (maps, expected) in [
         ("map $trusted $key { 0 $binary_remote_addr; 1 ''; }", per_user),
         ("map $trusted $key { default $binary_remote_addr; 1 partners; }", per_user),

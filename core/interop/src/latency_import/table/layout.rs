@@ -48,7 +48,8 @@ fn has_number(cells: &[String]) -> bool {
 }
 
 fn read_preview_rows(text: &str, delimiter: u8) -> Vec<Row> {
-    let (mut reader, mut rows) = (RowReader::new(text.as_bytes(), delimiter), Vec::new());
+    let mut reader = RowReader::new(text.as_bytes(), delimiter);
+    let mut rows = Vec::new();
     while rows.len() < PREVIEW_ROWS
         && let Ok(Some((line, cells))) = reader.next_row()
     {
@@ -126,7 +127,8 @@ fn is_unit_row(cells: &[String]) -> bool {
 
 /// Finds the index of the header: the row above the data with no numbers and the most non-empty cells. Title rows may contain numbers, such as a year.
 fn find_header_index(rows: &[Row], width: usize, request: &ImportRequest<'_>) -> Option<usize> {
-    let (mut best_candidate, mut data_rows) = (None::<((usize, bool), usize)>, 0);
+    let mut best_candidate = None::<((usize, bool), usize)>;
+    let mut data_rows = 0;
     for (index, (_, cells)) in rows.iter().enumerate().take(MAX_TITLE_ROWS) {
         let filled_cells = cells.iter().filter(|cell| !cell.is_empty()).count();
         let score = (filled_cells.min(width), is_known_header(cells, request));

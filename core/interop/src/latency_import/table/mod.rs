@@ -187,7 +187,8 @@ fn read_samples(
     let (series_column, series) = series_selector(layout, schema, request)?;
     let notation = infer_notation(layout, layout.preview_cells(column))?;
     let stated_unit = layout.columns[column].name.unit().or(schema.map(|schema| schema.unit));
-    let (width, mut first_short_line) = (layout.columns.len(), None);
+    let width = layout.columns.len();
+    let mut first_short_line = None;
     if layout.unit_column.is_none() {
         layout.columns[column].check_unit(request)?;
     }

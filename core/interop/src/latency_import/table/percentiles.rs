@@ -76,7 +76,8 @@ pub(super) fn read_columns(
         infer_notation(layout, members.iter().flat_map(|(index, _)| layout.preview_cells(*index)))?;
     let name_index = name_column(layout, members);
     let mean_column = find_mean_column(layout, members);
-    let (mut rows, mut latest_by_name) = (Vec::new(), BTreeMap::new());
+    let mut rows = Vec::new();
+    let mut latest_by_name = BTreeMap::new();
     for_each_data_row(layout, input, |line, cells| {
         let name =
             name_index.and_then(|index| cells.get(index)).map_or(DEFAULT_SERIES_NAME, |name| name);
@@ -199,7 +200,8 @@ fn common_unit(
 /// footer.
 fn check_width(layout: &Layout, line: u64, cells: &[&str], is_used: bool) -> Result<(), String> {
     if layout.is_row_too_long(cells) || is_used && layout.is_row_too_short(cells) {
-        let (expected, found) = (layout.columns.len(), cells.len());
+        let expected = layout.columns.len();
+        let found = cells.len();
         return Err(format!(
             "line {line}: expected {expected} cells as in the header, found {found}"
         ));
@@ -275,7 +277,8 @@ pub(super) fn read_rows(
     let is_fraction =
         layout.preview_cells(label).filter_map(parse_number).all(|number| number <= 1.0);
     let scale = if is_fraction { 100.0 } else { 1.0 };
-    let (mut values, mut skipped): (Vec<(f64, RawLatency)>, u64) = (Vec::new(), 0);
+    let mut values: Vec<(f64, RawLatency)> = Vec::new();
+    let mut skipped: u64 = 0;
     let mut mean = None;
     let mut text = input.whole_text(FORMAT)?.as_bytes();
     for_each_data_row(layout, Input::open(&mut text)?, |line, cells| {

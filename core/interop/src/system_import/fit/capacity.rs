@@ -162,7 +162,8 @@ fn statistics_by_node(level: &LoadLevel) -> BTreeMap<NodeKey, NodeStatistics> {
 }
 
 fn local_time(visit: &Visit, visits: &Visits) -> u64 {
-    let (mut awaited_time, mut covered_until) = (0_u64, 0);
+    let mut awaited_time = 0_u64;
+    let mut covered_until = 0;
     let callees = visits.0[visit.callees.clone()].iter();
     for callee in callees.filter(|callee| !callee.is_async) {
         let end = callee.start.saturating_add(callee.caller_duration);
@@ -175,7 +176,8 @@ fn local_time(visit: &Visit, visits: &Visits) -> u64 {
 
 /// Computes a node's demand at one load level. Each operation is compared with its own baseline, so the request mix may differ between levels.
 fn estimate_demand(sample: &NodeStatistics, baseline: &NodeStatistics) -> Demand {
-    let (mut growth, mut variance) = (0.0, 0.0);
+    let mut growth = 0.0;
+    let mut variance = 0.0;
     for (name, current) in &sample.local_time_by_operation {
         if let Some(reference) = baseline.local_time_by_operation.get(name) {
             let share = current.count / sample.local_time.count;

@@ -68,7 +68,8 @@ fn set_replicas(document: &mut Document, fit: TraceFit<'_>, visits: &Visits) -> 
     let mut visits_by_node =
         group_visits(visits.iter().map(|(id, visit)| (id, (visit.node, visit.role))));
     for endpoint in &fit.graph.endpoints {
-        let (node, visit) = (&fit.graph.nodes[endpoint.node], &fit.visits[endpoint.visits[0]]);
+        let node = &fit.graph.nodes[endpoint.node];
+        let visit = &fit.visits[endpoint.visits[0]];
         let node_visits = visits_by_node.remove(&(visit.node, visit.role)).unwrap_or_default();
         let replica_count = replicas::peak_instance_count(&node_visits, visits).min(MAX_REPLICAS);
         let settings = &document.value()["nodes"][&node.id];
@@ -102,7 +103,8 @@ fn compare_at_level(
             (entry.roots.iter()).map(|root| operation(&fit.visits[*root])).collect();
         let entry_visits = operations.iter().filter_map(|operation| roots.get(operation)).flatten();
         let durations: Vec<_> = entry_visits.map(|root| visits[*root].duration).collect();
-        let (traces, observed) = (durations.len() as u64, SortedSamples::of(durations));
+        let traces = durations.len() as u64;
+        let observed = SortedSamples::of(durations);
         let simulated = latencies_by_type.remove(&endpoint.id).map(SortedSamples::of);
         let seconds = |nanos: u64| nanos as f64 / 1e9;
         let quantile = |probability| QuantileFit {
@@ -136,7 +138,8 @@ fn simulate_latencies(
     document: &Document,
     seconds: f64,
 ) -> Result<BTreeMap<String, Vec<u64>>, Issues> {
-    let (scenario, mut document) = (document.scenario()?, document.clone());
+    let scenario = document.scenario()?;
+    let mut document = document.clone();
     let duration = (seconds.min(70_000.0) + scenario.cool_down.as_secs()).ceil();
     document.set("duration", json!(format!("{duration}s")))?;
     let run = runner::run(&document, 1)?;
@@ -146,7 +149,8 @@ fn simulate_latencies(
         ))
         .into());
     }
-    let (facts, types) = (Facts::new(&run.plan, &run.recording), scenario.requests.keys());
+    let facts = Facts::new(&run.plan, &run.recording);
+    let types = scenario.requests.keys();
     let types: Vec<_> = types.collect();
     let (from, to) = facts.window();
     let mut latencies: BTreeMap<_, Vec<_>> = BTreeMap::new();

@@ -49,7 +49,8 @@ impl FailureHandling {
         });
         let mut calls_by_link = group_visits(awaited_calls);
         calls_by_link.retain(|_, calls| calls.iter().any(|id| visits[*id].is_error));
-        let (mut failures, mut rewrites) = (Self::default(), BTreeMap::new());
+        let mut failures = Self::default();
+        let mut rewrites = BTreeMap::new();
         for (link, calls) in calls_by_link {
             failures.fit_link(link, &calls, visits, graph, &mut rewrites);
         }
@@ -115,8 +116,8 @@ impl FailureHandling {
     fn apply_rewrite(&mut self, id: VisitId, rewrite: Rewrite, visits: &mut Visits, graph: &Graph) {
         match rewrite {
             Rewrite::TimeOut(timeout) => {
-                let (is_error, is_duration_known) =
-                    (inherits_error(id, visits), visits[id].was_abandoned());
+                let is_error = inherits_error(id, visits);
+                let is_duration_known = visits[id].was_abandoned();
                 let visit = &mut visits.0[id];
                 (visit.is_error, visit.timed_out) = (is_error, true);
                 if !is_duration_known || visit.duration <= timeout {
@@ -184,12 +185,14 @@ fn infer_timeout(calls: &[VisitId], visits: &Visits) -> Option<u64> {
     let attempts = || calls.iter().map(|id| &visits[*id]);
     let successes = || attempts().filter(|call| !call.is_error).map(|call| call.caller_duration);
     let success_times = SortedSamples::of(successes());
-    let (median, p95) = (success_times.quantile(0.5), success_times.quantile(0.95));
+    let median = success_times.quantile(0.5);
+    let p95 = success_times.quantile(0.95);
     let min_timeout = median.max(p95 / 3 * 2).max(MIN_TIMEOUT);
     let slow_unanswered =
         || attempts().filter(|call| call.is_unanswered && call.caller_duration > min_timeout);
     let times = SortedSamples::of(slow_unanswered().map(|call| call.caller_duration));
-    let (lower_quartile, unanswered_count) = (times.quantile(0.25), slow_unanswered().count());
+    let lower_quartile = times.quantile(0.25);
+    let unanswered_count = slow_unanswered().count();
     let timeout = lower_quartile.max(p95);
     // Calls that hit a timeout fail after about the same time, and few successful calls take longer.
     let is_cluster = times.quantile(0.6) - times.quantile(0.1) <= lower_quartile / 4;

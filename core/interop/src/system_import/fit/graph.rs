@@ -182,7 +182,8 @@ fn build_nodes(
     capacity: &Capacity,
 ) -> (Vec<Node>, Vec<NodeId>) {
     let groups = group_visits(visits.iter().map(|(id, visit)| (id, (visit.node, visit.role))));
-    let (mut nodes, mut node_of) = (Vec::new(), vec![0; visits.0.len()]);
+    let mut nodes = Vec::new();
+    let mut node_of = vec![0; visits.0.len()];
     let mut slugs = SlugAllocator::default();
     for (((name, address), role), node_visits) in &groups {
         let mut same_name_groups = groups.range(((*name, Name::default()), Role::Service)..);

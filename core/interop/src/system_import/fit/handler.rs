@@ -122,7 +122,8 @@ impl<'a> Handlers<'a> {
     }
 
     fn caller_context(&self, endpoint: EndpointId) -> CallerContext {
-        let (visits, graph) = (self.visits, self.graph);
+        let visits = self.visits;
+        let graph = self.graph;
         let optional =
             (graph.failure_handling.optional_dependencies).range((endpoint, 0)..(endpoint + 1, 0));
         let variants = self.variants[endpoint].iter();

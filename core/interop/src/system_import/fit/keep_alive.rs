@@ -87,10 +87,12 @@ fn step_function_error(pairs: &[Vec<Call>], timeout: u64) -> f64 {
 
 /// The z-score of a Wilcoxon rank-sum test, stratified by instance pair, of whether calls are slower after idling for longer than `timeout`.
 fn z_score(pairs: &[Vec<Call>], timeout: u64) -> f64 {
-    let (mut rank_sum, mut variance) = (0.0, 0.0);
+    let mut rank_sum = 0.0;
+    let mut variance = 0.0;
     for calls in pairs.iter().filter(|calls| !calls.is_empty()) {
         let calls_after_idle = calls.iter().filter(|call| call.idle_nanos > timeout);
-        let (count, total) = (calls_after_idle.clone().count() as f64, calls.len() as f64);
+        let count = calls_after_idle.clone().count() as f64;
+        let total = calls.len() as f64;
         rank_sum += calls_after_idle.map(|call| call.overhead_rank).sum::<f64>();
         variance += count * (total - count) * (total + 1.0) / (12.0 * total * total);
     }

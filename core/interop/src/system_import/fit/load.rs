@@ -55,7 +55,8 @@ impl Load {
         total_rate: Option<f64>,
     ) -> Self {
         let starts: Vec<_> = visits.roots().map(|(_, root)| root.start).collect();
-        let (trace_count, gaps) = (starts.len(), interarrival_times(starts));
+        let trace_count = starts.len();
+        let gaps = interarrival_times(starts);
         let seconds = gaps.iter().sum::<u64>() as f64 / 1e9;
         let is_measured = seconds > 0.0;
         let trace_rate = if is_measured { gaps.len() as f64 / seconds } else { ASSUMED_RATE };

@@ -133,13 +133,14 @@ fn queue_wait(
     service_time: f64,
     [arrival_scv, service_scv]: [f64; 2],
 ) -> f64 {
-    let (offered_load, thread_count) = (rate * service_time, f64::from(threads));
+    let offered_load = rate * service_time;
+    let thread_count = f64::from(threads);
     let utilisation = offered_load / thread_count;
     if utilisation >= 1.0 {
         return f64::INFINITY;
     }
-    let (total_scv, regularity) =
-        (arrival_scv + service_scv, (1.0 - arrival_scv) * (1.0 - arrival_scv));
+    let total_scv = arrival_scv + service_scv;
+    let regularity = (1.0 - arrival_scv) * (1.0 - arrival_scv);
     let correction =
         libm::exp(-2.0 * (1.0 - utilisation) * regularity / (3.0 * utilisation * total_scv));
     erlang_c(threads, offered_load) * service_time / (thread_count - offered_load) * total_scv / 2.0
@@ -169,7 +170,8 @@ mod tests {
             self_time_growth: self_time - 0.0225,
             growth_standard_error: 1e-4,
         };
-        let (lowest, higher) = (demand(20.0, 0.0225), [demand(60.0, 0.035)]);
+        let lowest = demand(20.0, 0.0225);
+        let higher = [demand(60.0, 0.035)];
         let best = Resource::best_fit(Resource::cpu_candidates(), &lowest, &higher);
         assert_eq!(best, Some(Resource::Cpu(0.5)));
     }

@@ -67,7 +67,8 @@ impl Retry {
         attempts: &[VisitId],
         visits: &Visits,
     ) -> Option<Self> {
-        let (mut attempt_numbers, mut delays) = (BTreeMap::new(), [Vec::new(), Vec::new()]);
+        let mut attempt_numbers = BTreeMap::new();
+        let mut delays = [Vec::new(), Vec::new()];
         for (id, next) in repeats {
             let attempt_number: usize = attempt_numbers.get(id).copied().unwrap_or(1);
             attempt_numbers.insert(*next, attempt_number + 1);

@@ -42,7 +42,8 @@ pub(crate) struct TraceFit<'a> {
 impl<'a> TraceFit<'a> {
     pub(crate) fn build_draft(self) -> ScenarioDraft {
         let handlers = Handlers::new(self.visits, self.graph);
-        let (mut draft, mut by_node) = (ScenarioDraft::default(), BTreeMap::<_, Vec<_>>::new());
+        let mut draft = ScenarioDraft::default();
+        let mut by_node = BTreeMap::<_, Vec<_>>::new();
         let calls = self.reachable_call_graph(&handlers);
         for endpoint in calls.keys() {
             by_node.entry(self.graph.endpoints[*endpoint].node).or_default().push(*endpoint);

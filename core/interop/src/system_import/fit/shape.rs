@@ -73,7 +73,8 @@ pub(super) fn shape_and_self_time(
         (visits[id].callees.clone()).partition(|callee| visits[*callee].is_async);
     let calls = collect_awaited_calls(id, &awaited_calls, visits, graph);
     let (parts, times): (Vec<_>, Vec<_>) = split_into_stages(&calls).map(stage_step).unzip();
-    let (mut parts, mut wait_time) = (collapse_loops(&parts), saturating_sum(times));
+    let mut parts = collapse_loops(&parts);
+    let mut wait_time = saturating_sum(times);
     if size(&parts) > MAX_STEPS {
         (parts, wait_time) = loop_per_callee(&calls, wait_time);
     }
@@ -108,7 +109,8 @@ fn collect_awaited_calls(
             retries.insert(*next);
             last_attempt = *next;
         }
-        let (start, visit) = (visits[*first_attempt].start, &visits[last_attempt]);
+        let start = visits[*first_attempt].start;
+        let visit = &visits[last_attempt];
         let modelled_time = if visit.timed_out {
             visit.caller_duration
         } else {

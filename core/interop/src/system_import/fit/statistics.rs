@@ -49,7 +49,8 @@ impl SortedSamples {
     pub(crate) fn fit_distribution(&self) -> Distribution {
         let point = |probability: f64| (probability, self.interpolated_quantile(probability));
         let mut points = vec![point(0.0)];
-        let (mut skipped_points, median) = (Vec::new(), self.interpolated_quantile(0.5));
+        let mut skipped_points = Vec::new();
+        let median = self.interpolated_quantile(0.5);
         for pair in PROBABILITIES[1..].windows(2) {
             let (from, to) = (points[points.len() - 1], point(pair[1]));
             skipped_points.push(point(pair[0]));

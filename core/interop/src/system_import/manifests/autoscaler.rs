@@ -12,9 +12,11 @@ use super::system::{DeclaredSystem, Notes, Workload, list_items, printable, whol
 pub(super) fn apply_autoscalers(autoscalers: &[Value], system: &mut DeclaredSystem) {
     let mut by_target = BTreeMap::<_, Vec<_>>::new();
     for autoscaler in autoscalers {
-        let (id, target) = (resource_name(autoscaler), &autoscaler["spec"]["scaleTargetRef"]);
+        let id = resource_name(autoscaler);
+        let target = &autoscaler["spec"]["scaleTargetRef"];
         let field = |key: &str| printable(target[key].as_str().unwrap_or_default());
-        let (kind, name) = (field("kind"), field("name"));
+        let kind = field("kind");
+        let name = field("name");
         let is_target = |workload: &Workload| {
             workload.id.name == name
                 && workload.kind == kind
@@ -102,7 +104,8 @@ fn cpu_target(
     workload: &mut Workload,
     notes: &mut Notes,
 ) -> Option<f64> {
-    let (requests, target) = (&workload.cpu_requests, &workload.id.name);
+    let requests = &workload.cpu_requests;
+    let target = &workload.id.name;
     let mut measured_request = requests.pod_total;
     if let Some(container) = metric["container"].as_str() {
         let Some((_, request)) =

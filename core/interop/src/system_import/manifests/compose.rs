@@ -165,7 +165,8 @@ fn read_workload(name: &str, service: &Value, notes: &mut Notes) -> Workload {
 
 fn report_unmodelled(name: &str, service: &Value, notes: &mut Notes) {
     let deploy = &service["deploy"];
-    let (resources, update) = (&deploy["resources"], &deploy["update_config"]);
+    let resources = &deploy["resources"];
+    let update = &deploy["update_config"];
     for (value, introduction) in [
         (
             &service["env_file"],
@@ -220,7 +221,8 @@ fn convert_duration(value: &Value, default: u32, name: &str, notes: &mut Notes) 
 
 fn parse_millis(text: &str) -> Option<u64> {
     let is_unit = |letter: char| letter.is_ascii_alphabetic();
-    let (mut rest, mut sum) = (text, 0.0);
+    let mut rest = text;
+    let mut sum = 0.0;
     while !rest.is_empty() {
         let (number, tail) = rest.split_at(rest.find(is_unit)?);
         let (unit, tail) =
@@ -247,7 +249,8 @@ fn interpolate_variables(value: &mut Value, notes: &mut Notes) {
 
 fn substitute_defaults(mut rest: &str, notes: &mut Notes) -> String {
     // `open_braces` records, for each open brace, whether the text inside it is kept.
-    let (mut result, mut open_braces) = (String::new(), Vec::new());
+    let mut result = String::new();
+    let mut open_braces = Vec::new();
     let mut hidden_depth = 0_usize;
     while let Some(letter) = rest.chars().next() {
         rest = &rest[letter.len_utf8()..];

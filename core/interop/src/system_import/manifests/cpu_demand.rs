@@ -34,8 +34,8 @@ impl DeclaredSystem {
         pool: &ServicePool,
         usage: CpuUsage,
     ) -> bool {
-        let (traced_node, node) =
-            (&fit.graph.nodes[pool.traced_node], &draft.scenario["nodes"][&pool.name]);
+        let traced_node = &fit.graph.nodes[pool.traced_node];
+        let node = &draft.scenario["nodes"][&pool.name];
         let limit = node["cpu"]["limit"].as_f64();
         let skip_reason = if node["kind"] != "service" {
             Some(
@@ -117,7 +117,8 @@ fn set_cpu_demand(draft: &mut ScenarioDraft, fit: TraceFit<'_>, pool: &ServicePo
             |self_time: &Distribution| map_times(self_time, &|time| time.min(cap))?.mean();
         times.iter().filter_map(|(share, self_time)| Some(share * capped_mean(self_time)?)).sum()
     };
-    let (mut low, mut cap) = (Span::ZERO, Span(1 << BISECTIONS));
+    let mut low = Span::ZERO;
+    let mut cap = Span(1 << BISECTIONS);
     let non_cpu_time = mean_work(cap) - demand;
     for _ in 0..BISECTIONS {
         let middle = Span(u64::midpoint(low.0, cap.0));

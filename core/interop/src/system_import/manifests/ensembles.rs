@@ -148,7 +148,8 @@ struct DisjointClusters(BTreeMap<WorkloadId, WorkloadId>);
 
 impl DisjointClusters {
     fn join(&mut self, first: WorkloadId, second: WorkloadId) {
-        let (kept_label, old_label) = (self.0[&first], self.0[&second]);
+        let kept_label = self.0[&first];
+        let old_label = self.0[&second];
         if kept_label != old_label {
             for label in self.0.values_mut().filter(|label| **label == old_label) {
                 *label = kept_label;

@@ -52,8 +52,8 @@ impl DeclaredSystem {
     /// Applies an Istio policy to a call. A timeout inferred from traces takes precedence. So does an inferred retry policy, unless Istio also retries
     /// errors.
     fn set_policy(&mut self, draft: &mut ScenarioDraft, call: &str, policy: &Value) {
-        let (path, traced_policy) =
-            (format!("calls.{call}"), draft.scenario["calls"][call].clone());
+        let path = format!("calls.{call}");
+        let traced_policy = draft.scenario["calls"][call].clone();
         if traced_policy.is_null() {
             return draft.set(&path, policy.clone(), Declared);
         }
@@ -106,14 +106,17 @@ impl DeclaredSystem {
     fn check_mesh(&mut self) {
         let mut owners = BTreeMap::new();
         for resource in &self.istio_resources {
-            let (id, kind, spec) = (resource_name(resource), kind(resource), &resource["spec"]);
+            let id = resource_name(resource);
+            let kind = kind(resource);
+            let spec = &resource["spec"];
             let hosts = list_items(&spec["hosts"]).iter().chain([&spec["host"]]);
             let is_scoped = spec["gateways"].is_array() || spec["workloadSelector"].is_object();
             for host in hosts.filter_map(Value::as_str).filter(|_| !is_scoped) {
                 if let Some(first_name) =
                     owners.insert((kind, id.namespace.clone(), host), id.name.clone())
                 {
-                    let (second_name, host) = (&id.name, printable(host));
+                    let second_name = &id.name;
+                    let host = printable(host);
                     self.notes.add_mistake(&format!(
                         "{kind} {first_name} and {kind} {second_name} both configure the host {host}"
                     ));
@@ -138,7 +141,8 @@ impl DeclaredSystem {
                             .unwrap_or_default();
                         format!("{} {} %", printable(name), route["weight"].as_u64().unwrap_or(0))
                     });
-                    let (name, weights) = (&id.name, weights.collect::<Vec<_>>().join(", "));
+                    let name = &id.name;
+                    let weights = weights.collect::<Vec<_>>().join(", ");
                     self.notes.general.push(format!("The weights of VirtualService {name} ({weights}) are not simulated; traffic is split by replica count instead. Traffic weights are simulated only on a default route with one simulated workload per destination, and only if the service has no capacity estimated from traces and consumes no topic."));
                 } else if destinations
                     .iter()

@@ -57,7 +57,9 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
         let introduction = "These Helm tests and hooks are not part of the running system, so they are not imported";
         system.notes.add_to_list(introduction, &resource_name(hook).name);
     }
-    let (mut services, mut autoscalers, mut specs) = (Vec::new(), Vec::new(), BTreeMap::new());
+    let mut services = Vec::new();
+    let mut autoscalers = Vec::new();
+    let mut specs = BTreeMap::new();
     let rollouts = manifests.iter().filter(|resource| kind(resource) == "Rollout");
     let templates: Vec<_> =
         rollouts.filter_map(|rollout| referenced_deployment(&manifests, rollout)).collect();
@@ -112,9 +114,11 @@ fn is_transient_hook(resource: &Value) -> bool {
 
 /// Keeps only the last definition of each resource, as `kubectl apply` does.
 fn deduplicate<'a>(resources: &'a [Value], system: &mut DeclaredSystem) -> Vec<&'a Value> {
-    let (mut latest_versions, mut indices) = (Vec::new(), BTreeMap::new());
+    let mut latest_versions = Vec::new();
+    let mut indices = BTreeMap::new();
     for resource in resources {
-        let (kind, id) = (kind(resource), resource_name(resource));
+        let kind = kind(resource);
+        let id = resource_name(resource);
         let index = *indices.entry((kind, id.clone())).or_insert(latest_versions.len());
         if index == latest_versions.len() {
             latest_versions.push(resource);
@@ -122,7 +126,8 @@ fn deduplicate<'a>(resources: &'a [Value], system: &mut DeclaredSystem) -> Vec<&
         }
         latest_versions[index] = resource;
         if kind == "ConfigMap" || id.name != "unnamed" && !has_kind(resource, PASSIVE_KINDS) {
-            let (kind, name) = (printable(kind), id.name);
+            let kind = printable(kind);
+            let name = id.name;
             let sentence = format!("{kind} {name} is defined twice; the last definition is used");
             system.notes.add_mistake(&sentence);
         }
@@ -141,7 +146,9 @@ fn add_workload(
     manifests: &[&Value],
     system: &mut DeclaredSystem,
 ) -> Option<WorkloadId> {
-    let (id, kind, spec) = (resource_name(resource), kind(resource), &resource["spec"]);
+    let id = resource_name(resource);
+    let kind = kind(resource);
+    let spec = &resource["spec"];
     let template = match kind {
         "Pod" => resource,
         _ => &referenced_deployment(manifests, resource).unwrap_or(resource)["spec"]["template"],
@@ -180,7 +187,8 @@ fn add_workload(
 }
 
 fn add_service(resource: &Value, manifests: &[&Value], system: &mut DeclaredSystem) {
-    let (id, spec) = (resource_name(resource), &resource["spec"]);
+    let id = resource_name(resource);
+    let spec = &resource["spec"];
     let selector = scalar_entries(&spec["selector"]);
     let is_selected = |workload: &Workload| {
         !selector.is_empty()

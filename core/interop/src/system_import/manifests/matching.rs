@@ -61,7 +61,8 @@ impl DeclaredSystem {
                 self.notes.add_to_list(introduction, &node.label);
             } else if !pools.iter().any(|pool| pool.traced_node == traced) {
                 self.attach_workloads(draft, node, &matched_workloads);
-                let (name, share) = (node.id.clone(), 1.0);
+                let name = node.id.clone();
+                let share = 1.0;
                 pools.push(ServicePool { name, traced_node: traced, traffic_ratio: share });
             }
         }

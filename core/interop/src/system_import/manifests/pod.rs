@@ -42,7 +42,8 @@ pub(super) fn read_spec(
     workload: &mut Workload,
     notes: &mut Notes,
 ) {
-    let (containers, name) = (list_items(&pod["containers"]), workload.id.name.clone());
+    let containers = list_items(&pod["containers"]);
+    let name = workload.id.name.clone();
     let field = |container: &Value, key: &str| scalar_text(&container[key]).unwrap_or_default();
     let is_main = |container: &&Value| {
         !images::is_sidecar(&field(container, "image"), &field(container, "name"))
@@ -194,7 +195,8 @@ fn pre_stop_delay(hook: &Value) -> Option<f64> {
 /// Reads the update strategy in the `spec` of a workload.
 pub(super) fn read_strategy(spec: &Value, workload: &mut Workload, notes: &mut Notes) {
     let strategy = spec.get("updateStrategy").unwrap_or(&spec["strategy"]);
-    let (name, replicas) = (&workload.id.name, f64::from(workload.initial_replicas()));
+    let name = &workload.id.name;
+    let replicas = f64::from(workload.initial_replicas());
     let pod_count = |value: &Value, round: fn(f64) -> f64| {
         let percent = value.as_str().and_then(|text| text.strip_suffix('%')?.parse::<f64>().ok());
         whole_number(value).or(percent.map(|percent| round(replicas * percent / 100.0) as u32))

@@ -90,10 +90,12 @@ impl Manifests {
                 problem.into()
             }
         })?;
-        let (mut resources, mut layers) = (Vec::new(), Vec::new());
+        let mut resources = Vec::new();
+        let mut layers = Vec::new();
         let has_include = documents.iter().any(|(document, _)| document.get("include").is_some());
         for (document, mask) in documents {
-            let (mut services, mask) = (Vec::new(), mask["services"].clone());
+            let mut services = Vec::new();
+            let mask = mask["services"].clone();
             classify_documents(vec![document], &mut resources, &mut services);
             if !is_helm_values(stem) && (!services.is_empty() || !mask.is_null()) {
                 let stem = stem.to_owned();
@@ -140,7 +142,8 @@ impl Manifests {
 
     /// The services of all Compose files, and the mask of their replaced settings.
     fn merged_compose_services(&self) -> (Value, Value) {
-        let (mut services, mut override_mask) = (Value::Null, Value::Null);
+        let mut services = Value::Null;
+        let mut override_mask = Value::Null;
         for layer in &self.compose_layers {
             if layer.override_mask.is_boolean() {
                 services = Value::Null;

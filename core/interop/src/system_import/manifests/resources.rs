@@ -31,8 +31,8 @@ pub(super) fn read_cpu_resources(
     });
     let ranges = ranges.flat_map(|resource| list_items(&resource["spec"]["limits"]));
     let ranges: Vec<_> = ranges.filter(|range| range["type"] == "Container").collect();
-    let ([request, limit], [pod_request, pod_limit]) =
-        (cpu_request_and_limit(main, &ranges), cpu_request_and_limit(pod, &[]));
+    let [request, limit] = cpu_request_and_limit(main, &ranges);
+    let [pod_request, pod_limit] = cpu_request_and_limit(pod, &[]);
     let request = if limit.is_null() { non_null_or(request, pod_request) } else { request };
     set_cpu(request, non_null_or(limit, pod_limit), workload, notes);
     let name = |container: &Value| scalar_text(&container["name"]).unwrap_or_default();

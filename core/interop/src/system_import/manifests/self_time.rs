@@ -48,7 +48,8 @@ pub(super) fn split_by_assumption(
     fit: TraceFit<'_>,
     pool: &ServicePool,
 ) -> bool {
-    let (name, id) = (&pool.name, pool.traced_node);
+    let name = &pool.name;
+    let id = pool.traced_node;
     let endpoints = fit.graph.endpoints.iter().filter(|endpoint| endpoint.node == id);
     let visits: Vec<_> = endpoints.flat_map(|endpoint| &endpoint.visits).collect();
     let mut roots: Vec<_> = visits.iter().map(|visit| fit.visits[**visit].root).collect();
@@ -83,9 +84,11 @@ pub(super) fn split_service_work(
 /// The maximum CPU seconds per visit that cause no throttling, core sharing or autoscaling. `rate` is visits per second, and `burst` is the highest
 /// number of visits that one request makes.
 fn max_work(node: &Value, rate: f64, burst: f64) -> f64 {
-    let (cpu, autoscale) = (&node["cpu"], &node["autoscale"]);
+    let cpu = &node["cpu"];
+    let autoscale = &node["autoscale"];
     let replicas = autoscale["min"].as_f64().or(node["replicas"].as_f64()).unwrap_or(1.0);
-    let (rate, limit) = ((rate / replicas).max(1e-9), cpu["limit"].as_f64());
+    let rate = (rate / replicas).max(1e-9);
+    let limit = cpu["limit"].as_f64();
     // The CFS quota must cover a busy period: the mean number of visits, plus three standard deviations, plus one more request.
     let mean_visits = rate * CFS_PERIOD;
     let peak_visits = mean_visits + 3.0 * (mean_visits * burst).sqrt() + burst + 1.0;

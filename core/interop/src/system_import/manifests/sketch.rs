@@ -113,7 +113,8 @@ impl DeclaredSystem {
     fn report_unreachable(&mut self, entry: Option<WorkloadId>, calls: &CallGraph) {
         let ids = 0..self.workloads.len();
         let brokers: Vec<_> = ids.clone().map(|id| self.consumed_broker(id)).collect();
-        let (mut reachable, mut pending) = (BTreeSet::new(), Vec::from_iter(entry));
+        let mut reachable = BTreeSet::new();
+        let mut pending = Vec::from_iter(entry);
         while let Some(id) = pending.pop() {
             if reachable.insert(id) {
                 let splits =
@@ -178,7 +179,8 @@ impl DeclaredSystem {
             let selected_workloads = self.services[service].workloads.iter();
             let group: BTreeSet<_> =
                 selected_workloads.map(|id| self.cluster_representative(*id)).collect();
-            let (caller, mut group) = (&self.workloads[from], Vec::from_iter(group));
+            let caller = &self.workloads[from];
+            let mut group = Vec::from_iter(group);
             let source_broker = self.consumed_broker(from);
             group
                 .retain(|id| self.workloads[*id].node_name.is_some() && Some(*id) != source_broker);
@@ -201,13 +203,15 @@ impl DeclaredSystem {
     }
 
     fn add_node(&mut self, draft: &mut ScenarioDraft, id: WorkloadId, calls: &CallGraph) {
-        let (workload, label) = (&self.workloads[id], self.node_label(id));
+        let workload = &self.workloads[id];
+        let label = self.node_label(id);
         let is_first = self.cluster_representative(id) == id;
         let Some(node) = workload.node_name.clone().filter(|_| is_first && !self.is_store(id))
         else {
             return;
         };
-        let (path, role) = (format!("nodes.{node}"), workload.role);
+        let path = format!("nodes.{node}");
+        let role = workload.role;
         let mut node_json = match role {
             Role::Database => json!({ "kind": "database" }),
             Role::Cache => json!({ "kind": "cache" }),

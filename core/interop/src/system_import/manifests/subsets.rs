@@ -102,7 +102,8 @@ impl DeclaredSystem {
         route: &Value,
         workloads: &[WorkloadId],
     ) -> Option<BTreeMap<WorkloadId, u64>> {
-        let (destinations, mut weights) = (list_items(&route["route"]), BTreeMap::new());
+        let destinations = list_items(&route["route"]);
+        let mut weights = BTreeMap::new();
         for destination in destinations {
             let target = &destination["destination"];
             let service = self.services.iter().find(|service| {

@@ -209,7 +209,8 @@ impl DeclaredSystem {
                     prefix_ends.chain([issue.path.len()]).map(|end| &issue.path[..end]);
                 let provenance_by_path = &draft.scenario["provenance"];
                 if let Some(path) = ancestors.find(|path| provenance_by_path[*path] == "declared") {
-                    let (issue_path, problem) = (&issue.path, &issue.problem);
+                    let issue_path = &issue.path;
+                    let problem = &issue.problem;
                     // An imported lag threshold is always in range, so the only possible problem is a missing subscription.
                     match issue_path.strip_suffix(".autoscale.lag") {
                         Some(node) => self

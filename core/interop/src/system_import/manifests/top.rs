@@ -109,8 +109,11 @@ impl TopSamples {
 
 /// Parses the text into samples, and counts the lines without a usage, such as dates. A header or a repeated pod starts a new sample.
 fn parse_samples(text: &str) -> Result<(Vec<Vec<UsageRow>>, usize), String> {
-    let (mut tables, mut header, mut seen_rows) = (Vec::new(), Vec::new(), BTreeSet::new());
-    let (mut skipped_lines, mut is_after_separator) = (0, false);
+    let mut tables = Vec::new();
+    let mut header = Vec::new();
+    let mut seen_rows = BTreeSet::new();
+    let mut skipped_lines = 0;
+    let mut is_after_separator = false;
     for (line, line_number) in text.lines().zip(1..) {
         let words: Vec<_> = line.split_whitespace().collect();
         let line_error = |expected: &str| {
@@ -207,7 +210,8 @@ impl DeclaredSystem {
                 if rows.iter().any(|row| row.namespace != rows[0].namespace) {
                     ambiguous_nodes.push(node.clone());
                 }
-                let (cores, pods) = (rows.iter().map(|row| row.cores).sum(), rows.len() as f64);
+                let cores = rows.iter().map(|row| row.cores).sum();
+                let pods = rows.len() as f64;
                 samples.entry(node).or_default().push(CpuUsage { cores, pod_count: pods });
             }
         }

@@ -144,13 +144,13 @@ impl DeclaredSystem {
                     .to_owned()
             },
             |calls| {
-                let (total, shares) =
-                    (counted(calls.total(), "call"), format_ratios(&|id| calls.traffic_ratio(id)));
+                let total = counted(calls.total(), "call");
+                let shares = format_ratios(&|id| calls.traffic_ratio(id));
                 format!("The traces show {shares} of {total}.")
             },
         );
-        let (service, declared_split) =
-            (&route.service, format_ratios(&|id| route.traffic_ratio(id)));
+        let service = &route.service;
+        let declared_split = format_ratios(&|id| route.traffic_ratio(id));
         format!("Istio splits the traffic to Service {service} as {declared_split}. {traced_split}")
     }
 
@@ -192,7 +192,8 @@ impl DeclaredSystem {
             let calls = callees.iter().flat_map(call_paths);
             calls.chain([format!("nodes.{name}")]).collect()
         };
-        let (mut pools, mut weights) = (Vec::new(), BTreeMap::new());
+        let mut pools = Vec::new();
+        let mut weights = BTreeMap::new();
         for id in &route.workloads {
             let label = self.workload_label(*id);
             let name = draft.unused_node_name(&label);

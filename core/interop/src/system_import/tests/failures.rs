@@ -25,7 +25,8 @@ fn assert_availability(model: &Model, crashed_node: Option<&str>, expected: f64)
 /// Builds a trace in which `a` calls `b` once per letter, 10 ms apart. `o` succeeds, `e` fails, `r` is refused, `n` gets a 404, and `t` times out
 /// after 200 ms. `l` is a timeout whose server span is lost. A trailing `!` makes `a` fail too.
 fn trace_with_outcomes(outcomes: &str) -> Vec<(SpanRow, Value)> {
-    let (mut spans, mut now) = (Vec::new(), 0);
+    let mut spans = Vec::new();
+    let mut now = 0;
     for (letter, id) in outcomes.trim_end_matches('!').chars().zip(2..) {
         let client_millis = if "tl".contains(letter) { 200 } else { 20 };
         let mut tags = json!({ "url.full": "http://b:81/", "error": letter != 'o' });

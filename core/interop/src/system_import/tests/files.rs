@@ -25,8 +25,8 @@ fn the_order_of_compose_variants_is_reported() {
     let override_file = ("app/compose.override.yaml", "services: {web: {scale: 5}}");
     let test_file = ("app/compose.test.yaml", "services: {web: {scale: 9}}");
     let notes = |files| import_files(files).unwrap().report.notes.concat();
-    let (default_files, with_variant) =
-        ([override_file, BASE_COMPOSE_FILE], [override_file, test_file, BASE_COMPOSE_FILE]);
+    let default_files = [override_file, BASE_COMPOSE_FILE];
+    let with_variant = [override_file, test_file, BASE_COMPOSE_FILE];
     assert!(!notes(&default_files[..]).contains("were merged"));
     assert!(
         notes(&with_variant[..]).contains("app/compose, app/compose.override, app/compose.test.")

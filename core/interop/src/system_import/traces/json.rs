@@ -84,7 +84,8 @@ pub(super) struct TagValue(pub(super) String);
 
 impl<'de> Deserialize<'de> for TagValue {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        let (convert, unwraps) = (str::to_owned, true);
+        let convert = str::to_owned;
+        let unwraps = true;
         (deserializer.deserialize_any(ScalarVisitor { convert, unwraps_objects: unwraps }))
             .map(Self)
     }

@@ -70,7 +70,8 @@ pub(super) fn without_user_segments(path: &str) -> String {
     };
     let mut segments: Vec<_> = path.split('/').collect();
     for index in 2..segments.len() {
-        let (previous, segment) = (segments[index - 1], segments[index]);
+        let previous = segments[index - 1];
+        let segment = segments[index];
         if is_among(previous.strip_suffix('s').unwrap_or(previous), OWNER_SEGMENTS)
             && segment.starts_with(char::is_alphanumeric)
             && !is_among(segment, ACTION_SEGMENTS)

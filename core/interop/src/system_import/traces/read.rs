@@ -56,8 +56,10 @@ fn read_envelope<R: Read>(
         let expected = "a list or object of OTLP, Jaeger or Zipkin v2 traces";
         return json.for_each_element(expected, |json| read_envelope(json, spans, is_otlp));
     }
-    let (first_index, mut zipkin) = (spans.all.len(), ZipkinSpan::default());
-    let (mut resource, mut processes) = (None::<Resource>, None);
+    let first_index = spans.all.len();
+    let mut zipkin = ZipkinSpan::default();
+    let mut resource = None::<Resource>;
+    let mut processes = None;
     json.for_each_entry(|json, key| {
         let mismatch = &mut zipkin.type_error;
         match key {

@@ -176,7 +176,9 @@ impl<R: Read> JsonStream<R> {
     }
 
     fn describe_error(&self, error: &serde_json::Error) -> String {
-        let (line, column, text) = (error.line(), error.column(), error.to_string());
+        let line = error.line();
+        let column = error.column();
+        let text = error.to_string();
         let cause = text.strip_suffix(&format!(" at line {line} column {column}"));
         let mut cause: String = cause.unwrap_or(&text).chars().take(200).collect();
         if error.classify() == Category::Syntax {
@@ -254,7 +256,8 @@ fn without_lone_surrogates(text: &str) -> Option<String> {
         let digits = text.get(offset..offset + ESCAPE_LENGTH)?.strip_prefix(r"\u")?;
         u16::from_str_radix(digits, 16).ok()
     };
-    let (mut repaired, mut resume_at) = (None::<String>, 0);
+    let mut repaired = None::<String>;
+    let mut resume_at = 0;
     for (index, _) in text.match_indices('\\') {
         if index < resume_at {
             continue;

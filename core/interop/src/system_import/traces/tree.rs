@@ -44,7 +44,9 @@ pub(crate) struct SpanForest {
 impl SpanForest {
     /// Fails if a trace has cyclic parents or is too deep.
     pub(crate) fn new(spans: Spans) -> Result<Self, String> {
-        let (mut names, span_links, mut spans) = (spans.names, spans.span_links, spans.all);
+        let mut names = spans.names;
+        let span_links = spans.span_links;
+        let mut spans = spans.all;
         let mut unnamed_span_count = 0;
         for span in spans.iter_mut().filter(|span| span.service.is_empty()) {
             span.service = names.intern("unknown");
@@ -142,7 +144,8 @@ impl SpanForest {
         &mut self,
         span_links: &BTreeMap<SpanContext, SpanContext>,
     ) -> Result<Vec<u32>, String> {
-        let (mut trace_offset, mut top_servers) = (0, Vec::new());
+        let mut trace_offset = 0;
+        let mut top_servers = Vec::new();
         for trace in self.spans.chunk_by(|left, right| left.trace_id == right.trace_id) {
             let parents: Vec<_> = (0..trace.len()).map(|span| find_parent(trace, span)).collect();
             check_depth(trace, &parents)?;
@@ -341,7 +344,8 @@ fn find_parent(trace: &[Span], index: usize) -> Option<usize> {
 
 fn check_depth(trace: &[Span], parents: &[Option<usize>]) -> Result<(), String> {
     const VISITING: u32 = u32::MAX;
-    let (mut depths, mut path) = (vec![0; trace.len()], Vec::new());
+    let mut depths = vec![0; trace.len()];
+    let mut path = Vec::new();
     for start in 0..trace.len() {
         let mut next = Some(start);
         while let Some(span) = next.filter(|span| depths[*span] == 0) {
@@ -349,7 +353,8 @@ fn check_depth(trace: &[Span], parents: &[Option<usize>]) -> Result<(), String> 
             path.push(span);
             next = parents[span];
         }
-        let (mut depth, id) = (next.map_or(0, |span| depths[span]), trace[start].trace_id);
+        let mut depth = next.map_or(0, |span| depths[span]);
+        let id = trace[start].trace_id;
         if let Some(span) = next.filter(|_| depth == VISITING) {
             let span = trace[span].id;
             return Err(format!(

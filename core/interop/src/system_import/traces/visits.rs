@@ -159,7 +159,8 @@ impl Visits {
             });
             let mut caller_id = root_id;
             while caller_id < visits.len() {
-                let (first_callee, depth) = (visits.len(), visits[caller_id].depth + 1);
+                let first_callee = visits.len();
+                let depth = visits[caller_id].depth + 1;
                 let callees = collect_callees(forest, &mut visits[caller_id]).into_iter();
                 visits.extend(callees.map(|callee| Visit {
                     caller: Some(caller_id),
@@ -197,7 +198,8 @@ impl Visits {
 
     /// A visit and all visits below it.
     pub(crate) fn subtree(&self, id: VisitId) -> Vec<VisitId> {
-        let (mut subtree, mut next) = (vec![id], 0);
+        let mut subtree = vec![id];
+        let mut next = 0;
         while let Some(id) = subtree.get(next) {
             subtree.extend(self[*id].callees.clone());
             next += 1;
@@ -218,8 +220,9 @@ fn collect_callees(forest: &SpanForest, visit: &mut Visit) -> Vec<Visit> {
         let consumers = forest.children(visit.span_index);
         return consumers.map(|span| Visit::of_span(forest, span)).collect();
     }
-    let (mut callees, mut internal_spans, mut end) =
-        (Vec::new(), vec![visit.span_index], entry_span.end());
+    let mut callees = Vec::new();
+    let mut internal_spans = vec![visit.span_index];
+    let mut end = entry_span.end();
     let is_remote = |index: &u32| {
         let span = &forest.spans[*index as usize];
         span.service != entry_span.service
@@ -268,7 +271,8 @@ fn collect_callees(forest: &SpanForest, visit: &mut Visit) -> Vec<Visit> {
 /// Gives a failed call without a server span the operation of the next call, if both have the same callee and client span name.
 fn name_refused_calls(forest: &SpanForest, calls: &mut [Visit]) {
     for index in (1..calls.len()).rev() {
-        let (call, next) = (&calls[index - 1], &calls[index]);
+        let call = &calls[index - 1];
+        let next = &calls[index];
         let is_same_request =
             (call.node, call.client_operation) == (next.node, next.client_operation);
         if call.is_error && is_same_request && forest.is_leaf_call(call.span_index) {

@@ -33,7 +33,8 @@ pub(super) struct Endpoint {
 impl ZipkinSpan {
     /// Adds the span. Returns `None` if the object is not a span.
     pub(super) fn add_to(mut self, spans: &mut Spans) -> Option<Result<(), String>> {
-        let (trace, id) = (self.trace_id?, self.id?);
+        let trace = self.trace_id?;
+        let id = self.id?;
         let local_endpoint = self.local_endpoint.unwrap_or_default();
         (self.tags).add_peer_name(self.remote_endpoint.unwrap_or_default().service_name.0);
         let span = Span {

@@ -55,7 +55,8 @@ impl<C: Clone, S: StateMachine<C>, R> MultiPaxos<C, S, R> {
             checkpoint.disk.write(record);
         }
         checkpoint.record_count = records.len();
-        let (memory, disk) = (&mut self.durable, &checkpoint.disk);
+        let memory = &mut self.durable;
+        let disk = &checkpoint.disk;
         let unchanged_len =
             std::mem::replace(&mut checkpoint.unchanged_up_to, disk.log.len() as Index);
         memory.log.truncate(unchanged_len as usize);

@@ -133,7 +133,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
             return;
         }
         debug_assert_eq!(ballot.proposer, self.me, "a ballot has one proposer");
-        let (quorum, batch) = (self.quorum_size(), self.parameters.batch);
+        let quorum = self.quorum_size();
+        let batch = self.parameters.batch;
         let Some(instance) = self.open_decrees.get_mut(&decree) else {
             return;
         };
@@ -160,7 +161,8 @@ impl<C: Clone, S: StateMachine<C>, R> Paxos<C, S, R> {
         let chosen = instance.and_then(|open| open.count_accept(from, ballot, quorum));
         if let Some(value) = chosen {
             let values: Arc<[_]> = [value].into();
-            let (me, values) = (self.me, &values);
+            let me = self.me;
+            let values = &values;
             let others = (0..self.parameters.processes).filter(|other| *other != me);
             out.extend(others.map(|to| Output::Send {
                 to,

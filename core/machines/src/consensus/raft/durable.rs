@@ -214,7 +214,8 @@ mod tests {
 
     #[test]
     fn records_rebuild_the_state() {
-        let (mut state, mut disk) = (Durable::default(), DurabilityTracker::default());
+        let mut state = Durable::default();
+        let mut disk = DurabilityTracker::default();
         let mut rebuilt_state = Durable::default();
         rebuilt_state.write(&append(&mut state, &mut disk, 1));
         rebuilt_state.write(&append(&mut state, &mut disk, 1));
@@ -227,7 +228,8 @@ mod tests {
 
     #[test]
     fn an_entry_overwritten_before_its_sync_never_counts_as_durable() {
-        let (mut state, mut disk) = (Durable::default(), DurabilityTracker::default());
+        let mut state = Durable::default();
+        let mut disk = DurabilityTracker::default();
         append(&mut state, &mut disk, 1);
         append(&mut state, &mut disk, 1);
         state.log.truncate(1);

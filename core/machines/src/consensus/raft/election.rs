@@ -22,7 +22,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// Requests votes without raising the term. Pre-votes are not binding, so this replica counts its own pre-vote without a disk sync.
     fn start_pre_vote(&mut self, out: &mut Effects<C, S, R>) {
         self.begin_campaign(Role::PreCandidate, out);
-        let (term, last_log) = (self.term(), self.durable.log.last());
+        let term = self.term();
+        let last_log = self.durable.log.last();
         let request = |to| Output::Send { to, message: RaftMessage::PreVote { term, last_log } };
         out.extend(self.peers().map(request));
         self.count_pre_vote(self.me, term, true, out);
@@ -37,7 +38,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         self.durability.mark_dirty();
         self.begin_campaign(Role::Candidate, out);
         self.persist_changes(out);
-        let (term, last_log) = (self.term(), self.durable.log.last());
+        let term = self.term();
+        let last_log = self.durable.log.last();
         let request =
             |to| Output::Send { to, message: RaftMessage::RequestVote { term, last_log } };
         out.extend(self.peers().map(request));

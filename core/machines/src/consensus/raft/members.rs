@@ -162,7 +162,8 @@ mod tests {
     #[test]
     fn only_a_joint_configuration_overlaps_with_both() {
         let (old, new) = (Members::first(3), Members::first(5));
-        let (old_majority, new_majority) = (members(&[0, 1]), members(&[2, 3, 4]));
+        let old_majority = members(&[0, 1]);
+        let new_majority = members(&[2, 3, 4]);
         assert!(Configuration::of(old).is_decided_by(old_majority));
         assert!(Configuration::of(new).is_decided_by(new_majority));
         let joint = Configuration { members: new, outgoing: old };

@@ -86,7 +86,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
     /// The members after the next step towards `target`. Single-server changes add before they remove, and remove the leader last.
     fn next_members(&self, members: Members, target: Members) -> Members {
         let first_of = |replicas: Members| Members::from_iter(replicas.iter().next());
-        let (joining, leaving) = (target.without(members), members.without(target));
+        let joining = target.without(members);
+        let leaving = members.without(target);
         let leaving_followers = leaving.without(Members::from_iter([self.me]));
         match self.parameters.transition {
             Transition::Joint | Transition::Direct => target,

@@ -39,8 +39,10 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
             checkpoint.disk.write(record);
         }
         (checkpoint.record_count, checkpoint.is_replaying) = (records.len(), true);
-        let (memory, disk) = (&mut self.durable, &checkpoint.disk);
-        let (mut last_unchanged, last_on_disk) = (disk.log.start().index, disk.log.last().index);
+        let memory = &mut self.durable;
+        let disk = &checkpoint.disk;
+        let mut last_unchanged = disk.log.start().index;
+        let last_on_disk = disk.log.last().index;
         if memory.log.start() == disk.log.start() {
             last_unchanged = self.durability.durable_index().clamp(last_unchanged, last_on_disk);
             while last_unchanged < last_on_disk

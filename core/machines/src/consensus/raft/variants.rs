@@ -41,7 +41,8 @@ impl<C: Clone, S: StateMachine<C>, R> Raft<C, S, R> {
         let Input::Received { from, message } = input else {
             return None;
         };
-        let (term, granted) = (self.term(), false);
+        let term = self.term();
+        let granted = false;
         let message = if let RaftMessage::PreVote { term: asked, .. } = *message {
             RaftMessage::PreVoteReply { term, asked, granted }
         } else if let RaftMessage::RequestVote { .. } = message {

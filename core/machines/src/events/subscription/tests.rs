@@ -173,9 +173,11 @@ fn check_random_run(seed: u64, order: Order) {
         deliveries: Some(3),
         ..SETTINGS
     });
-    let (mut published_count, mut turn) = (0, 0);
-    let (mut in_flight, mut awaiting_retry, mut finished_events) =
-        (Vec::new(), Vec::new(), Vec::new());
+    let mut published_count = 0;
+    let mut turn = 0;
+    let mut in_flight = Vec::new();
+    let mut awaiting_retry = Vec::new();
+    let mut finished_events = Vec::new();
     let mut expired = Vec::new();
     while finished_events.len() + expired.len() < EVENTS as usize {
         turn += 1;

@@ -260,7 +260,8 @@ impl<T: Clone, R: Copy> Replica<T, R> {
 
     /// Advances the high watermark and acknowledges pending requests. During an ISR change, both the old and the proposed members count.
     fn advance_high_watermark(&mut self, out: &mut Vec<Output<T, R>>) {
-        let (durable_index, is_below_min_isr) = (self.log.durable_index(), self.lacks_copies());
+        let durable_index = self.log.durable_index();
+        let is_below_min_isr = self.lacks_copies();
         let others = self.peers();
         let Role::Leader(leader_state) = &mut self.role else {
             return;

@@ -172,7 +172,8 @@ impl<T: Clone, R: Copy> Replica<T, R> {
             let previous_index = after.index.saturating_sub(1);
             out.extend(self.log.truncate(previous_index).map(Output::Persist));
         }
-        let (term, last) = (self.election.term, self.log.last_position());
+        let term = self.election.term;
+        let last = self.log.last_position();
         let message = Message::Differs { term, last };
         out.push(Output::Send { to: from, message });
     }

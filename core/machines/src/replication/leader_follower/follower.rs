@@ -257,7 +257,8 @@ impl<T: Clone> Replica<T> {
             }
             self.truncate_log(after.index.saturating_sub(1), out);
         }
-        let (term, last) = (self.term, self.log.last_position());
+        let term = self.term;
+        let last = self.log.last_position();
         let message = Message::Differs { term, last };
         out.push(Output::Send { to: from, message });
     }

@@ -170,7 +170,8 @@ impl<T: Clone> Replica<T> {
 
     /// Delays replication of the last entry by `lag`.
     fn delay_replication(&mut self, now: Instant, out: &mut Vec<Output<T>>) {
-        let (lag, last_index) = (self.settings.lag, self.log.last_position().index);
+        let lag = self.settings.lag;
+        let last_index = self.log.last_position().index;
         let Role::Leader(leader_state) = &mut self.role else {
             return;
         };
@@ -268,7 +269,8 @@ impl<T: Clone> Replica<T> {
         if let Role::Leader(leader_state) = &self.role
             && self.settings.exposes_only_committed()
         {
-            let (term, last) = (self.term, self.log.position_at(leader_state.commit_index));
+            let term = self.term;
+            let last = self.log.position_at(leader_state.commit_index);
             for to in self.peers() {
                 let message = Message::Confirmed { term, last };
                 out.push(Output::Send { to, message });

@@ -117,7 +117,8 @@ impl Monitor {
             out.push(Output::Send { to, message });
         }
         if in_sync != 0 && in_sync != reachable_mask {
-            let (to, message) = (self.leader, Message::Inquiry { at: now });
+            let to = self.leader;
+            let message = Message::Inquiry { at: now };
             out.push(Output::Send { to, message });
         }
         let heartbeat = self.settings.heartbeat;

@@ -214,7 +214,8 @@ impl<T: Clone> Replica<T> {
     ) {
         if let Role::Leader(leader_state) = &mut self.role {
             leader_state.extend_read_lease(from, now + self.settings.bound);
-            let (term, last) = (self.term, self.log.position_at(leader_state.visible_index()));
+            let term = self.term;
+            let last = self.log.position_at(leader_state.visible_index());
             let message = Message::Latest { term, at, last };
             out.push(Output::Send { to: from, message });
         }

@@ -57,7 +57,8 @@ impl Group {
     }
 
     fn start(&mut self, process: u32) {
-        let (mut out, disk) = (Vec::new(), &self.disks[process as usize]);
+        let mut out = Vec::new();
+        let disk = &self.disks[process as usize];
         let machine = LeaderFollower::recover(self.settings, process, disk, &mut out);
         self.processes[process as usize] = Some(machine);
         self.handle_outputs(process, out);

@@ -529,7 +529,8 @@ impl<T> MultiLeader<T> {
 
     /// The state of `key`: the count if it is a counter, or the items as a bit mask if it is a set (0 if never written). `None` for a register.
     pub fn content(&self, key: u32) -> Option<u32> {
-        let (data, conflicts) = (self.settings.data, self.settings.conflicts);
+        let data = self.settings.data;
+        let conflicts = self.settings.conflicts;
         let content = |versions: &Versions| versions.content(data, conflicts);
         (data != Data::Register).then(|| self.versions_by_key.get(&key).map_or(0, content))
     }

@@ -311,7 +311,8 @@ impl<T: Clone> Coordinator<T> {
         let Some(down_after) = self.variants.fail_fast_after else {
             return false;
         };
-        let (key, is_read) = (operation.key, operation.phase == Phase::Reading);
+        let key = operation.key;
+        let is_read = operation.phase == Phase::Reading;
         let (down, up): (Vec<_>, Vec<_>) = (operation.ring.replicas_of(key))
             .partition(|replica| self.reachability.is_overdue(now, *replica, down_after));
         let QuorumSettings { read, write, read_before_write, .. } = self.settings;
@@ -341,7 +342,8 @@ impl<T: Clone> Coordinator<T> {
         operation: &mut PendingOperation<T>,
         out: &mut Vec<Output<T>>,
     ) {
-        let (key, me) = (operation.key, operation.coordinator);
+        let key = operation.key;
+        let me = operation.coordinator;
         if let Some(routing) = self.variants.read_routing {
             let is_up =
                 |replica: &u32| !self.reachability.is_overdue(now, *replica, routing.down_after);

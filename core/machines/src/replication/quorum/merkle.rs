@@ -77,7 +77,8 @@ impl MerkleTree {
         node: u32,
         sums: Sums,
     ) -> impl Iterator<Item = u32> + use<> {
-        let (local_sums, first_child) = (self.child_hashes(node), node * FAN_OUT + 1);
+        let local_sums = self.child_hashes(node);
+        let first_child = node * FAN_OUT + 1;
         let hash_pairs = (first_child..).zip(local_sums.into_iter().zip(sums));
         hash_pairs.filter_map(|(child, (local, remote))| (local != remote).then_some(child))
     }
@@ -116,7 +117,8 @@ mod tests {
 
     /// The leaves in which two trees differ.
     fn find_differing_leaves(local: &MerkleTree, remote: &MerkleTree) -> Vec<u32> {
-        let (mut nodes, mut leaves) = (vec![MerkleTree::ROOT], Vec::new());
+        let mut nodes = vec![MerkleTree::ROOT];
+        let mut leaves = Vec::new();
         while let Some(node) = nodes.pop() {
             if MerkleTree::is_leaf(node) {
                 leaves.push(node);
@@ -130,7 +132,8 @@ mod tests {
     #[test]
     fn trees_differ_in_the_leaves_of_keys_that_differ() {
         let versions: Vec<_> = (0..2000).map(|key| (key, 5)).collect();
-        let (local, mut remote) = (tree(&versions), tree(&versions));
+        let local = tree(&versions);
+        let mut remote = tree(&versions);
         assert!(find_differing_leaves(&local, &remote).is_empty());
         remote.update_version(7, Some(version(5)), version(6));
         let differing_leaves = find_differing_leaves(&local, &remote);

@@ -30,7 +30,8 @@ mod tests {
             |size: u32| (0..1_u32 << replicas).filter(move |set| set.count_ones() == size);
         let intersections = quorums(write)
             .flat_map(|write_set| quorums(read).map(move |read_set| write_set & read_set));
-        let (mut total_pairs, mut disjoint_pairs) = (0_u32, 0_u32);
+        let mut total_pairs = 0_u32;
+        let mut disjoint_pairs = 0_u32;
         for intersection in intersections {
             total_pairs += 1;
             disjoint_pairs += u32::from(intersection == 0);
@@ -64,7 +65,9 @@ mod tests {
         for line in text.lines().skip(1) {
             let cells: Vec<&str> = line.split(',').collect();
             let count = |index: usize| cells[index].parse::<u32>().expect("a count");
-            let (replicas, read, write) = (count(0), count(1), count(2));
+            let replicas = count(0);
+            let read = count(1);
+            let write = count(2);
             let expected: f64 = cells[3].parse().expect("a probability");
             assert!((miss_probability(replicas, write, read) - expected).abs() < 1e-12, "{line}");
             assert_eq!(write + read > replicas, cells[4] == "yes", "{line}");

@@ -12,7 +12,8 @@ pub struct Regions([u8; MAX_PROCESSES]);
 impl Regions {
     /// Builds the mapping from one region name per process, in index order. Names after the first 18 are ignored.
     pub fn of<'a>(names: impl IntoIterator<Item = &'a str>) -> Self {
-        let (mut known_names, mut regions) = (Vec::new(), [0; MAX_PROCESSES]);
+        let mut known_names = Vec::new();
+        let mut regions = [0; MAX_PROCESSES];
         for (region, name) in regions.iter_mut().zip(names) {
             let index = known_names.iter().position(|known_name| *known_name == name);
             *region = index.unwrap_or(known_names.len()) as u8;

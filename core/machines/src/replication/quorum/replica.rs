@@ -89,7 +89,8 @@ impl Replica {
         if let Some(to) = self.ring.peers_of(me).nth(peer_index)
             && let Some(tree) = self.tree_for(to)
         {
-            let (node, sums) = (MerkleTree::ROOT, tree.child_hashes(MerkleTree::ROOT));
+            let node = MerkleTree::ROOT;
+            let sums = tree.child_hashes(MerkleTree::ROOT);
             let message = QuorumMessage::Compare { node, sums };
             out.push(Output::Send { to, message });
         }

@@ -123,7 +123,8 @@ impl AdaptiveLimit {
 
     /// The gradient update: scales the limit by the latency ratio, and adds headroom for queueing.
     fn apply_gradient(&mut self, latency: Span) {
-        let (latency, baseline_latency) = (latency.0.max(1), self.baseline_latency.0);
+        let latency = latency.0.max(1);
+        let baseline_latency = self.baseline_latency.0;
         // The average moves slowly, so that a latency spike does not become the baseline.
         self.baseline_latency = Span(if baseline_latency == 0 {
             latency

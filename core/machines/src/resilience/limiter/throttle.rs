@@ -99,7 +99,8 @@ mod tests {
             multiplier,
             window: Span::from_millis(10_000),
         });
-        let (mut sent_count, mut accepted_count) = (0, 0);
+        let mut sent_count = 0;
+        let mut accepted_count = 0;
         for millis in 0..100_000 {
             let key = DrawKey::ordinal(millis);
             let draw = rng.draw(Entity::named("caller"), Purpose::Error, key);

@@ -129,7 +129,8 @@ mod tests {
         {
             let rng = Luck::new(Seed(u64::from(burst)));
             let mut limiter = bucket(1, burst, 0);
-            let (mut now, mut admitted) = (0.0, 0);
+            let mut now = 0.0;
+            let mut admitted = 0;
             for key in 0..200_000 {
                 let draw =
                     rng.draw(Entity::named("calls"), Purpose::Arrival, DrawKey::ordinal(key));

@@ -192,7 +192,8 @@ impl Autoscaler {
         if self.recommendations.is_empty() {
             self.recommendations.push_back((now, current));
         }
-        let (mut replicas, mut utilisation) = (current, None);
+        let mut replicas = current;
+        let mut utilisation = None;
         if current > 0 {
             if (min..=max).contains(&current)
                 && let Some((recommended, percent)) = recommendation
@@ -212,7 +213,10 @@ impl Autoscaler {
     /// Returns the replica count that meets the target, and the utilisation in percent; `None` if no ready pod has a sample.
     fn recommend(&self, current: u32, pods: &[Pod]) -> Option<(u32, u32)> {
         let AutoscalerSettings { target, period, .. } = self.settings;
-        let (mut usage, mut ready_pods, mut unready_pods, mut unsampled_pods) = (0.0, 0, 0, 0);
+        let mut usage = 0.0;
+        let mut ready_pods = 0;
+        let mut unready_pods = 0;
+        let mut unsampled_pods = 0;
         for pod in pods {
             match pod.usage {
                 None if pod.age.is_some() => unsampled_pods += 1,
@@ -226,8 +230,8 @@ impl Autoscaler {
             return None;
         }
         let ratio_of = |usage, count| f64::from(mean_usage_percent(usage, count)) / 100.0 / target;
-        let (ratio, utilisation) =
-            (ratio_of(usage, ready_pods), mean_usage_percent(usage, ready_pods));
+        let ratio = ratio_of(usage, ready_pods);
+        let utilisation = mean_usage_percent(usage, ready_pods);
         let is_scale_up = ratio > 1.0 + EPSILON;
         let (adjusted_ratio, counted_pods) = if is_scale_up {
             let all_pods = ready_pods + unsampled_pods + unready_pods;

@@ -54,7 +54,8 @@ impl LoadBalancer {
 
 /// Maps a key to a bucket in `0..buckets` by jump consistent hashing.
 fn jump_hash(mut key: u64, buckets: u32) -> u32 {
-    let (mut bucket, mut next) = (0, 0);
+    let mut bucket = 0;
+    let mut next = 0;
     while next < buckets {
         bucket = next;
         key = key.wrapping_mul(2_862_933_555_777_941_757).wrapping_add(1);

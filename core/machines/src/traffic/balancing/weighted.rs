@@ -15,9 +15,12 @@ impl LoadBalancer {
         if self.draws_start {
             self.randomise_cursor(draw, avoid);
         }
-        let (count, avoid) = (self.outstanding.len() as u32, self.effective_avoid_list(avoid));
+        let count = self.outstanding.len() as u32;
+        let avoid = self.effective_avoid_list(avoid);
         self.current_weights.resize(count as usize, 0);
-        let (mut total_weight, mut max_weight, mut chosen) = (0, i64::MIN, 0);
+        let mut total_weight = 0;
+        let mut max_weight = i64::MIN;
+        let mut chosen = 0;
         for process in (self.round_robin_cursor..count).chain(0..self.round_robin_cursor) {
             if avoid.contains(&(self.first_backend + process)) {
                 continue;

@@ -324,7 +324,8 @@ impl Deployment {
 impl ActiveRollout {
     /// The changes in the numbers of new and old replicas, if `target_new` of the `desired` replicas should be new.
     fn replica_deltas(&self, census: Census, desired: u32, target_new: u32) -> (i64, i64) {
-        let (new, old) = (i64::from(census.new), i64::from(census.old));
+        let new = i64::from(census.new);
+        let old = i64::from(census.old);
         let existing = new + old + i64::from(census.terminating);
         let counted_replicas = if self.settings.waits_for_exit { existing } else { new + old };
         let surge_room =

@@ -26,7 +26,9 @@ fn reconcile_deltas(deployment: &mut Deployment, census: Census) -> (i64, i64) {
 fn a_rolling_update_reaches_its_limits_and_never_exceeds_them() {
     // 25% of 10 replicas rounds up to a surge of 3, and down to 2 unavailable replicas.
     let mut deployment = start_rollout(10, RolloutSettings::new(Strategy::Rolling));
-    let (mut counts, mut max_total, mut min_available) = (census(0, 0, 10), 0, 10);
+    let mut counts = census(0, 0, 10);
+    let mut max_total = 0;
+    let mut min_available = 10;
     for _ in 0..100 {
         let (new, old) = reconcile_deltas(&mut deployment, counts);
         counts.new += new as u32;

@@ -116,7 +116,8 @@ impl Expression {
 
 /// Pops the right operand and then the left operand, and applies `operator` to them.
 fn apply_binary(stack: &mut Vec<i64>, operator: impl Fn(i64, i64) -> Option<i64>) -> Option<i64> {
-    let (right, left) = (stack.pop()?, stack.pop()?);
+    let right = stack.pop()?;
+    let left = stack.pop()?;
     operator(left, right)
 }
 

@@ -41,7 +41,8 @@ fn interleave(database: &mut Database, first: &[Statement], second: &[Statement]
         Execution::new(transaction, 0, 2)
     });
     let statements = [first, second];
-    let (mut positions, mut outcomes) = ([0; 2], [const { Err(Stop::Waits) }; 2]);
+    let mut positions = [0; 2];
+    let mut outcomes = [const { Err(Stop::Waits) }; 2];
     let mut is_blocked = [false; 2];
     for turn in [0, 1].into_iter().cycle().take(100) {
         while let Some(woken) = database.next_woken() {

@@ -83,7 +83,8 @@ fn a_crashed_consumer_stalls_its_partitions_until_the_session_timeout() {
         let group = json!({ "session": "3s", "rebalance": rebalance });
         run_checked(&group_scenario(&group, &second_worker_fault("crash", "8s")))
     };
-    let (eager, cooperative) = (run_with_crash("all"), run_with_crash("moved"));
+    let eager = run_with_crash("all");
+    let cooperative = run_with_crash("moved");
     for run in [&eager, &cooperative] {
         assert!(verdict_passed(run, "no-event-lost"));
         assert!(verdict_passed(run, "events-in-order"));

@@ -57,7 +57,8 @@ fn random_history(plan: &Plan, seed: u64) -> History {
     let mut in_flight = Vec::new();
     let mut now = 0;
     for step in 0..STEPS {
-        let (first_draw, second_draw) = (draw(seed, 2 * step), draw(seed, 2 * step + 1));
+        let first_draw = draw(seed, 2 * step);
+        let second_draw = draw(seed, 2 * step + 1);
         now += u64::from(first_draw.below(3));
         if in_flight.is_empty() || first_draw.second() < 0.5 {
             let permit = breaker.allow(at(now));

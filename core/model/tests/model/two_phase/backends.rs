@@ -74,8 +74,8 @@ fn the_log_is_read_back_from_a_store_of_any_mode() {
 fn atomicity_holds_whenever_a_participant_or_its_store_crashes() {
     for protocol in ["two-phase", "cooperative"] {
         for crash_ms in 2000..2030 {
-            let (participant, store) =
-                (crash("b", crash_ms, "120ms"), crash("db", crash_ms, "400ms"));
+            let participant = crash("b", crash_ms, "120ms");
+            let store = crash("db", crash_ms, "400ms");
             // The participant crashes again while it recovers its log.
             let both_crashes = json!([participant, store, crash("b", crash_ms + 250, "10ms")]);
             for faults in [json!([participant]), json!([store]), both_crashes] {

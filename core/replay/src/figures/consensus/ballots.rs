@@ -66,12 +66,11 @@ impl Slot {
     /// Dates each promise and acceptance to the arrival of its request, and indexes them.
     fn backdate_votes(&mut self, traffic: &Traffic, processes: &Range<u32>) {
         // By member: the ballots that it has started, and the time of its last step.
-        let (mut starts, mut last_step_times) = (
-            vec![Vec::<BallotEvent>::new(); processes.len()],
-            vec![Instant::ZERO; processes.len()],
-        );
+        let mut starts = vec![Vec::<BallotEvent>::new(); processes.len()];
+        let mut last_step_times = vec![Instant::ZERO; processes.len()];
         for step in &mut self.steps {
-            let (member, proposer) = (step.member as usize, step.ballot.proposer());
+            let member = step.member as usize;
+            let proposer = step.ballot.proposer();
             let kind = match step.change {
                 DecreeChange::Promised => Some(MessageKind::Prepare),
                 DecreeChange::Accepted(_) => Some(MessageKind::Accept),
@@ -112,7 +111,8 @@ impl BallotHistory {
         processes: Range<u32>,
         settings: &Parameters,
     ) -> Self {
-        let (acceptors, mut starts) = (settings.acceptors, vec![Vec::new(); processes.len()]);
+        let acceptors = settings.acceptors;
+        let mut starts = vec![Vec::new(); processes.len()];
         let mut decrees = Decrees::new(processes.start, acceptors);
         let mut slots: Vec<Slot> = Vec::new();
         for observation in &recording.observations {

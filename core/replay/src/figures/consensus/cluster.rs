@@ -33,7 +33,9 @@ struct ClusterPainter<'a> {
 }
 
 pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus) -> Drawing {
-    let (store, at, leaders) = (view.store, cursor.at, view.role_mask(ReplicaRole::Leader));
+    let store = view.store;
+    let at = cursor.at;
+    let leaders = view.role_mask(ReplicaRole::Leader);
     let leaders = view.replicas().filter(|replica| leaders >> replica & 1 == 1);
     let cluster = ClusterPainter {
         view,
@@ -76,8 +78,8 @@ impl ClusterPainter<'_> {
 
     /// True from just before a write's request until just after it.
     fn is_in_progress(&self, path: &WritePath) -> bool {
-        let (request, at) =
-            (&self.cursor.recording.operations[path.request as usize], self.cursor.at);
+        let request = &self.cursor.recording.operations[path.request as usize];
+        let at = self.cursor.at;
         let margin = self.view.store.max_timeout.scaled(0.25);
         request.arrived <= at + margin && at.since(request.completed) <= margin
     }
@@ -92,8 +94,8 @@ impl ClusterPainter<'_> {
 
     /// The votes that have reached a candidate, and its own.
     fn votes_received(&self, election: &Election, candidate: u32) -> u32 {
-        let (traffic, kinds) =
-            (&self.view.store.appends.traffic, [MessageKind::Granted, MessageKind::Promise]);
+        let traffic = &self.view.store.appends.traffic;
+        let kinds = [MessageKind::Granted, MessageKind::Promise];
         let granted = election
             .vote_events
             .iter()
@@ -125,7 +127,8 @@ impl ClusterPainter<'_> {
 
     /// The entries that replicas have just overwritten, the latest first.
     fn recently_overwritten(&self) -> impl Iterator<Item = &Append> {
-        let (all, at) = (&self.view.store.appends.overwritten, self.cursor.at);
+        let all = &self.view.store.appends.overwritten;
+        let at = self.cursor.at;
         let past = all[..all.partition_point(|entry| entry.at <= at)].iter();
         past.rev().take_while(move |entry| at - entry.at < HIGHLIGHT_DURATION)
     }
@@ -159,7 +162,8 @@ impl ClusterPainter<'_> {
     }
 
     fn server_card(&self, replica: u32, first_index: u32) -> Card {
-        let (member, process) = (&self.state.members[replica as usize], self.process_of(replica));
+        let member = &self.state.members[replica as usize];
+        let process = self.process_of(replica);
         let status = cards::fault_status(self.cursor, process).0;
         let hears_leader =
             self.view.reachable[replica as usize] & self.view.role_mask(ReplicaRole::Leader) != 0;
@@ -182,7 +186,8 @@ impl ClusterPainter<'_> {
     }
 
     fn role_note(&self, replica: u32) -> Label {
-        let (view, members) = (self.view, &self.state.members);
+        let view = self.view;
+        let members = &self.state.members;
         match (members[replica as usize].tone, self.election) {
             (Tone::Good, _) => match view.check_can_commit(replica, members) {
                 Ok(()) if view.reachable[replica as usize] == view.mask_of(|_| true) => {
@@ -244,7 +249,8 @@ impl ClusterPainter<'_> {
     }
 
     fn callout(&self, path: Option<&WritePath>) -> Label {
-        let (view, caption) = (self.view, &self.state.caption);
+        let view = self.view;
+        let caption = &self.state.caption;
         let headline = Style::from(caption.tone).label(&caption.headline);
         let Some(leader) =
             self.leader.filter(|_| view.role_mask(ReplicaRole::Leader).is_power_of_two())
@@ -288,8 +294,11 @@ impl ClusterPainter<'_> {
 
     /// The stage that a write has reached.
     fn write_stage_label(&self, leader: u32, path: &WritePath) -> Label {
-        let (at, request, index) = (self.cursor.at, path.request, path.entry.index);
-        let (holders, quorum) = (self.replicas_with_entry(path.entry), self.view.quorum_word());
+        let at = self.cursor.at;
+        let request = path.request;
+        let index = path.entry.index;
+        let holders = self.replicas_with_entry(path.entry);
+        let quorum = self.view.quorum_word();
         if path.committed <= at {
             return Style::Good
                 .label(format!("A {quorum} has acknowledged: write #{request} is committed"));

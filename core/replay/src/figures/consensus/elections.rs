@@ -169,7 +169,8 @@ impl Elections {
             let Some((from, to)) = link_endpoints(plan, processes, link) else {
                 continue;
             };
-            let (at, arrived) = (entry.at, matches!(entry.what, What::Received { .. }));
+            let at = entry.at;
+            let arrived = matches!(entry.what, What::Received { .. });
             match (kind, arrived) {
                 (Kind::Heartbeat | Kind::Entries | Kind::Accept | Kind::Snapshot, true)
                     if self.state_at(from, at).last_led_term

@@ -308,7 +308,8 @@ impl<'a> StoreView<'a> {
     fn recent_snapshot_caption(&self) -> Option<Caption> {
         let latest = self.installed_snapshots().last();
         let snapshot = latest.filter(|snapshot| self.at.since(snapshot.at) < HIGHLIGHT_DURATION)?;
-        let (follower, index) = (self.replica_name(snapshot.replica), snapshot.index);
+        let follower = self.replica_name(snapshot.replica);
+        let index = snapshot.index;
         let reason = format!(
             "Log compaction on the leader had already discarded the entries that {follower} was missing. One InstallSnapshot message replaces the follower's log up to index {index} with a snapshot."
         );
@@ -369,7 +370,8 @@ impl<'a> StoreView<'a> {
                 tone,
             }
         });
-        let (duration, start) = (format_elapsed(election.started, end), election.started.as_secs());
+        let duration = format_elapsed(election.started, end);
+        let start = election.started.as_secs();
         let title = match self.store.quorums {
             Some(_) => "Phase 1".to_owned(),
             None => format!("Term {} election", election.round),
@@ -393,7 +395,8 @@ impl<'a> StoreView<'a> {
             candidates >> candidate & 1 == 1 && votes.count_ones() >= election_quorum
         });
         let max_reachable = self.reachable.iter().map(|set| set.count_ones()).max();
-        let (names, term) = (self.describe_replicas(candidates), election.round);
+        let names = self.describe_replicas(candidates);
+        let term = election.round;
         let (tone, headline, reason) = if max_reachable < Some(election_quorum) {
             let reachable = max_reachable.unwrap_or(0);
             let reason = format!(
@@ -501,7 +504,8 @@ impl<'a> StoreView<'a> {
     }
 
     fn describe_quorum(&self, leader: u32) -> String {
-        let (reachable, members) = (self.follower_mask(leader), self.known_membership(leader));
+        let reachable = self.follower_mask(leader);
+        let members = self.known_membership(leader);
         let count =
             |set: u16| format!("{} of {}", (reachable & set).count_ones(), set.count_ones());
         let reached = match members.outgoing {

@@ -29,7 +29,8 @@ pub(super) fn message_schedule(
     processes: &Range<u32>,
     from: Instant,
 ) -> Vec<(Instant, f64)> {
-    let (entries, horizon) = (&recording.entries, from + playback_second(plan) * 4);
+    let entries = &recording.entries;
+    let horizon = from + playback_second(plan) * 4;
     let later = entries[entries.partition_point(|entry| entry.at < from)..].iter();
     let flights =
         later.take_while(|entry| entry.at < horizon).filter_map(|entry| match entry.what {
@@ -45,7 +46,9 @@ pub(super) fn message_schedule(
         return Vec::new();
     };
     let playback_seconds = |span: Span| MESSAGE_SECONDS * span.as_secs() / median_latency.as_secs();
-    let (mut pace, mut at, mut seconds) = (vec![(from, 0.0)], from, 0.0);
+    let mut pace = vec![(from, 0.0)];
+    let mut at = from;
+    let mut seconds = 0.0;
     for (sent, latency) in flights {
         for (until, max) in
             [(sent, MAX_GAP_SECONDS), (sent + latency.min(median_latency * 3), EPISODE_SECONDS)]
@@ -66,10 +69,8 @@ pub(super) fn write_episode(
     focus: Focus,
 ) -> Option<Episode> {
     let path = store.appends.write_path(recording, focus.request?, focus.at)?;
-    let (completed, limit) = (
-        recording.operations[path.request as usize].completed,
-        focus.at + store.max_timeout.scaled(0.5),
-    );
+    let completed = recording.operations[path.request as usize].completed;
+    let limit = focus.at + store.max_timeout.scaled(0.5);
     if path.committed.max(completed) > limit {
         return None;
     }

@@ -204,7 +204,8 @@ impl<'a> BallotDiagram<'a> {
 
     /// Adds the phases of a ballot, which end at position `to`, and marks its fate.
     fn add_ballot(&self, ballot: &Proposal, to: f64, bars: &mut Vec<Bar>) {
-        let (axis, start) = (&self.axis, ballot.start);
+        let axis = &self.axis;
+        let start = ballot.start;
         let is_followed = start.member == self.ballot.start.member;
         let style = if is_followed {
             Style::Active
@@ -213,10 +214,10 @@ impl<'a> BallotDiagram<'a> {
         } else {
             Style::Plain
         };
-        let (name, own_value) =
-            (self.store.ballot_label(start.ballot), self.value_letter(start.ballot));
-        let (from, middle) =
-            (axis.x_at(start.at), ballot.proposed.map_or(to, |(at, _)| axis.x_at(at).min(to)));
+        let name = self.store.ballot_label(start.ballot);
+        let own_value = self.value_letter(start.ballot);
+        let from = axis.x_at(start.at);
+        let middle = ballot.proposed.map_or(to, |(at, _)| axis.x_at(at).min(to));
         let label = style.label(if is_followed {
             format!("ballot {name} for {own_value}")
         } else {
@@ -300,8 +301,8 @@ impl<'a> BallotDiagram<'a> {
             .as_ref()
             .filter(|_| now < self.ballot.start.at)
             .unwrap_or(&self.ballot);
-        let (count, name) =
-            (self.slot.ballots_started_by(now), self.store.ballot_label(ballot.start.ballot));
+        let count = self.slot.ballots_started_by(now);
+        let name = self.store.ballot_label(ballot.start.ballot);
         let proposed =
             ballot.proposed.filter(|(at, _)| *at <= now).map(|(_, value)| self.value_letter(value));
         let chosen =

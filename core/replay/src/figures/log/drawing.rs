@@ -14,10 +14,13 @@ const MAX_ROWS: usize = 4;
 const MAX_ROW_EVENTS: u32 = 10;
 
 pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
-    let (log, system, steady_moment) = (&index.log, &index.system, moment.sampled_moment());
+    let system = &index.system;
+    let steady_moment = moment.sampled_moment();
     let mut drawing = system.drawing(moment);
     let active_subscriptions = active_subscriptions_at(index, moment);
-    let (mut rows, mut notes, mut worst_status) = (Vec::new(), Vec::new(), (0, Label::default()));
+    let mut rows = Vec::new();
+    let mut notes = Vec::new();
+    let mut worst_status = (0, Label::default());
     for (history, state) in active_subscriptions.iter().take(MAX_ROWS) {
         let lag: u32 = state.partitions.iter().map(|partition| partition.lag).sum();
         notes.extend(state.counters.iter().map(counter_label));
@@ -70,7 +73,7 @@ pub(super) fn of(index: &LogSource, moment: &Cursor<'_>) -> Drawing {
     }
     // Order the rows so that each queue is drawn opposite its consumer.
     netsplit_base::sort::by_key(&mut rows, |row| row.callees.first().copied());
-    let card = system.card_mut(&mut drawing, log.leader(moment.at));
+    let card = system.card_mut(&mut drawing, index.log.leader(moment.at));
     if let Some(card) = card.filter(|_| !rows.is_empty()) {
         (card.rows, card.notes) = (rows, notes);
     }
@@ -86,7 +89,8 @@ fn active_subscriptions_at<'a>(
     index: &'a LogSource,
     moment: &Cursor<'_>,
 ) -> Vec<(&'a SubscriptionHistory, Subscription)> {
-    let (log, sampled) = (&index.log, moment.sampled_moment());
+    let log = &index.log;
+    let sampled = moment.sampled_moment();
     let moment = &Cursor { moment: &sampled, ..*moment };
     let mut active: Vec<_> = log
         .subscriptions

@@ -163,7 +163,8 @@ fn subjects(plan: &Plan) -> Vec<Subject> {
 }
 
 fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
-    let (facts, node) = (Facts::new(plan, recording), subject.index as usize);
+    let facts = Facts::new(plan, recording);
+    let node = subject.index as usize;
     let mut log = LogHistory::new(&plan.shape.topology.nodes[node]);
     index_broker(&facts, node, &mut log);
     index_event_store(&facts, node, &mut log);
@@ -251,7 +252,8 @@ fn partition_at(
 ) -> Partition {
     let window_start = Instant(at.0.saturating_sub(RATE_WINDOW.0));
     let rate = |count: u32| f64::from(count) / (at - window_start).as_secs().max(0.1);
-    let (offset, end) = (history.offset.at(at), history.end(at));
+    let offset = history.offset.at(at);
+    let end = history.end(at);
     Partition {
         number,
         offset,

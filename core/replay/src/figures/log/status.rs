@@ -95,7 +95,8 @@ impl LagStatus {
 /// The total lag, produce rate and consume rate.
 fn total_lag_and_rates(partitions: &[Partition]) -> (u32, f64, f64) {
     partitions.iter().fold((0, 0.0, 0.0), |sum, partition| {
-        let (produced, consumed) = (sum.1 + partition.produce_rate, sum.2 + partition.consume_rate);
+        let produced = sum.1 + partition.produce_rate;
+        let consumed = sum.2 + partition.consume_rate;
         (sum.0 + partition.lag, produced, consumed)
     })
 }
@@ -112,7 +113,8 @@ pub(super) fn lag_status(
         let events = counted(total_lag_and_rates(partitions).0, "event");
         return LagStatus::new(Tone::Plain, &format!("{events} since the snapshot"), None);
     }
-    let (leader, consumer) = (log.leader(moment.at), history.processes.start);
+    let leader = log.leader(moment.at);
+    let consumer = history.processes.start;
     if let outage @ Some(_) = Health::of(moment, leader, None, leader).cause(leader) {
         return LagStatus::new(Tone::Bad, "", outage);
     }
@@ -157,7 +159,8 @@ fn capacity_status(
     partitions: &[Partition],
     moment: &Cursor<'_>,
 ) -> LagStatus {
-    let (name, consumer) = (&history.subscriber, history.processes.start);
+    let name = &history.subscriber;
+    let consumer = history.processes.start;
     let (lag, total_produce_rate, total_consume_rate) = total_lag_and_rates(partitions);
     let backlog = |partition: &Partition| partition.lag.saturating_sub(partition.in_flight);
     let Some(worst_partition) = partitions.iter().max_by_key(|partition| backlog(partition)) else {
@@ -221,7 +224,8 @@ fn is_hot(partition: &Partition, partitions: &[Partition]) -> bool {
 
 /// The traced cause of a backlog, unless it only repeats that the subscriber is slow.
 fn downstream_cause(history: &SubscriptionHistory, cursor: &Cursor<'_>) -> Option<Cause> {
-    let (cause, shape) = (cursor.backlog_cause(history.route?)?, &cursor.plan.shape);
+    let cause = cursor.backlog_cause(history.route?)?;
+    let shape = &cursor.plan.shape;
     let is_local = matches!(cause.mechanism.delay(), Some(Delay::Work | Delay::Queue))
         && cause.place.node(shape) == shape.processes[history.processes.start as usize].node;
     (!is_local).then_some(cause)
@@ -252,7 +256,8 @@ pub(super) fn consumer_states(
     }
     if history.assignment == Assignment::Any {
         let mut failures = health.iter().filter(|state| **state != Health::Up);
-        let (count, total) = (failures.clone().count(), health.len());
+        let count = failures.clone().count();
+        let total = health.len();
         let state = match failures.next() {
             None => (String::new(), Tone::Good),
             Some(failure) if count == total => (failure.word().to_owned(), Tone::Bad),
@@ -291,7 +296,8 @@ pub(super) fn text_alternative(
     counters: &[(String, Tone)],
 ) -> String {
     let (lag, produced, consumed) = total_lag_and_rates(partitions);
-    let (events, topic) = (counted(lag, "event"), &history.topic);
+    let events = counted(lag, "event");
+    let topic = &history.topic;
     if history.assignment == Assignment::Snapshot {
         return format!("The snapshot of {topic} is {events} behind the end of the log.");
     }

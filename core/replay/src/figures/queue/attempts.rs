@@ -208,7 +208,8 @@ impl TraceReader<'_> {
     /// The index of the oldest recent attempt that has `key` and satisfies `predicate`.
     #[inline]
     fn find_attempt(&self, key: Key, predicate: impl Fn(&Attempt) -> bool) -> Option<usize> {
-        let (mut next, mut oldest) = (self.latest_sent.get(key), None);
+        let mut next = self.latest_sent.get(key);
+        let mut oldest = None;
         for _ in 0..MAX_SAME_KEY {
             let Some(index) = next else { break };
             let attempt = &self.attempts.all[index];
@@ -369,7 +370,8 @@ impl TraceReader<'_> {
     /// Drops the requests and outbound calls of a crashed process.
     fn record_crash(&mut self, now: Instant, process: u32) {
         let Attempts { all, sent, received, .. } = &mut self.attempts;
-        let (sent, received) = (&sent[process as usize], &received[process as usize]);
+        let sent = &sent[process as usize];
+        let received = &received[process as usize];
         let queue = &mut self.queues[process as usize];
         for index in &sent[queue.crashed_after.0..] {
             all[*index].ended = all[*index].ended.min(now);

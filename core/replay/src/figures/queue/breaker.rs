@@ -54,7 +54,8 @@ impl GateHistory {
         settings: &BreakerSettings,
         route: u16,
     ) -> BreakerSnapshot {
-        let (at, process) = (moment.at, shown_caller(moment, route));
+        let at = moment.at;
+        let process = shown_caller(moment, route);
         let past_changes = &self.0[..self.0.partition_point(|change| change.0 <= at)];
         let transitions = past_changes
             .iter()
@@ -65,8 +66,8 @@ impl GateHistory {
         });
         let outage = transitions.take_while(|change| change.3 != BreakerState::Closed);
         let probe_rounds = outage.filter(|change| change.3 == BreakerState::HalfOpen).count();
-        let (state, period) =
-            (moment.breaker(process, route), settings.open_after(probe_rounds as u32));
+        let state = moment.breaker(process, route);
+        let period = settings.open_after(probe_rounds as u32);
         let is_open = state == BreakerState::Open;
         let results = call_results(
             moment,

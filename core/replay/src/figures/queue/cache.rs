@@ -85,7 +85,8 @@ fn key_histories(
     accesses: &[(Instant, u32, Change)],
     capacity: u32,
 ) -> Vec<(u32, Vec<(Instant, Change)>)> {
-    let (mut histories, mut slot_by_key) = (Vec::new(), Latest::with_capacity(accesses.len()));
+    let mut histories = Vec::new();
+    let mut slot_by_key = Latest::with_capacity(accesses.len());
     let slot_of = |&(_, key, _): &(Instant, u32, Change)| {
         slot_by_key.get((0, key, 0)).unwrap_or_else(|| {
             slot_by_key.insert((0, key, 0), histories.len());
@@ -96,7 +97,8 @@ fn key_histories(
     let slots: Vec<_> = accesses.iter().map(slot_of).collect();
     // For each cached key, the position of its last use.
     let mut last_use = vec![None; histories.len()];
-    let (mut size, mut oldest) = (0, 0);
+    let mut size = 0;
+    let mut oldest = 0;
     for (position, &(at, _, change)) in accesses.iter().enumerate() {
         let key_slot = slots[position];
         histories[key_slot].1.push((at, change));
@@ -136,7 +138,8 @@ impl CacheIndex {
     ) -> Option<Self> {
         let settings = cache_of(&plan.settings[0].nodes[node])?;
         let process = plan.shape.topology.nodes[node].first;
-        let (mut lookups, mut hits) = (Vec::new(), 0);
+        let mut lookups = Vec::new();
+        let mut hits = 0;
         for observation in
             recording.observations.iter().filter(|observation| observation.process == process)
         {
@@ -168,7 +171,8 @@ impl CacheIndex {
         moment: &Moment<'_>,
         settings: &Settings,
     ) -> Option<Gate> {
-        let (at, cache) = (moment.at, cache_of(&settings.nodes[self.node])?);
+        let at = moment.at;
+        let cache = cache_of(&settings.nodes[self.node])?;
         let node = &moment.plan.shape.topology.nodes[self.node];
         let entry = |(key, changes): &(u32, Vec<(Instant, Change)>)| {
             let last_change = changes[..changes.partition_point(|&(time, _)| time <= at)].last();

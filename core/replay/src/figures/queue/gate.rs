@@ -133,8 +133,10 @@ impl GateHistory {
         attempts: &Attempts,
         route: u16,
     ) -> Option<Gate> {
-        let (index, at) = (usize::from(route), moment.at);
-        let (policies, shape) = (&settings.routes[index], &moment.plan.shape);
+        let index = usize::from(route);
+        let at = moment.at;
+        let policies = &settings.routes[index];
+        let shape = &moment.plan.shape;
         let (policy, rejection_rate) = AdmissionPolicy::shown_for_route(moment, policies, route)?;
         let mut title = policy.name(policies)?.to_owned();
         let caller = &shape.topology.nodes[usize::from(shape.routes[index].from)];
@@ -163,7 +165,8 @@ impl GateHistory {
         } else if let (AdmissionPolicy::Bulkhead, Some(ResolvedBulkhead(bulkhead))) =
             (policy, policies.gate_as())
         {
-            let (used, permits) = (in_flight(process), bulkhead.permits);
+            let used = in_flight(process);
+            let permits = bulkhead.permits;
             let status = format!("{used} of {permits} permits in use");
             (GateState::Permits(used, 0, permits), status)
         } else if let Some(ResolvedLimit::Rate(limit)) = policies.gate_as() {
@@ -214,7 +217,8 @@ pub(in crate::figures) fn limiter_gate(
     node: usize,
 ) -> Option<Gate> {
     let (limit, per_key) = limit_of(&settings.nodes[node])?;
-    let (at, shape) = (moment.at, &moment.plan.shape);
+    let at = moment.at;
+    let shape = &moment.plan.shape;
     let process = shape.topology.nodes[node].first;
     let key = |request: u32| {
         moment.recording.operations.get(request as usize).map(|operation| operation.key)
@@ -257,7 +261,8 @@ pub(in crate::figures) fn remaining_capacity(
             (deficit.ceil() as u32, bucket.burst, "tokens")
         }
         RateSettings::Window(settings) => {
-            let (window, elapsed) = (settings.window.0.max(1), at.0 % settings.window.0.max(1));
+            let window = settings.window.0.max(1);
+            let elapsed = at.0 % settings.window.0.max(1);
             let weight = |admitted_at: Instant| match ((at - admitted_at).0, settings.counting) {
                 (age, _) if age <= elapsed => 1.0,
                 (age, Counting::Log) if age < window => 1.0,

@@ -177,7 +177,8 @@ impl Stage {
 /// Lists the calls that have admission control, then the nodes that have threads. Both groups are in the order in which requests reach them.
 fn subjects(plan: &Plan) -> Vec<Subject> {
     const THREADED_KINDS: [&str; 6] = ["service", "store", "cache", "limiter", "database", "table"];
-    let (shape, topology) = (&plan.shape, &plan.shape.topology);
+    let shape = &plan.shape;
+    let topology = &plan.shape.topology;
     let node_count = topology.nodes.len();
     let mut visit_order: Vec<_> = (0..node_count).filter(|n| shape.traits[*n].sends).collect();
     let mut subjects = Vec::new();

@@ -168,7 +168,8 @@ impl QueueSource {
     }
 
     fn visible_messages(&self, moment: &Moment<'_>, process: u32) -> Vec<(Message, f64)> {
-        let (at, transit_time) = (moment.at, moment.plan.duration.scaled(TRANSIT_FRACTION));
+        let at = moment.at;
+        let transit_time = moment.plan.duration.scaled(TRANSIT_FRACTION);
         let processes = moment.plan.shape.topology.nodes[self.node].member_processes();
         let received_counts =
             processes.map(|member| self.system.attempts.received[member as usize].len());
@@ -214,7 +215,9 @@ pub(in crate::figures) fn fill_replica_requests(
     });
     let mut blocking_calls: Vec<_> = blocking_calls.collect();
     sort::by_key(&mut blocking_calls, |(request, _)| *request);
-    let (mut busy, mut queued, mut ages) = (Vec::new(), Vec::new(), Vec::new());
+    let mut busy = Vec::new();
+    let mut queued = Vec::new();
+    let mut ages = Vec::new();
     let recent_arrivals = attempts.received_by(process, at).take(MAX_SCANNED_ARRIVALS);
     for (_, attempt) in recent_arrivals.filter(|(_, attempt)| attempt.left > at) {
         let is_expired = attempt.expires <= at;
@@ -234,7 +237,8 @@ pub(in crate::figures) fn fill_replica_requests(
         }
     }
     if ages.len() == replica.queued as usize {
-        let (total, sample_size) = (ages.len(), ages.len().min(MAX_SAMPLES));
+        let total = ages.len();
+        let sample_size = ages.len().min(MAX_SAMPLES);
         replica.ages =
             (0..sample_size).map(|n| ages[total - 1 - n * total / sample_size]).collect();
     }

@@ -21,7 +21,8 @@ pub(super) fn describe(queue: &Queue) -> String {
         let separator = if admission.effect.is_empty() { "" } else { "; " };
         sentences.push(format!("{}{separator}{}.", describe_gate(admission), admission.effect));
     }
-    let (busy, queued) = (node.total(|replica| replica.busy), node.total(|replica| replica.queued));
+    let busy = node.total(|replica| replica.busy);
+    let queued = node.total(|replica| replica.queued);
     let load = match node.threads {
         Some(threads) => {
             let total_threads = u64::from(threads) * node.replicas.len() as u64;

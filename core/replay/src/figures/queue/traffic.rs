@@ -79,7 +79,8 @@ impl RouteTraffic {
             return;
         }
         let rate = |counts: &[u32]| source::recent_rate(moment, counts);
-        let (repeat_rate, failure_rate) = (rate(&self.repeats_per_bin), rate(&series.failures));
+        let repeat_rate = rate(&self.repeats_per_bin);
+        let failure_rate = rate(&series.failures);
         let repeat_clause = match self.repeat_kind.filter(|_| repeat_rate > 0.0) {
             Some(repeat) => {
                 format!(", including {}", text::format_rate(repeat_rate, repeat.nouns().1))

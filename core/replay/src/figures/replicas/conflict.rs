@@ -187,7 +187,8 @@ impl MultiLeaderSource {
     }
 
     pub(super) fn axis(&self, plan: &Plan, pair: [u32; 2]) -> Axis {
-        let (sides, (start, end)) = (self.conflict_sides(pair), self.time_range(pair));
+        let sides = self.conflict_sides(pair);
+        let (start, end) = self.time_range(pair);
         let changes = sides.iter().flat_map(|side| &side.states[1..]).map(|state| state.at);
         let fault_ends =
             plan.faults.iter().map(|fault| fault.to).filter(|at| (start..end).contains(at));
@@ -217,12 +218,14 @@ impl MultiLeaderSource {
     }
 
     pub(super) fn draw_conflict(&self, cursor: &Cursor<'_>, pair: [u32; 2]) -> Drawing {
-        let (plan, recording) = (cursor.plan, cursor.recording);
+        let plan = cursor.plan;
+        let recording = cursor.recording;
         let mut sides = self.conflict_sides(pair);
         if sides[0].write.replica > sides[1].write.replica {
             sides.reverse();
         }
-        let (axis, (_, end)) = (self.axis(plan, pair), self.time_range(pair));
+        let axis = self.axis(plan, pair);
+        let (_, end) = self.time_range(pair);
         let requests = sides.each_ref().map(|side| writer_of(side.write.value).unwrap_or(u32::MAX));
         let request = cursor.focused_request().filter(|request| requests.contains(request));
         let mut drawing = Drawing {

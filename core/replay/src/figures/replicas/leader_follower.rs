@@ -106,7 +106,8 @@ impl LeaderFollowerSource {
             }
             Observed::Appended { index, term, .. } => {
                 if state.segment == 0 || self.segments[state.segment].term != term {
-                    let (after, previous) = (state.log_length, state.segment);
+                    let after = state.log_length;
+                    let previous = state.segment;
                     state.segment = self.segments.len();
                     self.segments.push(Segment { term, preceding_index: after, previous });
                 }
@@ -151,7 +152,8 @@ impl LeaderFollowerSource {
     }
 
     fn replica_and_log(&self, replica: u32, leader: u32, at: Instant) -> (Replica, Log) {
-        let (follower, leader_state) = (self.state_at(replica, at), self.state_at(leader, at));
+        let follower = self.state_at(replica, at);
+        let leader_state = self.state_at(leader, at);
         let matched = self.common_prefix_length([follower, leader_state]);
         let first_missing = self
             .appends
@@ -271,7 +273,8 @@ impl LeaderFollowerSource {
                 1 => ("without the last entry".to_owned(), loss_tone),
                 count => (format!("without the last {count} entries"), loss_tone),
             };
-            let (since, new) = (format_seconds(since), name(new));
+            let since = format_seconds(since);
+            let new = name(new);
             return (
                 format!(
                     "Failover at {since}: {new} took over as leader {text} of the old leader's log."
@@ -310,8 +313,8 @@ impl LeaderFollowerSource {
             if let Some(wire) =
                 wire.filter(|_| (transit.sent..transit.arrives).contains(&cursor.at))
             {
-                let (name, is_forward) =
-                    (transit.kind.word(), Some(drawing.wires[wire].ends[0]) == from);
+                let name = transit.kind.word();
+                let is_forward = Some(drawing.wires[wire].ends[0]) == from;
                 drawing.tokens.push(Token {
                     serial: u32::MAX - wire as u32,
                     is_on_wire: true,
@@ -358,7 +361,8 @@ impl Source for LeaderFollowerSource {
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let (mut drawing, at) = (self.system.drawing(moment), moment.sampled_moment().at);
+        let mut drawing = self.system.drawing(moment);
+        let at = moment.sampled_moment().at;
         let leader =
             self.leaders.iter().rfind(|&&(elected, _)| elected <= at).map_or(0, |last| last.1);
         let replicas: Vec<_> = (0..self.store.replica_count)

@@ -37,7 +37,8 @@ pub(super) struct Write {
 
 impl Write {
     pub(super) fn dot(&self) -> Dot {
-        let (replica, number) = (self.replica, self.clock.of(self.replica));
+        let replica = self.replica;
+        let number = self.clock.of(self.replica);
         Dot { replica, number }
     }
 }
@@ -137,7 +138,8 @@ impl MultiLeaderSource {
         let mut siblings: Vec<Vec<u32>> = vec![Vec::new(); count];
         let mut last_merged = 0;
         for seen in observations {
-            let (at, replica_index) = (seen.at, (seen.process - self.store.first_process) as usize);
+            let at = seen.at;
+            let replica_index = (seen.process - self.store.first_process) as usize;
             let mut state = histories[replica_index].last().cloned().unwrap_or_default();
             let find = |replica: u8, number| {
                 let accepted = &local_writes[usize::from(replica)];
@@ -147,10 +149,12 @@ impl MultiLeaderSource {
             match seen.what {
                 Observed::Written { value, number, .. } => {
                     let accepted = &mut local_writes[replica_index];
-                    let (replica, write) = (replica_index as u32, self.writes.len() as u32);
+                    let replica = replica_index as u32;
+                    let write = self.writes.len() as u32;
                     accepted.truncate(accepted.partition_point(|write| write.0 < number));
                     accepted.push((number, write));
-                    let (mut clock, number) = (state.clock, accepted.len() as u32);
+                    let mut clock = state.clock;
+                    let number = accepted.len() as u32;
                     clock.add(Dot { replica, number });
                     self.writes.push(Write { at, key, value, replica, clock, update: None });
                     self.compare_with_latest(at, &local_writes, write);

@@ -123,10 +123,8 @@ impl QuorumSource {
                 && next.timestamp <= last.timestamp
                 && next.value != 0
         });
-        let (versions, mut attempts) = (
-            VersionNumbers::new(recording, store),
-            operations::replied_attempts(plan, recording, store),
-        );
+        let versions = VersionNumbers::new(recording, store);
+        let mut attempts = operations::replied_attempts(plan, recording, store);
         let reads = operations::traced_reads(&attempts, (plan, recording), store);
         attempts.retain(|attempt| attempt.call.kind.mutates());
         let mut index = Self {
@@ -267,8 +265,8 @@ impl QuorumSource {
         let start = (0..self.store.replica_count).filter_map(departure).min().unwrap_or(received);
         let mut writers = Vec::new();
         for replica in 0..self.store.replica_count {
-            let (history, peer) =
-                (self.history(call.key, replica), self.store.first_process + replica);
+            let history = self.history(call.key, replica);
+            let peer = self.store.first_process + replica;
             let stored =
                 history.get(history.partition_point(|version| Some(version.timestamp) < timestamp));
             if stored.is_none() && self.is_non_replica(replica, call.key) {
@@ -340,12 +338,14 @@ impl QuorumSource {
     }
 
     fn add_explanation(&self, example: &ReadExample, size: u32, figure: &mut Replicas) {
-        let (read, readers, writers) =
-            (&example.read, quorum_exchanges(&example.readers), quorum_exchanges(&example.writers));
+        let read = &example.read;
+        let readers = quorum_exchanges(&example.readers);
+        let writers = quorum_exchanges(&example.writers);
         let Attempt { call, replied, succeeded, .. } = read.attempt;
         let write = read.preceding_write.unwrap_or(read.attempt);
         let name = |value| self.versions.version_label(call.key, value);
-        let (written, returned) = (name(write.call.value), name(call.value));
+        let written = name(write.call.value);
+        let returned = name(call.value);
         let is_reader =
             |replica: &u32| succeeded && readers.iter().any(|reader| reader.replica == *replica);
         figure.overlap = writers.iter().map(|writer| writer.replica).filter(is_reader).collect();

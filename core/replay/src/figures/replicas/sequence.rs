@@ -128,7 +128,8 @@ impl<'a> QuorumDiagram<'a> {
     }
 
     pub(super) fn axis(&self) -> Axis {
-        let (write, last) = (&self.write, self.main_operation());
+        let write = &self.write;
+        let last = self.main_operation();
         let changes =
             (0..self.index.store.replica_count).flat_map(|replica| self.stored_versions(replica));
         let is_quiet = changes.clone().count() <= MAX_EVENTS;
@@ -159,7 +160,9 @@ impl<'a> QuorumDiagram<'a> {
 
     /// Fills the lanes: the write, each replica and the read.
     pub(super) fn draw(&self, cursor: &Cursor<'_>, drawing: &mut Drawing) {
-        let (axis, store, write) = (self.axis(), self.index.store, &self.write);
+        let axis = self.axis();
+        let store = self.index.store;
+        let write = &self.write;
         for replica in 0..store.replica_count {
             self.add_versions(replica, &axis, drawing);
             let lane = &mut drawing.lanes[replica as usize + 1];
@@ -171,7 +174,8 @@ impl<'a> QuorumDiagram<'a> {
         self.add_quorum(cursor, &axis, None, drawing);
         let settings = settings_at::<QuorumSettings>(cursor.plan, store.node, write.received);
         let needed = counted(settings.map_or(0, |settings| settings.write), "replica");
-        let (name, replied) = (self.version_label(write.call.value), axis.x_at(write.replied));
+        let name = self.version_label(write.call.value);
+        let replied = axis.x_at(write.replied);
         let (mark, result) = if write.succeeded {
             (
                 Style::Good.label("acknowledged"),
@@ -203,8 +207,8 @@ impl<'a> QuorumDiagram<'a> {
             result
         };
         if let Some(example) = &self.read {
-            let (read, result) =
-                (&example.read.attempt, self.add_read(cursor, example, &axis, drawing));
+            let read = &example.read.attempt;
+            let result = self.add_read(cursor, example, &axis, drawing);
             if read.replied <= cursor.at {
                 drawing.callout = result;
             } else if read.received <= cursor.at {
@@ -223,7 +227,8 @@ impl<'a> QuorumDiagram<'a> {
     }
 
     fn add_versions(&self, replica: u32, axis: &Axis, drawing: &mut Drawing) {
-        let (index, write) = (self.index, &self.write);
+        let index = self.index;
+        let write = &self.write;
         let number = |value| index.versions.version_number(write.call.key, value);
         let before =
             index.version_at(write.call.key, replica, Instant(write.received.0.saturating_sub(1)));
@@ -237,8 +242,8 @@ impl<'a> QuorumDiagram<'a> {
             lane.bars.push(Style::Idle.label(self.version_label(0)).bar_over(0.0, until));
         }
         for (position, stored) in versions.iter().enumerate() {
-            let (from, order) =
-                (axis.x_at(stored.at), number(stored.value).cmp(&number(write.call.value)));
+            let from = axis.x_at(stored.at);
+            let order = number(stored.value).cmp(&number(write.call.value));
             // Beside a lone write, all later versions share a bar.
             let merges_later =
                 order.is_gt() && self.read.is_none() && position + 1 < versions.len();
@@ -274,7 +279,8 @@ impl<'a> QuorumDiagram<'a> {
         };
         let owner = Focus::request(cursor.recording, attempt.call.request);
         for (exchange, rank) in exchanges.iter().zip(1_u32..) {
-            let (replica, plan) = (exchange.replica + 1, cursor.plan);
+            let replica = exchange.replica + 1;
+            let plan = cursor.plan;
             let (request, response) = match read {
                 Some(_) => ("read".to_owned(), self.version_label(exchange.value)),
                 None => {
@@ -318,8 +324,10 @@ impl<'a> QuorumDiagram<'a> {
         drawing: &mut Drawing,
     ) -> Label {
         self.add_quorum(cursor, axis, Some(example), drawing);
-        let (read, readers) = (example.read.attempt, quorum_exchanges(&example.readers));
-        let (returned, replied) = (self.version_label(read.call.value), axis.x_at(read.replied));
+        let read = example.read.attempt;
+        let readers = quorum_exchanges(&example.readers);
+        let returned = self.version_label(read.call.value);
+        let replied = axis.x_at(read.replied);
         let overlaps = quorum_exchanges(&self.write_exchanges)
             .iter()
             .any(|writer| readers.iter().any(|reader| reader.replica == writer.replica));
@@ -348,7 +356,8 @@ impl<'a> QuorumDiagram<'a> {
                 "The read sees the write, although the sets do not overlap".to_owned(),
             ),
         };
-        let (callout, bar) = (mark.style.label(callout), Style::Active.label("read"));
+        let callout = mark.style.label(callout);
+        let bar = Style::Active.label("read");
         drawing.lanes[self.index.store.replica_count as usize + 1].bars =
             vec![bar.bar_over(axis.x_at(read.received), replied), mark.marker_at(replied)];
         callout

@@ -64,7 +64,8 @@ pub(super) fn caption_and_topic(
     traced: &[TracedRequest<'_>],
     example: &Example,
 ) -> (Caption, CaptionTopic) {
-    let (mut subject, mut rival) = (&traced[0], &traced[traced.len() - 1]);
+    let mut subject = &traced[0];
+    let mut rival = &traced[traced.len() - 1];
     if subject.request_id != example.request {
         std::mem::swap(&mut subject, &mut rival);
     }
@@ -92,7 +93,8 @@ fn describe_finding(
     rival: &TracedRequest<'_>,
     finding: &Finding,
 ) -> Option<(String, Tone)> {
-    let (number, rival_number) = (request.request_id, rival.request_id);
+    let number = request.request_id;
+    let rival_number = rival.request_id;
     let holder = if number == rival_number {
         "another of its calls".to_owned()
     } else {
@@ -158,7 +160,8 @@ fn duplicate_reason(request: &TracedRequest<'_>, node: usize) -> String {
     let times = format_occurrences(
         1 + notes.filter(|note| matches!(note.kind, NoteKind::Duplicate)).count(),
     );
-    let (store, number) = (&request.plan.shape.topology.nodes[node].label, request.request_id);
+    let store = &request.plan.shape.topology.nodes[node].label;
+    let number = request.request_id;
     format!("{store} executed the write of request #{number} {times}.")
 }
 
@@ -195,7 +198,8 @@ impl OrdinaryRequest<'_> {
                 Tone::Busy,
             ));
         };
-        let (mut call, mut cause) = (traced.call_tree.calls.first(), String::new());
+        let mut call = traced.call_tree.calls.first();
+        let mut cause = String::new();
         while let Some(failed_call) = call
             && let Some(decisive_attempt) = failed_call.decisive()
         {
@@ -217,7 +221,8 @@ impl OrdinaryRequest<'_> {
 
     fn deduplication_caption(&self) -> Option<Caption> {
         let task = self.traced.call_tree.tasks.iter().find(|task| task.is_deduplicated)?;
-        let (store, number) = (self.process_label(task.process), self.traced.request_id);
+        let store = self.process_label(task.process);
+        let number = self.traced.request_id;
         let reason = format!(
             "{store} received the write of request #{number} again, recognised its idempotency key and did not execute the duplicate."
         );
@@ -228,8 +233,8 @@ impl OrdinaryRequest<'_> {
 
     fn outbox_caption(&self) -> Option<(Caption, CaptionTopic)> {
         let (committed, published) = self.traced.outbox_notes()?;
-        let (store, delay) =
-            (self.process_label(committed.process), format_duration(published.at - committed.at));
+        let store = self.process_label(committed.process);
+        let delay = format_duration(published.at - committed.at);
         let reason = format!(
             "{store} committed the row and its event together, and kept the event until its relay could publish it, {delay} later."
         );
@@ -257,11 +262,9 @@ impl OrdinaryRequest<'_> {
             .map(|(_, attempt)| (throttled_nanos(attempt), attempt.to))
             .max()?;
         let process = process.filter(|_| time > 0)?;
-        let (name, quota, time) = (
-            self.process_label(process),
-            self.describe_cpu_quota(process)?,
-            format_duration(Span(time)),
-        );
+        let name = self.process_label(process);
+        let quota = self.describe_cpu_quota(process)?;
+        let time = format_duration(Span(time));
         let reason = format!(
             "{name} stops until the next period whenever its requests use up {quota}. That cost this request {time}."
         );
@@ -274,8 +277,8 @@ impl OrdinaryRequest<'_> {
         });
         let (call, hedge) = hedges.max_by_key(|(call, _)| call.to - call.from)?;
         let first_attempt = call.attempts.first()?;
-        let (slow_replica, hedge_replica) =
-            (self.process_label(first_attempt.to?), self.process_label(hedge.to?));
+        let slow_replica = self.process_label(first_attempt.to?);
+        let hedge_replica = self.process_label(hedge.to?);
         let slower_siblings = self.attempts.iter().filter(|(sibling, _)| {
             sibling.route == call.route && sibling.from == call.from && sibling.to > call.to
         });
@@ -300,18 +303,18 @@ impl OrdinaryRequest<'_> {
         let task = tasks
             .max_by_key(|task| task.calls.len())
             .filter(|task| task.calls.len() >= MIN_HEADLINE_CALLS)?;
-        let (mut rounds, mut waiting_nanos, mut end) = (0, 0, Instant::ZERO);
+        let mut rounds = 0;
+        let mut waiting_nanos = 0;
+        let mut end = Instant::ZERO;
         for call in task.calls.iter().map(|call| &self.traced.call_tree.calls[*call]) {
             let to = call.to.min(task.left).min(self.traced.trace_end);
             rounds += u64::from(call.from >= end);
             waiting_nanos += (to - call.from.max(end)).0;
             end = end.max(to);
         }
-        let (name, calls, mean_round_trip) = (
-            self.process_label(task.process),
-            task.calls.len(),
-            format_duration(Span(waiting_nanos / rounds)),
-        );
+        let name = self.process_label(task.process);
+        let calls = task.calls.len();
+        let mean_round_trip = format_duration(Span(waiting_nanos / rounds));
         let completed_calls = task
             .calls
             .iter()
@@ -357,7 +360,8 @@ impl OrdinaryRequest<'_> {
                 consider(wait.from, wait.to, wait.spent, route);
             }
             let Some(process) = attempt.to else { continue };
-            let ((start, end), callee) = (traced.service_range(attempt), Place::Process(process));
+            let (start, end) = traced.service_range(attempt);
+            let callee = Place::Process(process);
             if let Some(outage) = traced.first_outage(process, (start, end)) {
                 consider(outage.from, outage.to, Spent::Standstill, callee);
             } else if attempt.task.is_none() {

@@ -114,7 +114,8 @@ impl Painter<'_> {
 
     fn draw_rows(&mut self, rows: &[Row]) {
         // `path` holds the lane index of each ancestor of the current row. `wait` is a backoff bar to draw before the next attempt.
-        let (mut path, mut wait): (Vec<usize>, Option<Bar>) = (Vec::new(), None);
+        let mut path: Vec<usize> = Vec::new();
+        let mut wait: Option<Bar> = None;
         for row @ Row { lane, .. } in rows {
             path.truncate(lane.depth as usize);
             let (from, to) = (self.x_at(lane.from), self.x_at(lane.to));
@@ -154,10 +155,8 @@ impl Painter<'_> {
 
     /// Returns the lane index for a row. Reuses the lane of the row's process if it is free from `start` on, and otherwise adds a lane.
     fn lane_for(&mut self, row: &Row, start: f64) -> usize {
-        let (id, lanes) = (
-            row.lane.target.as_ref().map_or(&row.process_name, |target| &target.0),
-            &mut self.drawing.lanes,
-        );
+        let id = row.lane.target.as_ref().map_or(&row.process_name, |target| &target.0);
+        let lanes = &mut self.drawing.lanes;
         let new_lane = Lane { rank: row.lane.rank, ..Lane::new(id, &row.name) };
         let is_free = |other: &Lane| {
             (&other.id, &other.name) == (&new_lane.id, &new_lane.name)
@@ -175,7 +174,8 @@ impl Painter<'_> {
     }
 
     fn fill_lane(&mut self, index: usize, row: &Row) {
-        let (lane, is_single_request) = (&row.lane, self.trace.requests.len() == 1);
+        let lane = &row.lane;
+        let is_single_request = self.trace.requests.len() == 1;
         let is_redelivery = is_single_request
             && lane.from > self.trace.lanes[0].to
             && self.interrupted_lanes.contains(&index);
@@ -183,7 +183,8 @@ impl Painter<'_> {
             activity_label(row, spent, is_redelivery).bar_over(self.x_at(from), self.x_at(to))
         };
         let width = |segment: &(f64, f64, Spent)| self.x_at(segment.1) - self.x_at(segment.0);
-        let (mut bars, end) = (Vec::new(), self.x_at(lane.to));
+        let mut bars = Vec::new();
+        let end = self.x_at(lane.to);
         if lane.calls.is_empty() {
             let is_idle = lane.segments.iter().all(|segment| width(segment) < 0.1);
             bars.push(
@@ -281,7 +282,8 @@ fn activity_label(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
 
 /// A short label for how a row ended; `None` if there is only a duration to report.
 fn outcome_label(row: &Row) -> Option<Label> {
-    let (lane, text) = (&row.lane, &row.short_text);
+    let lane = &row.lane;
+    let text = &row.short_text;
     Some(match row.ending {
         RowEnding::Outcome(Outcome::Timeout) => Style::Waiting.label("timed out"),
         RowEnding::Outcome(Outcome::Cancelled) | RowEnding::Released => Style::Idle.label(text),

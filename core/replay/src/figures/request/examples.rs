@@ -231,7 +231,8 @@ impl Candidates {
 
     /// The example to draw at the cursor. Tracing a request needs a rerun, so playback without a focus shows only the listed examples.
     pub(super) fn example_at(&self, cursor: &Cursor<'_>) -> Option<Example> {
-        let (recording, at) = (cursor.recording, cursor.at);
+        let recording = cursor.recording;
+        let at = cursor.at;
         let step_target = self
             .best_per_range
             .iter()
@@ -296,7 +297,8 @@ impl ExampleCollector<'_> {
 
     /// Collects retried writes, stale lock holders and late events.
     fn collect_observations(&mut self, facts: &Facts<'_>, clarity: &mut [u64]) {
-        let (shape, recording) = (&facts.plan.shape, facts.recording);
+        let shape = &facts.plan.shape;
+        let recording = facts.recording;
         // Prefer a single retry, which is the easiest to read, and a slow request, in which the retry has not overtaken the first attempt.
         for call in &recording.store_calls {
             if call.attempts > 1

@@ -408,7 +408,8 @@ pub fn outages(plan: &Plan, recording: &Recording) -> Vec<Vec<Outage>> {
         let What::Status { process, status } = entry.what else {
             continue;
         };
-        let (process_outages, from) = (&mut by_process[process as usize], entry.at);
+        let process_outages = &mut by_process[process as usize];
+        let from = entry.at;
         if let Some(last_outage) = process_outages.last_mut() {
             last_outage.to = last_outage.to.min(from);
         }

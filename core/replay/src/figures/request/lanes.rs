@@ -125,7 +125,8 @@ impl<'a> RowBuilder<'a> {
     }
 
     fn add_request(&mut self, is_race: bool) {
-        let (traced, first_row) = (self.traced, self.rows.len());
+        let traced = self.traced;
+        let first_row = self.rows.len();
         let span = (traced.operation.arrived, traced.operation.completed);
         let root = traced.call_tree.calls.first();
         let is_direct = root.is_some_and(
@@ -154,10 +155,8 @@ impl<'a> RowBuilder<'a> {
             if let Some(outage) =
                 traced.first_outage(published.process, (committed.at, published.at))
             {
-                let (broker, text) = (
-                    traced.plan.process_label(published.process),
-                    format!("{} for", outage.status.word()),
-                );
+                let broker = traced.plan.process_label(published.process);
+                let text = format!("{} for", outage.status.word());
                 self.add_wait(2, broker, (outage.from, outage.to, Spent::Standstill), &text);
                 self.assign_process(published.process).is_down = outage.status != Status::Paused;
             }
@@ -206,7 +205,8 @@ impl<'a> RowBuilder<'a> {
     fn add_calls(&mut self, calls: &[&Call], depth: u32) {
         for series in calls.chunk_by(|call, next| call.route == next.route) {
             let rounds = || series.chunk_by(|call, next| call.from == next.from);
-            let (total, round_count) = (series.len(), rounds().count());
+            let total = series.len();
+            let round_count = rounds().count();
             if round_count > if series[0].is_awaited { MAX_ROUNDS } else { MAX_PARALLEL } {
                 let text = if round_count == total {
                     format!("{total} calls in turn")
@@ -237,7 +237,8 @@ impl<'a> RowBuilder<'a> {
     /// Adds one row for a group of calls. The slowest call that failed, was retried or was hedged gets its own row below. If `shows_last` is true, so
     /// does the last call to end.
     fn add_group(&mut self, calls: &[&Call], depth: u32, text: &str, shows_last: bool) {
-        let (traced, shape) = (self.traced, &self.traced.plan.shape);
+        let traced = self.traced;
+        let shape = &self.traced.plan.shape;
         let Some(last_call) = calls.iter().max_by_key(|call| call.to) else {
             return;
         };
@@ -283,7 +284,9 @@ impl<'a> RowBuilder<'a> {
     }
 
     fn add_attempt(&mut self, call: &Call, attempt: &Attempt, depth: u32) {
-        let (traced, index, span) = (self.traced, self.rows.len(), (attempt.sent, attempt.over));
+        let traced = self.traced;
+        let index = self.rows.len();
+        let span = (attempt.sent, attempt.over);
         let task = traced.task(attempt);
         // An unlock needs no row, because the lease's row already shows the release.
         if depth > 0 && task.is_some_and(|task| matches!(task.payload, Some(Payload::Unlock(1..))))
@@ -352,7 +355,8 @@ impl<'a> RowBuilder<'a> {
         {
             lane.text.push_str("; work continues");
         }
-        let (depth, throttled) = (lane.depth + 1, traced.throttled_during(attempt));
+        let depth = lane.depth + 1;
+        let throttled = traced.throttled_during(attempt);
         if let Some((first, last)) = throttled.first().zip(throttled.last()) {
             let text = format!("used up: throttled {}", format_occurrences(throttled.len()));
             let row = self.rows.len();

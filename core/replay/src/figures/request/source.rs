@@ -172,7 +172,8 @@ impl WaterfallSource {
     }
 
     fn build_waterfall(&self, facts: &Facts<'_>, example: &Example) -> Waterfall {
-        let (plan, recording) = (facts.plan, facts.recording);
+        let plan = facts.plan;
+        let recording = facts.recording;
         let mut requests: Vec<_> =
             example.racing_request.into_iter().chain([example.request]).collect();
         netsplit_base::sort::ascending(&mut requests);
@@ -187,7 +188,8 @@ impl WaterfallSource {
         // Abandoned attempts and asynchronous calls outlast the request.
         let horizon = (last_event + playback_second(plan) * 2).min(recording.end);
         let rerun = Rerun::of(facts, &requests, horizon);
-        let (outages, throttles) = (outages(plan, recording), rerun.throttled_ranges(horizon));
+        let outages = outages(plan, recording);
+        let throttles = rerun.throttled_ranges(horizon);
         let trace = |(&number, notes): (&u32, Vec<Note>)| {
             let kind = recording.kinds.get(number as usize);
             let kind =
@@ -226,7 +228,8 @@ impl WaterfallSource {
 /// An example's entry in the list of examples, as `(playback time in seconds, description)`.
 fn list_entry(example: &Example, recording: &Recording) -> (f64, String) {
     let request = &recording.operations[example.request as usize];
-    let (at, name) = (request.arrived.as_secs(), example.finding.name());
+    let at = request.arrived.as_secs();
+    let name = example.finding.name();
     let latency = format_duration(request.latency_until(recording.end));
     let text = format!("{at:.2} s: {name} #{}, {latency}", example.request);
     (example.until.as_secs(), text)
@@ -234,7 +237,8 @@ fn list_entry(example: &Example, recording: &Recording) -> (f64, String) {
 
 impl Rerun {
     fn of(facts: &Facts<'_>, requests: &[u32], until: Instant) -> Self {
-        let (plan, seed) = (facts.plan, facts.recording.seed().unwrap_or_default());
+        let plan = facts.plan;
+        let seed = facts.recording.seed().unwrap_or_default();
         let mut simulation = Simulation::at_level(Arc::new(plan.clone()), seed, Level::Totals)
             .with_budget(facts.recording.events)
             .following(requests);

@@ -53,7 +53,8 @@ impl Spent {
     /// The label in a latency breakdown, including the location: `queueing for a thread at App`.
     #[doc(hidden)]
     pub fn says(self, place: Place, shape: &Shape) -> String {
-        let (awaited, place) = (place.awaits(shape), place.name(shape));
+        let awaited = place.awaits(shape);
+        let place = place.name(shape);
         match self {
             Self::Queue => format!("queueing for a thread at {place}"),
             Self::Work => format!("processing at {place}"),

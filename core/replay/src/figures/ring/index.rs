@@ -134,8 +134,10 @@ impl RingSource {
     }
 
     fn add_load(&self, moment: &Moment<'_>, shard_index: usize, shard: &mut Shard) {
-        let (course, route) = (Course::of(moment.recording), self.routes[shard_index] as usize);
-        let (bin, shape) = (course.before(moment.at), &moment.plan.shape);
+        let course = Course::of(moment.recording);
+        let route = self.routes[shard_index] as usize;
+        let bin = course.before(moment.at);
+        let shape = &moment.plan.shape;
         let attempts = &moment.recording.routes[route].attempts;
         let calls = course.sum(bin, |bin| u64::from(attempts[bin]));
         shard.rate = ratio(calls, course.time_before(bin) / 1e9).max(0.0);

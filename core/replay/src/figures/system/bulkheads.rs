@@ -51,7 +51,8 @@ fn callees(plan: &Plan, graph: &Graph, node: usize) -> Option<Vec<Callee>> {
     let mut has_bulkhead = false;
     for &route in &shape.routes_of[node] {
         let to = usize::from(shape.routes[usize::from(route)].to);
-        let (name, cards) = (shape.topology.nodes[to].label.clone(), graph.cards_of(to).to_vec());
+        let name = shape.topology.nodes[to].label.clone();
+        let cards = graph.cards_of(to).to_vec();
         if to != node && !cards.is_empty() {
             has_bulkhead |=
                 plan.settings[0].routes[usize::from(route)].gate_as::<ResolvedBulkhead>().is_some();
@@ -107,7 +108,8 @@ impl Bulkheads {
         at: Instant,
         rest: Style,
     ) -> Vec<(u32, Style)> {
-        let (mut runs, mut remaining) = (CALLEE_STYLES.map(|style| (0, style)).to_vec(), total);
+        let mut runs = CALLEE_STYLES.map(|style| (0, style)).to_vec();
+        let mut remaining = total;
         for call in requests.iter().filter_map(|request| self.current_or_next_call(*request, at)) {
             runs[call.callee].0 += 1;
             remaining = remaining.saturating_sub(1);

@@ -72,7 +72,9 @@ impl SystemSource {
             drawing.callout = Style::Bad.label(text);
             return;
         }
-        let (shape, mut tally, mut is_storm) = (&cursor.plan.shape, OutcomeTally::default(), false);
+        let shape = &cursor.plan.shape;
+        let mut tally = OutcomeTally::default();
+        let mut is_storm = false;
         for vertex in self.graph.vertices.iter().filter(|vertex| shape.traits[vertex.node].sends) {
             tally.add(&self.recent_tally(cursor, vertex.node));
             is_storm |= retry_percent(cursor, vertex.node) > 50;

@@ -41,7 +41,8 @@ pub(super) fn build_card(
     index: u32,
     symptoms: &mut Vec<LocatedSymptom>,
 ) -> Card {
-    let (vertex, topology) = (&system.graph.vertices[index as usize], &moment.plan.shape.topology);
+    let vertex = &system.graph.vertices[index as usize];
+    let topology = &moment.plan.shape.topology;
     let card = Graph::blank_card(topology, vertex);
     let mut builder =
         CardBuilder { system, moment, vertex, card, row: Row::default(), symptoms: Vec::new() };
@@ -77,7 +78,8 @@ pub(in crate::figures) fn fault_status(
     moment: &Moment<'_>,
     process: u32,
 ) -> (Label, Option<Symptom>) {
-    let (status, condition) = (shown_status(moment, process), moment.condition(process));
+    let status = shown_status(moment, process);
+    let condition = moment.condition(process);
     let (text, symptom) = match status {
         Status::Crashed | Status::HostDown => (status.word().to_owned(), Symptom::Down),
         Status::Paused => ("paused".to_owned(), Symptom::Paused),
@@ -107,7 +109,8 @@ impl CardBuilder<'_> {
 
     /// Notes that requests call a node many times each.
     fn note_fan_in(&mut self) {
-        let (shape, recording) = (&self.moment.plan.shape, self.moment.recording);
+        let shape = &self.moment.plan.shape;
+        let recording = self.moment.recording;
         let routes = shape.topology.routes.iter().zip(&recording.routes);
         let inbound = routes.filter(|(route, _)| {
             route.to as usize == self.vertex.node && !route.is_between_peers()
@@ -121,7 +124,8 @@ impl CardBuilder<'_> {
 
     /// Shows a store replica's reads of the last playback second: stale data, or its version of the first key.
     fn show_reads(&mut self, process: u32) {
-        let (reads, (from, at)) = (&self.system.requests.reads, self.moment.recent_time_range());
+        let reads = &self.system.requests.reads;
+        let (from, at) = self.moment.recent_time_range();
         let since =
             self.moment.recording.operations.partition_point(|request| request.arrived <= at)
                 as u32;
@@ -148,7 +152,8 @@ impl CardBuilder<'_> {
 
     /// Shows the faults of replicas that share a card, and their queues and threads taken together.
     fn show_group(&mut self) {
-        let (moment, processes) = (self.moment, &self.vertex.processes);
+        let moment = self.moment;
+        let processes = &self.vertex.processes;
         let mut running = Vec::new();
         let mut unready = 0;
         for &process in processes {
@@ -198,7 +203,8 @@ impl CardBuilder<'_> {
 
     /// Puts the rows on the card. A group, and every server of a large system, has its replicas above them.
     fn finish_rows(&mut self) {
-        let (moment, system) = (self.moment, self.system);
+        let moment = self.moment;
+        let system = self.system;
         let has_chips = self.vertex.processes.len() > 1
             || system.graph.is_dense && self.row.content != Content::Outcomes;
         let is_bare =
@@ -225,7 +231,8 @@ impl CardBuilder<'_> {
     }
 
     fn show_process(&mut self, process: u32) {
-        let (moment, node) = (self.moment, self.vertex.node);
+        let moment = self.moment;
+        let node = self.vertex.node;
         let (fault, symptom) = fault_status(moment, process);
         self.card.is_down = is_down(moment, process);
         self.symptoms.extend(symptom.zip(Some(Place::Process(process))));

@@ -31,7 +31,8 @@ impl SystemSource {
     /// A client's outcomes within the window of the charts, so that its card agrees with the timeline. Light traffic and a sporadic
     /// harm need the longer range, because the card would flicker.
     pub(super) fn recent_tally(&self, cursor: &Cursor<'_>, client: usize) -> OutcomeTally {
-        let ((from, to), second) = (self.recent_time_range(cursor), playback_second(cursor.plan));
+        let (from, to) = self.recent_time_range(cursor);
+        let second = playback_second(cursor.plan);
         let tally = |from, to| self.requests.tally_in_range(client, (from, to));
         // No request may fall between two samples of playback.
         let window = Course::of(cursor.recording).window().max(second.scaled(0.2));
@@ -48,7 +49,8 @@ impl SystemSource {
 
 /// The percentage of retries and hedges in the attempt rate on a client's card.
 pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
-    let (recording, course) = (moment.recording, Course::of(moment.recording));
+    let recording = moment.recording;
+    let course = Course::of(moment.recording);
     let route = moment.plan.shape.client_routes[client].map(usize::from);
     let Some(route) = route.filter(|route| RepeatKind::for_route(moment.plan, *route).is_some())
     else {
@@ -69,7 +71,9 @@ pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
 
 impl CardBuilder<'_> {
     pub(super) fn show_client(&mut self) {
-        let (moment, requests, node) = (self.moment, &self.system.requests, self.vertex.node);
+        let moment = self.moment;
+        let requests = &self.system.requests;
+        let node = self.vertex.node;
         let tally = self.system.recent_tally(moment, node);
         if let Some(DominantHarm { percent, label, .. }) = tally.dominant_harm() {
             self.add_note(label.style, format!("{percent} % {}", label.text));

@@ -85,7 +85,8 @@ impl SystemSource {
         show: &mut dyn FnMut(Symptom),
     ) -> Option<(AdmissionPolicy, Gate)> {
         // Cards are sampled at the same instants, so their counts agree.
-        let (moment, route) = (&cursor.sampled_moment(), edge.route as u16);
+        let moment = &cursor.sampled_moment();
+        let route = edge.route as u16;
         let settings = settings_at(moment.plan, moment.at);
         let (policy, _) =
             AdmissionPolicy::shown_for_route(moment, &settings.routes[edge.route], route)

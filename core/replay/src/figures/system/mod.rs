@@ -91,7 +91,8 @@ impl SystemSource {
         subject: Option<usize>,
         extra: &[usize],
     ) -> Self {
-        let (attempts, history) = (Attempts::of(plan, recording), History::of(plan, recording));
+        let attempts = Attempts::of(plan, recording);
+        let history = History::of(plan, recording);
         let graph = selection::graph(plan, &history, subject, extra);
         let mut nodes: Vec<_> = graph.vertices.iter().map(|vertex| vertex.node).collect();
         sort::ascending(&mut nodes);

@@ -24,7 +24,8 @@ pub(super) enum Reason {
 }
 
 pub(super) fn for_attempt(script: &AnimationScript<'_>, index: usize, attempt: &Attempt) -> Reason {
-    let (shape, recording) = (&script.plan.shape, script.recording);
+    let shape = &script.plan.shape;
+    let recording = script.recording;
     let callee = shape.topology.links[attempt.link as usize].to;
     let node = usize::from(shape.processes[callee as usize].node);
     let label = |mechanism| Style::Bad.label(tag(mechanism));

@@ -110,10 +110,8 @@ impl RequestIndex {
         }
         let mut candidates = Vec::new();
         for (index, request) in operations.iter().enumerate() {
-            let (client, client_outcome) = (
-                usize::from(request.client),
-                client_outcome(request, attempt_counts[index], is_stale[index]),
-            );
+            let client = usize::from(request.client);
+            let client_outcome = client_outcome(request, attempt_counts[index], is_stale[index]);
             if let Some(tick) = requests.completions[client]
                 .get_mut((request.completed.0 / requests.bin_width.0) as usize)
             {
@@ -221,10 +219,13 @@ fn stratified_sample(
     classes: usize,
     playback_second: Span,
 ) -> Vec<u32> {
-    let (mut credits, mut followed) = (vec![0.0; classes], Vec::new());
+    let mut credits = vec![0.0; classes];
+    let mut followed = Vec::new();
     let weight = SAMPLE_SIZE / candidates.len() as f64;
     // The requests since the last pick, by class and in total.
-    let (mut counts, mut count, mut last) = (vec![0.0; classes], 0.0, None);
+    let mut counts = vec![0.0; classes];
+    let mut count = 0.0;
+    let mut last = None;
     for &(request, arrived, class) in candidates {
         counts[class] += 1.0;
         count += 1.0;
@@ -290,7 +291,8 @@ impl OutcomeTally {
         ];
         let mut counts = self.counts;
         counts[ClientOutcome::Open as usize] = self.notable_overdue_count().unwrap_or(0);
-        let (total, mut deficit) = (i64::from(counts.iter().sum::<u32>()), [0; OUTCOME_COUNT]);
+        let total = i64::from(counts.iter().sum::<u32>());
+        let mut deficit = [0; OUTCOME_COUNT];
         let next_outcome = |_| {
             for (deficit, count) in deficit.iter_mut().zip(counts) {
                 *deficit += i64::from(count);

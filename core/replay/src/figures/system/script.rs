@@ -159,8 +159,8 @@ impl AnimationScript<'_> {
                 let edge = is_call.then(|| &self.system.graph.edges[leg.token.place as usize])?;
                 (!token.is_on_wire && edge.caller_card() == token.place).then(|| edge.callee_card())
             };
-            let (last, next) =
-                (earlier.iter().rev().find_map(callee_of), later.iter().find_map(callee_of));
+            let last = earlier.iter().rev().find_map(callee_of);
+            let next = later.iter().find_map(callee_of);
             let callee = if token.way[1] == Entrance { last.or(next) } else { next.or(last) };
             self.legs[index].token.callee = callee;
         }
@@ -181,8 +181,8 @@ impl AnimationScript<'_> {
     /// Moves the token until the simulated time `until`, but for at least `min_seconds` of playback.
     fn add_leg(&mut self, way: [Stop; 2], until: Instant, min_seconds: f64) {
         let (real, from) = self.now();
-        let (until, playback_second) =
-            (until.min(self.recording.end).max(real), self.playback_second.as_secs());
+        let until = until.min(self.recording.end).max(real);
+        let playback_second = self.playback_second.as_secs();
         let simulated_seconds = (until - real).as_secs();
         let mut min_duration = min_seconds * playback_second;
         if real < self.timeout_at && self.timeout_at <= until {
@@ -192,7 +192,8 @@ impl AnimationScript<'_> {
         }
         let to = from + simulated_seconds.max(min_duration);
         self.leg_end_times.push((until, to));
-        let (token, timeout) = (Token { way, ..self.token.clone() }, None);
+        let token = Token { way, ..self.token.clone() };
+        let timeout = None;
         self.legs.push(Leg {
             from,
             to,
@@ -221,7 +222,8 @@ impl AnimationScript<'_> {
         vertex: u32,
         until: Instant,
     ) -> Option<Style> {
-        let (before, mut result) = (self.token.clone(), None);
+        let before = self.token.clone();
+        let mut result = None;
         for (index, attempt) in self.awaited_attempts(parent, until) {
             self.token.attempt = before.attempt.max(attempt.number.into());
             self.token.label = in_flight_label(self.token.attempt);
@@ -290,7 +292,8 @@ impl AnimationScript<'_> {
     /// Follows an attempt until its caller stops waiting, and leaves the token in the state that the caller sees.
     fn animate_attempt(&mut self, index: usize, attempt: Attempt, is_awaited: bool) -> Style {
         let (edge, _) = self.system.graph.edge_of[attempt.link as usize].unwrap_or_default();
-        let (first_leg, first) = (self.legs.len(), self.leg_end_times.len() - 1);
+        let first_leg = self.legs.len();
+        let first = self.leg_end_times.len() - 1;
         let is_abandoned =
             attempt.ended < attempt.left || attempt.succeeded.is_none() && attempt.ended != NEVER;
         let outer_expiry = self.timeout_at;
@@ -389,7 +392,8 @@ impl AnimationScript<'_> {
 
     /// Animates a lost packet, which stops in the middle of its wire.
     fn lose_packet(&mut self, way: [Stop; 2], until: Instant, why: &str) {
-        let (label, now) = (self.token.label.clone(), self.now().0);
+        let label = self.token.label.clone();
+        let now = self.now().0;
         self.add_leg(way, now, HOP_SECONDS * 0.6);
         self.mark_decisive_stop(now, true);
         self.token.label = Style::Bad.label(why);
@@ -473,8 +477,9 @@ impl AnimationScript<'_> {
         let mut children = self.child_attempts(Some(index));
         children.retain(|(_, attempt)| attempt.ended > parent.left);
         children.dedup_by_key(|(_, attempt)| (attempt.route, attempt.number));
-        let (token, clock_length, expires) =
-            (self.token.clone(), self.leg_end_times.len(), self.timeout_at);
+        let token = self.token.clone();
+        let clock_length = self.leg_end_times.len();
+        let expires = self.timeout_at;
         for (child, attempt) in children.into_iter().take(MAX_CALLS) {
             self.token.attempt = attempt.number.into();
             (self.token.label, self.timeout_at) = (in_flight_label(self.token.attempt), NEVER);

@@ -44,13 +44,17 @@ impl CardBuilder<'_> {
 
     /// Shows the queues and threads of one or more replicas.
     pub(super) fn add_threads(&mut self, processes: &[u32]) {
-        let (moment, node, shape) = (self.moment, self.vertex.node, &self.moment.plan.shape);
-        let (process, count) = (processes[0], processes.len() as u32);
+        let moment = self.moment;
+        let node = self.vertex.node;
+        let shape = &self.moment.plan.shape;
+        let process = processes[0];
+        let count = processes.len() as u32;
         let mut pool = settings_at(moment.plan, moment.at).nodes[node].pool;
         pool.slots = pool.slots.map(|slots| slots.saturating_mul(count));
         pool.queue = pool.queue.map(|places| places.saturating_mul(count));
         let peaks = self.system.peak_loads[node];
-        let (mut peak_busy, peak_queue) = (peaks.0 * count, peaks.1 * count);
+        let mut peak_busy = peaks.0 * count;
+        let peak_queue = peaks.1 * count;
         let (at, ..) = self.system.history.load_at(process, moment);
         let mut outbound_routes = shape.routes_of[node].clone();
         outbound_routes.retain(|route| !shape.is_between_peers(*route));
@@ -128,7 +132,8 @@ impl CardBuilder<'_> {
 
     /// Adds the queued requests, and returns true if the queue is long.
     fn add_queue(&mut self, replica: &Replica, capacity: Option<u32>) -> bool {
-        let (queued, expired) = (replica.queued, replica.expired);
+        let queued = replica.queued;
+        let expired = replica.expired;
         self.row.queue = vec![(expired, Style::Idle), (queued - expired, Style::Waiting)];
         if self.row.queue_scale > 0 {
             self.row.captions[0] = Style::Plain.label("queue");
@@ -168,7 +173,8 @@ impl CardBuilder<'_> {
 
     /// Names the type of request that holds most threads or fills the queue, although it is rare.
     fn note_dominant_type(&mut self, served: &[u32], holds_threads: bool) {
-        let (plan, kinds) = (self.moment.plan, &self.moment.recording.kinds);
+        let plan = self.moment.plan;
+        let kinds = &self.moment.recording.kinds;
         for (name, kind) in plan.request_types.iter().zip(1..) {
             let has_kind = |request: usize| {
                 kinds.get(request).is_some_and(|request_kind| request_kind.0 == kind)

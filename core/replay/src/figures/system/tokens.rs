@@ -62,11 +62,9 @@ impl SystemSource {
         drawing: &mut Drawing,
         symptoms: &[LocatedSymptom],
     ) {
-        let (run, playback_second, witness) = (
-            (cursor.plan, cursor.recording),
-            playback_second(cursor.plan),
-            cursor.focused_request(),
-        );
+        let run = (cursor.plan, cursor.recording);
+        let playback_second = playback_second(cursor.plan);
+        let witness = cursor.focused_request();
         let is_new = |request: &u32| self.requests.followed.binary_search(request).is_err();
         let (sample, others) = match (cursor.is_playing, witness.filter(is_new)) {
             (true, None) => (&self.legs[..], Vec::new()),
@@ -133,7 +131,8 @@ impl SystemSource {
         let request = cursor.recording.operations.get(leg.token.serial as usize);
         request.filter(|request| !request.is_success() && cursor.is_playing).is_some_and(
             |request| {
-                let (ended, mut faults) = (request.completed, cursor.plan.faults.iter());
+                let ended = request.completed;
+                let mut faults = cursor.plan.faults.iter();
                 ended < self.gates.last_transition_to(BreakerState::Closed, cursor.at)
                     || faults.any(|fault| {
                         (fault.from..fault.to).contains(&ended) && fault.to <= cursor.at
@@ -144,7 +143,8 @@ impl SystemSource {
 
     /// True if the place of a slowed-down move has changed its state between the real move and the cursor.
     fn is_leg_outdated(&self, cursor: &Cursor<'_>, drawing: &Drawing, leg: &Leg) -> bool {
-        let (real, place) = (cursor.at.clamp(leg.real.0, leg.real.1), leg.token.place as usize);
+        let real = cursor.at.clamp(leg.real.0, leg.real.1);
+        let place = leg.token.place as usize;
         let has_changed = |vertex: usize| {
             let status = |process, at| self.history.process_state_at(process, at).status;
             let mut processes = self.graph.vertices[vertex].processes.iter().copied();

@@ -157,7 +157,8 @@ enum WireCondition {
 
 impl WireCondition {
     fn of(moment: &Moment<'_>, edge: &Edge) -> Self {
-        let (plan, links) = (moment.plan, &moment.conditions.links);
+        let plan = moment.plan;
+        let links = &moment.conditions.links;
         let is_cut = |link: &u32| links[*link as usize].cut || links[*link as usize ^ 1].cut;
         let link = edge.links[0];
         let condition = &links[link as usize];

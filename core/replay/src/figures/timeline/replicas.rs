@@ -57,7 +57,8 @@ impl ReplicaTimeline {
         from: Instant,
         to: Instant,
     ) -> Drawing {
-        let (x, mut drawing) = (|at| time_fraction(from, to, at), Drawing::default());
+        let x = |at| time_fraction(from, to, at);
+        let mut drawing = Drawing::default();
         self.add_lanes(plan, recording, &mut drawing, (from, to));
         self.add_detector_marks(recording, &mut drawing, (from, to));
         let operations = &recording.operations;
@@ -203,10 +204,8 @@ impl ReplicaTimeline {
             .collect();
         let leader_claims = leaders.len();
         leaders.dedup();
-        let (up, starting) = (
-            count(&|replica| replica.status == Status::Up),
-            count(&|replica| replica.status == Status::Starting),
-        );
+        let up = count(&|replica| replica.status == Status::Up);
+        let starting = count(&|replica| replica.status == Status::Starting);
         let stopped_replica = process_states
             .iter()
             .find(|(_, replica)| is_down(replica) || replica.status == Status::Paused);
@@ -225,7 +224,8 @@ impl ReplicaTimeline {
             }
             _ => (Style::Plain, format!("{} up", netsplit_base::params::counted(up, "replica"))),
         };
-        let ((from, to), requests) = (moment.recent_time_range(), &moment.recording.operations);
+        let (from, to) = moment.recent_time_range();
+        let requests = &moment.recording.operations;
         let [first, last] =
             [from, to].map(|at| requests.partition_point(|request| request.arrived < at));
         if requests[first..last]
@@ -243,7 +243,8 @@ impl ReplicaTimeline {
 fn shown_processes(plan: &Plan, history: &History) -> Vec<u32> {
     let changes_state = |process: u32| history.process_states[process as usize].len() > 1;
     let nodes = plan.shape.topology.nodes.iter().zip(&plan.shape.traits);
-    let (mut affected_processes, mut servers) = (Vec::new(), Vec::new());
+    let mut affected_processes = Vec::new();
+    let mut servers = Vec::new();
     for (node, _) in nodes.filter(|(_, node)| !node.sends) {
         let is_elastic = node
             .member_processes()

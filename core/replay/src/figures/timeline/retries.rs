@@ -129,7 +129,8 @@ fn peak_requests(recording: &Recording, attempts: &[Attempt]) -> (Vec<u32>, (Ins
             span.1 = Some(attempt.sent);
         }
     }
-    let (mut requests, mut range) = (Vec::new(), (Instant::NEVER, Instant::ZERO));
+    let mut requests = Vec::new();
+    let mut range = (Instant::NEVER, Instant::ZERO);
     for (request, (first, last)) in (0..).zip(spans) {
         if let Some(last) =
             last.filter(|last| (course.bin_of(first)..=course.bin_of(*last)).contains(&bin))
@@ -179,7 +180,8 @@ fn fill_lane(
             .collect(),
     ];
     for attempt in attempts {
-        let (sent, ended) = (x(attempt.sent), x(attempt.ended));
+        let sent = x(attempt.sent);
+        let ended = x(attempt.ended);
         if ended - sent > 0.02 {
             lane.bars.push(Style::Waiting.label("waiting").bar_over(sent, ended));
         }

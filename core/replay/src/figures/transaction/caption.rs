@@ -114,7 +114,8 @@ impl TransactionView<'_> {
     fn open_commit_caption(&self, phases: Phases) -> CaptionParts {
         let lock_holders =
             self.names_in_states(&[Some(State::Prepared), Some(State::PreCommitted)]);
-        let (non_voters, coordinator) = (self.names_in_states(&[None]), &self.lanes[0]);
+        let non_voters = self.names_in_states(&[None]);
+        let coordinator = &self.lanes[0];
         let fault = &coordinator.fault;
         if !fault.is_empty() && !lock_holders.is_empty() && !self.is_taken_over() {
             return if phases == Phases::Three {
@@ -171,8 +172,8 @@ impl TransactionView<'_> {
 
     fn ended_commit_caption(&self) -> CaptionParts {
         let committed = self.names_in_states(&[Some(State::Committed)]);
-        let (no_voters, non_voters) =
-            (self.names_in_states(&[Some(State::VotedNo)]), self.names_in_states(&[None]));
+        let no_voters = self.names_in_states(&[Some(State::VotedNo)]);
+        let non_voters = self.names_in_states(&[None]);
         let (stage, reason) = match self.outcome {
             Tone::Good => (Stage::Committed, format!("Every participant voted yes, so {committed} committed and released the locks.")),
             Tone::Bad if self.has_reached(State::Lost) => (Stage::Inconsistent, "The transaction committed, but a participant's store has lost the commit record.".to_owned()),
@@ -185,15 +186,16 @@ impl TransactionView<'_> {
     }
 
     fn saga_caption(&self, protocol: Protocol) -> CaptionParts {
-        let (done, pending) =
-            (self.names_in_states(&[Some(State::Done)]), self.names_in_states(&[None]));
+        let done = self.names_in_states(&[Some(State::Done)]);
+        let pending = self.names_in_states(&[None]);
         let refused = self.names_in_states(&[Some(State::Refused)]);
         let cause = if refused.is_empty() {
             "A step timed out".to_owned()
         } else {
             format!("{refused} rejected its step")
         };
-        let (fault, is_orchestrated) = (&self.lanes[0].fault, protocol == Protocol::Orchestration);
+        let fault = &self.lanes[0].fault;
+        let is_orchestrated = protocol == Protocol::Orchestration;
         let (stage, reason) = match self.outcome {
             Tone::Good => (Stage::Completed, format!("{done} each committed a local transaction. The saga held no locks between its steps.")),
             Tone::Plain => (Stage::Compensated, format!("{cause}, so the saga rolled back and none of its steps remains in effect.")),

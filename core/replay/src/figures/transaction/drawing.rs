@@ -21,7 +21,8 @@ pub(super) fn of(
     record: &TransactionRecord,
 ) -> Drawing {
     let waiters = index.lock_waiters(record, cursor.focused_request());
-    let (plan, axis) = (cursor.plan, contention::axis(record, &waiters));
+    let plan = cursor.plan;
+    let axis = contention::axis(record, &waiters);
     let until = cursor.at.min(record.ended).max(record.started);
     let mut drawing = Drawing {
         callout: callout::build(index, cursor, record, &waiters, until),

@@ -312,7 +312,8 @@ impl TransactionIndex {
             }
         }
         // By request: its latest transaction so far.
-        let (mut requests, mut next) = (SortedMap::new(), 0);
+        let mut requests = SortedMap::new();
+        let mut next = 0;
         for entry in &recording.entries {
             while let Some(record) =
                 self.records.get(next).filter(|record| record.started <= entry.at)
@@ -438,7 +439,9 @@ impl TransactionRecord {
             _ => return,
         };
         let link = &plan.shape.topology.links[link as usize];
-        let (from, to, sent) = (link.from, link.to, entry.at);
+        let from = link.from;
+        let to = link.to;
+        let sent = entry.at;
         let node = |process: u32| plan.shape.processes[process as usize].node;
         // Another replica of the coordinator has taken over.
         if node(from) == node(self.lane_processes[0])

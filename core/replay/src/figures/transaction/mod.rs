@@ -219,10 +219,12 @@ impl TransactionIndex {
         moment: &Moment<'_>,
         record: &TransactionRecord,
     ) {
-        let (at, axis) = (moment.at, record.axis(moment.at, Vec::new()));
+        let at = moment.at;
+        let axis = record.axis(moment.at, Vec::new());
         let until = at.min(record.ended);
         let x = |time| axis.x_at(time).min(1.0);
-        let (age, start) = (format_elapsed(record.started, until), record.started.as_secs());
+        let age = format_elapsed(record.started, until);
+        let start = record.started.as_secs();
         figure.title = format!("Request {}: {age} from {start:.3} s", record.request);
         figure.now = (at < record.ended).then(|| x(at));
         let period = |from, to: Option<Instant>, (label, tone): (&str, Tone)| Period {

@@ -122,7 +122,8 @@ fn choose_cues(events: Vec<&NarratedEvent>, duration: f64) -> Vec<&NarratedEvent
 fn violation_events(summary: &Summary) -> impl Iterator<Item = NarratedEvent> {
     let failed_checks = summary.verdicts.iter().filter(|verdict| verdict.holds == Holds::No);
     failed_checks.filter_map(|verdict| {
-        let (name, evidence) = (&verdict.name, verdict.evidence.as_ref()?);
+        let name = &verdict.name;
+        let evidence = verdict.evidence.as_ref()?;
         let text = if name.len() + evidence.says.len() <= MAX_EVIDENCE_LENGTH {
             format!("{name}: failed. {}", evidence.says.trim_end_matches('.'))
         } else {

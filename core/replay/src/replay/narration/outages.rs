@@ -139,7 +139,8 @@ fn failure_bursts(facts: &Facts<'_>) -> Vec<FailureBurst> {
 /// A sentence to append to a fault's narration if requests ran during the fault and all succeeded; otherwise empty.
 fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
     let [from, to] = [fault.from, fault.to].map(Instant::from_secs);
-    let (recording, measured_until) = (facts.recording, facts.window().1);
+    let recording = facts.recording;
+    let measured_until = facts.window().1;
     let overlaps_fault = |request: &&ClientRequest| {
         let is_cut_off = request.outcome.is_none() && request.arrived >= measured_until;
         request.arrived < to && request.completed >= from && !is_cut_off
@@ -165,7 +166,8 @@ fn tolerated_fault_note(facts: &Facts<'_>, fault: &FaultSpan) -> &'static str {
 
 /// Adds events for processes that go down, restart or resume. Identical changes at the same instant share one event.
 fn add_status_events(events: &mut Vec<NarratedEvent>, facts: &Facts<'_>) {
-    let (mut times, mut changes) = (Vec::new(), Vec::<(u32, &str, u32)>::new());
+    let mut times = Vec::new();
+    let mut changes = Vec::<(u32, &str, u32)>::new();
     let mut statuses = vec![Status::Up; facts.plan.shape.processes.len()];
     for entry in &facts.recording.entries {
         let What::Status { process, status } = entry.what else {

@@ -46,7 +46,8 @@ fn change_events(chart: &Chart, line: &Line, trend: &Trend) -> Vec<NarratedEvent
     let min_bins = (line.values.len() as f64 * MIN_CHANGE_DURATION) as usize + 1;
     // Skip the initial values, which cover less than a whole window.
     let first_full_bin = chart.place(chart.window).unwrap_or(0);
-    let (mut events, mut level) = (Vec::new(), None);
+    let mut events = Vec::new();
+    let mut level = None;
     for (index, upcoming_values) in line.values.windows(min_bins).enumerate().skip(first_full_bin) {
         if upcoming_values.iter().any(|value| value.is_nan()) {
             continue;

@@ -17,7 +17,8 @@ pub(super) fn default_behind_factor(
     factor: Factor,
     clause: &str,
 ) -> Option<Finding> {
-    let (shape, calls) = (&context.facts.plan.shape, &context.facts.plan.settings[0].routes);
+    let shape = &context.facts.plan.shape;
+    let calls = &context.facts.plan.settings[0].routes;
     let path_if_unset = |route: usize, key: &str| {
         context.path_if_unset(format!("calls.{}.{key}", shape.topology.routes[route].name))
     };

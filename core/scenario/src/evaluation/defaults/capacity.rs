@@ -18,9 +18,11 @@ pub(super) fn low_topic_parallelism(
     if symptom.family != Family::Backlog {
         return None;
     }
-    let (plan, wait) = (context.facts.plan, longest_wait(context.facts)?);
+    let plan = context.facts.plan;
+    let wait = longest_wait(context.facts)?;
     let route = plan.shape.routes[usize::from(wait.route)];
-    let (broker, subscriber) = (context.node_name(route.from), context.node_name(route.to));
+    let broker = context.node_name(route.from);
+    let subscriber = context.node_name(route.to);
     let [source, sink] =
         [broker, subscriber].map(|name| node_kinds::of(&context.scenario.nodes[name]));
     let threads = sink.concurrency()? * sink.hosting().processes();
@@ -48,7 +50,8 @@ pub(super) fn low_topic_parallelism(
 
 /// True if more threads would shorten a node's queue: no fault, CPU limit or queue of a callee holds those that it has.
 pub(super) fn lacks_threads(context: &Context<'_>, node: u16) -> bool {
-    let (plan, recording) = (context.facts.plan, context.facts.recording);
+    let plan = context.facts.plan;
+    let recording = context.facts.recording;
     let window = |node: u16| &recording.windows[usize::from(node)];
     let waits_for_callee = plan.shape.routes.iter().any(|route| {
         route.from == node
@@ -60,9 +63,11 @@ pub(super) fn lacks_threads(context: &Context<'_>, node: u16) -> bool {
 
 /// True if a call's attempts in flight, by Little's law, fill half of its pools in a run without faults. Other waits are for handshakes.
 pub(super) fn lacks_connections(context: &Context<'_>, route: u16) -> Option<bool> {
-    let (plan, recording, index) =
-        (context.facts.plan, context.facts.recording, usize::from(route));
-    let (call, name) = (&plan.shape.routes[index], &plan.shape.topology.routes[index].name);
+    let plan = context.facts.plan;
+    let recording = context.facts.recording;
+    let index = usize::from(route);
+    let call = &plan.shape.routes[index];
+    let name = &plan.shape.topology.routes[index].name;
     let size = context.effective_value(&format!("calls.{name}.connections.size"))?.as_f64()?;
     let profile = plan.shape.link_profiles[call.link(0, call.endpoints.0) as usize];
     let round_trip = 2.0 * plan.settings[0].profiles[usize::from(profile)].latency.mean()?;

@@ -47,8 +47,8 @@ pub(super) fn first_election_finding(
     symptom: &Symptom<'_>,
 ) -> Option<Finding> {
     let facts = context.facts;
-    let (path, elected_at) =
-        (context.path_if_unset("warm_up".to_owned())?, first_election_end(facts)?);
+    let path = context.path_if_unset("warm_up".to_owned())?;
+    let elected_at = first_election_end(facts)?;
     if facts.plan.faults.iter().any(|fault| fault.does_something() && fault.from < elected_at) {
         return None;
     }

@@ -72,7 +72,8 @@ impl Context<'_> {
 
     /// `None` if the scenario has no such key.
     fn describe(&self, finding: &Finding) -> Option<String> {
-        let (path, evidence) = (standard_path(&finding.path), &finding.evidence);
+        let path = standard_path(&finding.path);
+        let evidence = &finding.evidence;
         let (location, key) = match path.rsplit_once('.') {
             Some((parent, key)) => (format!("`{parent}`"), key),
             None => ("the scenario".to_owned(), path.as_str()),
@@ -128,7 +129,8 @@ const LONG_TAIL_FACTOR: f64 = 10.0;
 
 /// True if the latency is plain service and network time: no long tail, fault, other region, connection pool or default thread limit adds to it.
 fn has_plain_latency(facts: &Facts<'_>, summary: &Summary) -> bool {
-    let (plan, value) = (facts.plan, |id| summary.metric(id).and_then(|metric| metric.value));
+    let plan = facts.plan;
+    let value = |id| summary.metric(id).and_then(|metric| metric.value);
     let queues_by_default = |node: &NodeSummary| {
         node.queue_max > 0
             && document_of(plan).is_some_and(|document| {
@@ -167,7 +169,9 @@ pub fn default_notices(
     main_cause: MainCauseLookup<'_>,
     replan: Replan,
 ) -> Vec<Caveat> {
-    let (mut caveats, mut reported, mut rejected) = (Vec::new(), Vec::new(), Vec::new());
+    let mut caveats = Vec::new();
+    let mut reported = Vec::new();
+    let mut rejected = Vec::new();
     if let Some(document) = document_of(facts.plan)
         && let Ok(scenario) = &document.scenario()
     {

@@ -31,9 +31,10 @@ impl CrossRegionRoute<'_> {
 }
 
 fn cross_region_routes<'a>(context: &Context<'a>) -> impl Iterator<Item = CrossRegionRoute<'a>> {
-    let (plan, recording) = (context.facts.plan, context.facts.recording);
-    let (shape, requests) =
-        (&plan.shape, context.facts.measured().len().max(1) as u64 * recording.times());
+    let plan = context.facts.plan;
+    let recording = context.facts.recording;
+    let shape = &plan.shape;
+    let requests = context.facts.measured().len().max(1) as u64 * recording.times();
     (0_u16..).zip(&shape.routes).filter_map(move |(index, route)| {
         let window = recording.routes[usize::from(index)].window;
         let calls_per_request = if shape.is_between_peers(index) {
@@ -177,7 +178,8 @@ fn unplaced_nodes_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Optio
 fn remote_instances_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Option<Finding> {
     let plan = context.facts.plan;
     cross_region_routes(context).find_map(|crossing| {
-        let (route, callee) = (crossing.route, context.node_name(crossing.route.to));
+        let route = crossing.route;
+        let callee = context.node_name(crossing.route.to);
         let [source, target] = [route.from, route.to].map(|node| plan.shape.traits[usize::from(node)]);
         let is_balanced = route.from != route.to && !source.has_protocol && !source.has_groups
             && !target.is_led && plan.led_stores().all(|(store, _)| store.name != callee) && !node_kinds::of(&context.scenario.nodes[callee]).shards_by_key();
@@ -196,7 +198,8 @@ fn remote_instances_finding(context: &Context<'_>, symptom: &Symptom<'_>) -> Opt
             return None;
         };
         let call = &plan.shape.topology.routes[usize::from(crossing.route_index)].name;
-        let (remote, total) = (crossing.remote_callees.len(), crossing.remote_callees.len() + crossing.local_callees.len());
+        let remote = crossing.remote_callees.len();
+        let total = crossing.remote_callees.len() + crossing.local_callees.len();
         Some(Finding {
             evidence: format!("Round robin on {call} picks instances in another region ({remote} of {total}), {effect}"),
             path: context.path_if_unset(format!("calls.{call}.balance"))?,

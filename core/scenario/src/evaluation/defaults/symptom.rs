@@ -44,7 +44,8 @@ pub(super) struct Symptom<'a> {
 impl<'a> Symptom<'a> {
     /// The symptoms of a run, the worst first. A run that lacks some of its requests has none.
     pub(super) fn all(facts: &Facts<'a>, summary: &Summary) -> Vec<Self> {
-        let (mut symptoms, mut covered): (Vec<Self>, _) = (Vec::new(), Vec::new());
+        let mut symptoms: Vec<Self> = Vec::new();
+        let mut covered = Vec::new();
         if summary.truncated.is_some() || facts.recording.sampled > 0 {
             return symptoms;
         }

@@ -66,7 +66,8 @@ fn fixed_verdict(trial: &Facts<'_>, id: &str) -> Option<String> {
 }
 
 fn improved_metric(metric: &Metric, after: f64) -> Option<String> {
-    let (id, before) = (&metric.id, metric.value?);
+    let id = &metric.id;
+    let before = metric.value?;
     let (gain, harm) = match (metric.better, metric.unit) {
         (Better::Higher, Unit::Share) => (after - before, 1.0 - before),
         (Better::Higher, _) => (after - before, before),

@@ -76,8 +76,10 @@ pub(super) fn has_peers(plan: &Plan) -> bool {
 }
 
 fn latency_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (time_axis, totals) = (Course::of(facts.recording), facts.get::<Totals>());
-    let (mut p50_values, mut p99_values) = (Vec::new(), Vec::new());
+    let time_axis = Course::of(facts.recording);
+    let totals = facts.get::<Totals>();
+    let mut p50_values = Vec::new();
+    let mut p99_values = Vec::new();
     for moment in time_axis.moments() {
         let mut window = LatencySet::merged(&totals.0.latencies[time_axis.bins_before(moment)]);
         let quantiles = window.quantiles([0.5, 0.99]);
@@ -97,7 +99,8 @@ pub(in crate::evaluation) struct CompletionCounts {
 impl CompletionCounts {
     pub(super) fn new(types: &[TypeTotals]) -> Self {
         let bins = types.first().map_or(0, |totals| totals.ended.len());
-        let (mut all, mut successes) = (vec![0; bins], vec![0; bins]);
+        let mut all = vec![0; bins];
+        let mut successes = vec![0; bins];
         for (bin, ended) in types.iter().flat_map(|totals| totals.ended.iter().enumerate()) {
             all[bin] += ended.0;
             successes[bin] += ended.1;

@@ -24,7 +24,8 @@ fn total_requests(node: &NodeSettings) -> Option<u64> {
 
 /// The completion time of the finite workloads; `None` if any of their requests is unfinished.
 pub(super) fn completion_time(facts: &Facts<'_>) -> Option<f64> {
-    let (totals, mut last) = (facts.get::<Totals>(), Instant::ZERO);
+    let totals = facts.get::<Totals>();
+    let mut last = Instant::ZERO;
     for (index, node) in facts.plan.settings[0].nodes.iter().enumerate() {
         match total_requests(node) {
             Some(total) if facts.recording.nodes[index].left < total => return None,

@@ -67,7 +67,8 @@ impl GracePeriods {
 
 /// True if about as many requests are in flight at the end as in the middle half of the run. An overload doubles their number.
 fn is_steady(facts: &Facts<'_>) -> bool {
-    let (recording, shape) = (facts.recording, &facts.plan.shape);
+    let recording = facts.recording;
+    let shape = &facts.plan.shape;
     let bins = Course::of(recording).bins();
     let middle = bins / 4..bins - bins / 4;
     let processes = shape.processes.iter().zip(&recording.processes);

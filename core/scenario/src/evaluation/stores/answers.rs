@@ -124,8 +124,8 @@ impl ClientReads {
 
 /// The stale responses. A response that relays a store's stale read inherits the cause of that read.
 pub(in crate::evaluation) fn attribute_stale_responses(facts: &Facts<'_>) -> Vec<Part> {
-    let (answers, reads) =
-        (facts.get::<ClientReads>(), super::stale_causes::attribute_stale_reads(facts));
+    let answers = facts.get::<ClientReads>();
+    let reads = super::stale_causes::attribute_stale_reads(facts);
     let causes: SortedMap<_, _> =
         reads.iter().map(|part| (part.witness.request, part.cause)).collect();
     let parts = answers.measured(facts).map(|&(read, request)| {

@@ -44,7 +44,8 @@ impl Ages {
 
     /// The write age beyond which 99.9 % of reads are fresh, if there is one.
     pub fn visible_after(&self) -> Option<Span> {
-        let (mut stale, mut total) = (0_u32, 0_u32);
+        let mut stale = 0_u32;
+        let mut total = 0_u32;
         let mut visible = None;
         // Scan from the highest age down, grouping reads of equal age.
         for age_group in self.0.chunk_by(|(age, _), (next_age, _)| age == next_age).rev() {

@@ -12,7 +12,8 @@ use netsplit_engine::vocabulary::{Outcome, Verb};
 
 /// The calls to a store as operations on single keys, in the order of their invocations.
 pub(super) fn store_operations(facts: &Facts<'_>, store: usize) -> Vec<StoreCall> {
-    let (shape, calls) = (&facts.plan.shape, facts.calls_of(store));
+    let shape = &facts.plan.shape;
+    let calls = facts.calls_of(store);
     let mut calls = if shape.traits[store].pairs_keys {
         with_second_keys(&calls, facts.observations_of(&shape.topology.nodes[store]))
     } else {
@@ -79,7 +80,8 @@ fn may_replay(plan: &Plan, store: usize) -> bool {
 /// A replayed write took effect during the first call, so it starts with that call. The response to a replayed compare-and-set says
 /// nothing about the present value.
 fn backdate_replays(calls: &mut [StoreCall]) {
-    let (mut first_starts, mut is_sorted) = (SortedMap::new(), true);
+    let mut first_starts = SortedMap::new();
+    let mut is_sorted = true;
     for call in calls.iter_mut().filter(|call| call.kind.mutates()) {
         match first_starts.get(&(call.key, call.value)) {
             Some(_) if call.kind == Verb::CompareAndSet => call.outcome = None,

@@ -220,7 +220,8 @@ fn stale_read_ratio(facts: &Facts<'_>) -> Option<f64> {
 
 /// The chart of the stale read ratio, by completion time.
 fn stale_ratio_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (time_axis, reads) = (Course::of(facts.recording), facts.get::<StoreReads>());
+    let time_axis = Course::of(facts.recording);
+    let reads = facts.get::<StoreReads>();
     let completions = |stale_only: bool| {
         let wanted = reads.0.iter().filter(move |read| !stale_only || read.is_stale());
         time_axis.count(wanted.map(|read| read.completed))

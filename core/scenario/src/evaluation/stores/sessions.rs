@@ -232,7 +232,8 @@ impl GuaranteeCheck {
         let others: Vec<_> = others.iter().map(|call| format!("#{}", call.request)).collect();
         let others =
             if others.is_empty() { String::new() } else { format!(" (see {})", others.join(", ")) };
-        let (at, failed) = (invoked.as_secs(), self.failure_clause);
+        let at = invoked.as_secs();
+        let failed = self.failure_clause;
         let message = format!(
             "At {at:.3} s, a read of key {key} of {store} (request #{request}) returned {value}, which {failed}{others}."
         );

@@ -17,7 +17,8 @@ pub(super) fn p99_propagation_time(facts: &Facts<'_>) -> Option<f64> {
     let measured = operations.filter(|(_, record)| {
         record.kind.mutates() && record.is_success() && (from..to).contains(&record.arrived)
     });
-    let (end, is_pending) = (censoring_time(facts), pending_predicate(facts));
+    let end = censoring_time(facts);
+    let is_pending = pending_predicate(facts);
     let spans = measured.map(|(request, record)| {
         let store_writes = written.range((request, 0)..=(request, u16::MAX));
         let (count, last) = store_writes

@@ -18,7 +18,9 @@ use crate::stores::is_acknowledged_write;
 use crate::stores::wipes::Wipes;
 
 pub(in crate::evaluation) fn attribute_stale_reads(facts: &Facts<'_>) -> Vec<Part> {
-    let ((from, to), mut parts, mut total) = (facts.window(), Vec::new(), 0);
+    let (from, to) = facts.window();
+    let mut parts = Vec::new();
+    let mut total = 0;
     let losses = losses::attribute_lost_writes(facts);
     let lost: SortedMap<_, _> =
         losses.iter().map(|loss| ((loss.cause.place, loss.witness.request), loss)).collect();
@@ -75,7 +77,8 @@ pub(in crate::evaluation) fn read_inversions(facts: &Facts<'_>) -> Vec<Part> {
             calls.iter().filter(|call| is_successful_read(call)).collect();
         sort::by_key(&mut completed_reads, |call| call.completed);
         // By key: the start of the newest write that a read has returned.
-        let (mut ended, mut newest) = (completed_reads.into_iter().peekable(), SortedMap::new());
+        let mut ended = completed_reads.into_iter().peekable();
+        let mut newest = SortedMap::new();
         for (call, read) in calls.iter().filter(|call| is_successful_read(call)).zip(reads(&calls))
         {
             while let Some(earlier) = ended.next_if(|earlier| earlier.completed < call.invoked) {

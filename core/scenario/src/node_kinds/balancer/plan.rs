@@ -51,7 +51,8 @@ impl NodeKind for Balancer {
         let path = Path::root().child("calls");
         let callees: Vec<_> = backends(site).collect();
         if callees.len() != 1 {
-            let (callee_count, name) = (callees.len(), site.name);
+            let callee_count = callees.len();
+            let name = site.name;
             let mut problem = format!(
                 "expected exactly one call from load balancer {name}, such as \"{name}->app\", found {callee_count}"
             );

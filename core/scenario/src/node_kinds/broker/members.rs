@@ -69,7 +69,8 @@ pub(super) struct GroupOutputs {
 
 impl GroupMembership {
     pub(super) fn new(plan: GroupPlan, partitions: u32) -> Self {
-        let (partitions, members) = (partitions as u16, plan.member_count);
+        let partitions = partitions as u16;
+        let members = plan.member_count;
         let mut session_detector =
             Listener::new(Span::ZERO, plan.session_timeout, u32::from(members));
         for absent_member in plan.initial_members..members {
@@ -98,7 +99,8 @@ impl GroupMembership {
     }
 
     pub(super) fn step(&mut self, now: Instant, input: GroupInput) -> GroupOutputs {
-        let (mut outputs, mut changes) = (Vec::<Output<Infallible>>::new(), Vec::new());
+        let mut outputs = Vec::<Output<Infallible>>::new();
+        let mut changes = Vec::new();
         let mut stalled_process = None;
         match input {
             GroupInput::Up { first } => {
@@ -199,7 +201,8 @@ impl GroupMembership {
 
     /// Records that a partition's owner has started to process a delivery. Returns the maximum poll interval, if any.
     pub(super) fn begin_delivery(&mut self, delivery: DeliveryId, partition: u32) -> Option<Span> {
-        let (interval, member) = (self.plan.max_poll_interval?, self.group.owner(partition)?);
+        let interval = self.plan.max_poll_interval?;
+        let member = self.group.owner(partition)?;
         self.end_delivery(delivery);
         self.in_flight.insert(delivery, member);
         self.consumers[usize::from(member)].in_flight += 1;

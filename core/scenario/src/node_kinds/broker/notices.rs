@@ -47,8 +47,8 @@ impl Broker {
             for (next_topic, fan_out) in
                 last_topic.into_iter().flat_map(|declared| caused_events(site, declared, last_name))
             {
-                let (extended_chain, events) =
-                    ([&chain[..], &[next_topic.to_owned()]].concat(), events * fan_out);
+                let extended_chain = [&chain[..], &[next_topic.to_owned()]].concat();
+                let events = events * fan_out;
                 if next_topic == topic && events >= ENDLESS_AMPLIFICATION {
                     return Some((extended_chain, events));
                 }
@@ -81,8 +81,8 @@ fn caused_events<'a>(site: Site<'a>, topic: &Topic, name: &str) -> Vec<(&'a str,
             reach_probability.apply_step(step);
             let events = step.events().into_iter();
             for event in events.filter(|event| event.to == site.name) {
-                let (next_topic, probability) =
-                    (event.publish.as_str(), reach_probability.reached_ratio(topic));
+                let next_topic = event.publish.as_str();
+                let probability = reach_probability.reached_ratio(topic);
                 match events_by_topic.iter_mut().find(|(known_topic, _)| *known_topic == next_topic)
                 {
                     Some((_, events)) => *events += probability,

@@ -113,14 +113,16 @@ impl Replicated {
         if keeps == Keeps::Memory {
             issues.add(path, "expected `keeps: disk` for a replicated log, found `keeps: memory`");
         }
-        let (replicas, min_in_sync) = (self.replicas, self.minimum);
+        let replicas = self.replicas;
+        let min_in_sync = self.minimum;
         if min_in_sync > replicas {
             let problem = format!(
                 "expected min in-sync replicas of at most {replicas} (the number of replicas), found {min_in_sync}"
             );
             issues.add(&path.child("minimum"), problem);
         }
-        let (timeout, heartbeat) = (self.timeout, self.heartbeat);
+        let timeout = self.timeout;
+        let heartbeat = self.heartbeat;
         if timeout < heartbeat + heartbeat {
             let problem = format!(
                 "expected a failover timeout of at least twice the heartbeat interval of {heartbeat}, found {timeout}"
@@ -246,7 +248,8 @@ impl NodeKind for Broker {
             replication.check(self.keeps, &path.child("replicated"), issues);
         }
         let path = path.child("topics");
-        let (topics, types) = (site.topics(), &site.scenario.requests);
+        let topics = site.topics();
+        let types = &site.scenario.requests;
         if self.topics.is_empty() || topics.len() + types.len() > MAX_TOPICS {
             let topic_count = topics.len();
             let problem = format!(

@@ -114,7 +114,8 @@ impl ReplicatedLog {
                 self.acknowledged_index = log.length();
                 let entries = log.entries(0, self.acknowledged_index).iter();
                 let log_records: Vec<_> = entries.map(|entry| entry.what).collect();
-                let (last, open) = (last_event(&log_records), unfinished_events(&log_records));
+                let last = last_event(&log_records);
+                let open = unfinished_events(&log_records);
                 log_events.push(LogEvent::Elected { last, open });
             }
         }
@@ -417,7 +418,8 @@ impl Protocol for LogProcess {
         } else {
             (ReplicaRole::Follower, 0)
         };
-        let (term, previous_state) = (election.term as u32, self.last_observed);
+        let term = election.term as u32;
+        let previous_state = self.last_observed;
         self.last_observed = Some((role, term, isr_size));
         if previous_state.map(|(role, term, _)| (role, term)) != Some((role, term)) {
             run.observe(Observed::Became { role, term });

@@ -135,8 +135,10 @@ impl CacheDriver {
 
     /// Stores a value. A write replaces the entry, whereas a value loaded from the store completes a cache fill.
     fn store_value(&mut self, request: &Request, run: &mut dyn Runtime) {
-        let (now, sample) = (run.local_now(), self.draw_uniform(run));
-        let (key, value) = (request.key, request.value);
+        let now = run.local_now();
+        let sample = self.draw_uniform(run);
+        let key = request.key;
+        let value = request.value;
         let waiters = if request.payload() == Payload::Value(written_by(request.request)) {
             self.cache.replace(now, key, value, sample)
         } else {

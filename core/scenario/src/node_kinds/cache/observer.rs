@@ -80,7 +80,8 @@ pub(crate) fn unconfirmed_flushes(facts: &Facts<'_>) -> usize {
     let routes = caches
         .flat_map(|(node, _)| &shape.routes_of[shape.processes[node.first as usize].node as usize]);
     let calls = routes.flat_map(|route| facts.calls_of(shape.routes[*route as usize].to.into()));
-    let (mut interrupted_count, mut failed_keys) = (0, SortedSet::new());
+    let mut interrupted_count = 0;
+    let mut failed_keys = SortedSet::new();
     for call in calls.filter(|call| call.kind.mutates()) {
         match call.outcome {
             None => {

@@ -72,7 +72,8 @@ impl Cache {
             return (program.clone(), program);
         };
         let call_store = || Op::Calls(vec![store]);
-        let (lookup, fill) = (Op::Consult(Deed::Recall), Op::Consult(Deed::Keep));
+        let lookup = Op::Consult(Deed::Recall);
+        let fill = Op::Consult(Deed::Keep);
         // A miss skips the jump and continues at the load.
         let read = Program::of(vec![work(), lookup, Op::Jump(5), call_store(), fill.clone()]);
         let write = match self.write {
@@ -142,7 +143,8 @@ impl NodeKind for Cache {
         if let Some(node) = site.scenario.nodes.get(store)
             && !site.traits_of(store).is_some_and(|traits| traits.is_store)
         {
-            let (found, kind) = (shorten(store), node.kind.word());
+            let found = shorten(store);
+            let kind = node.kind.word();
             let problem = format!("expected a store, found {found} (kind {kind})");
             issues.add(&path, problem);
         }

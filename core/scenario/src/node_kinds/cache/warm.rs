@@ -18,7 +18,8 @@ impl Cache {
         }
         let shards = if self.sharded { self.replicas } else { 1 };
         let mut keys_by_shard = vec![Vec::new(); shards as usize];
-        let (mut hashing, mut seen_keys) = (LoadBalancer::new(0..shards), SortedSet::new());
+        let mut hashing = LoadBalancer::new(0..shards);
+        let mut seen_keys = SortedSet::new();
         let mut free_entries = u64::from(shards) * u64::from(self.capacity);
         let ranges = key_ranges(site);
         let keys = keys_by_popularity(&ranges).filter(|key| seen_keys.insert(*key));
@@ -38,7 +39,8 @@ impl Cache {
 
 /// The key ranges of the workloads that can reach the node, longest first.
 fn key_ranges(site: Site<'_>) -> Vec<Range<u32>> {
-    let (mut callers, mut to_visit) = (SortedSet::new(), vec![site.name]);
+    let mut callers = SortedSet::new();
+    let mut to_visit = vec![site.name];
     while let Some(callee) = to_visit.pop() {
         to_visit.extend(site.callers_of(callee).filter(|caller| callers.insert(*caller)));
     }

@@ -221,7 +221,8 @@ fn resolve_statement(statement: &params::Statement, columns: &[&str]) -> Option<
 impl Settings {
     /// Applies the writes of `transactions` to the initial row. Returns the resulting row and the written columns.
     pub(super) fn dry_run(&self, transactions: &[u32]) -> (Vec<i64>, SortedSet<usize>) {
-        let (mut row, mut written_columns) = (self.initial_row.clone(), SortedSet::new());
+        let mut row = self.initial_row.clone();
+        let mut written_columns = SortedSet::new();
         let indices = transactions.iter();
         let procedures = indices.filter_map(|index| self.transactions.get(*index as usize));
         for step in procedures.flatten() {

@@ -205,7 +205,8 @@ impl Driver for EventStoreDriver {
         if !self.settings.trusts_any {
             self.machine.distrust(self.code_version);
         }
-        let (mut machine, log) = (std::mem::take(&mut self.machine), self.disk.durable());
+        let mut machine = std::mem::take(&mut self.machine);
+        let log = self.disk.durable();
         let (loaded_entities, replayed_events) =
             machine.recover(log, |event| self.apply_count(event, &*run));
         self.machine = machine;

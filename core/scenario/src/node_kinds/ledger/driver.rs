@@ -76,7 +76,8 @@ impl LedgerDriver {
         };
         let sequence_number = run.sequences().number(settings.node, request.request, event.0);
         let event = (event_type as Meaning, sequence_number);
-        let (rule, transitions) = (settings.rule, &settings.transitions);
+        let rule = settings.rule;
+        let transitions = &settings.transitions;
         self.ledger.hear(request.request, event, accepts_order, rule, transitions)
     }
 

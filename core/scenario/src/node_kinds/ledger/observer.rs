@@ -152,7 +152,8 @@ struct Orders(SortedMap<u32, Order>, usize);
 impl Orders {
     /// The orders placed after the warm-up. Metrics use only these orders, whereas verdicts use all orders.
     fn measured(&self, facts: &Facts<'_>) -> impl Iterator<Item = (&u32, &Order)> {
-        let (operations, (from, _)) = (&facts.recording.operations, facts.window());
+        let operations = &facts.recording.operations;
+        let (from, _) = facts.window();
         self.0.range(operations.partition_point(|operation| operation.arrived < from) as u32..)
     }
 }
@@ -180,7 +181,8 @@ impl Derived for Orders {
         orders.retain(|_, order| {
             order.0.iter().any(|order_state| *order_state != OrderState::default())
         });
-        let (is_pending, total) = (pending_predicate(facts), orders.len());
+        let is_pending = pending_predicate(facts);
+        let total = orders.len();
         orders.retain(|number, order| order.is_consistent() || !is_pending(*number));
         let pending_count = total - orders.len();
         Self(orders, pending_count)
@@ -213,7 +215,8 @@ pub(crate) fn released_reservations(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 fn attribute_orders(facts: &Facts<'_>, is_affected: fn(&Order) -> bool) -> Vec<Part> {
-    let (orders, delivery_problems) = (facts.get::<Orders>(), misdeliveries(facts));
+    let orders = facts.get::<Orders>();
+    let delivery_problems = misdeliveries(facts);
     let part = |(number, order): (&u32, &Order)| {
         let order_states = || ledgers(facts.plan).zip(&order.0);
         let (ledger, latest_state) =

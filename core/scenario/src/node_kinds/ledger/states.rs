@@ -101,8 +101,10 @@ impl<'a> StateMachine<'a> {
 
     /// Explains why a transition can never fire from `state`; `None` if it can.
     fn dead_transition_reason(&self, index: usize, state: &str, reachable: u32) -> Option<String> {
-        let (bit, event_type) = (self.state_bit(state), self.transitions[index].on);
-        let (state_name, initial_state) = (shorten(state), shorten(self.state_names[0]));
+        let bit = self.state_bit(state);
+        let event_type = self.transitions[index].on;
+        let state_name = shorten(state);
+        let initial_state = shorten(self.state_names[0]);
         if reachable & bit == 0 {
             let names = self.state_names.iter().copied();
             let reachable_names =
@@ -171,7 +173,8 @@ impl Ledger {
         if issues.0.len() > issue_count {
             return;
         }
-        let (states, path) = (str_slices(&self.states), path.child("transitions"));
+        let states = str_slices(&self.states);
+        let path = path.child("transitions");
         for (index, transition) in self.transitions.iter().enumerate() {
             transition.check(site, &states, &path.child(&index.to_string()), issues);
         }
@@ -181,7 +184,8 @@ impl Ledger {
     }
 
     fn check_lists(&self, path: &Path, issues: &mut Issues) {
-        let (states, transitions) = (path.child("states"), path.child("transitions"));
+        let states = path.child("states");
+        let transitions = path.child("transitions");
         check_length(self.states.len(), MAX_STATES, &states, issues);
         check_length(self.transitions.len(), MAX_TRANSITIONS, &transitions, issues);
         for (index, name) in self.states.iter().enumerate().take(MAX_STATES) {

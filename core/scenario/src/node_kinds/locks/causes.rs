@@ -28,8 +28,9 @@ fn lease_changes<'a>(
 }
 
 fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
-    let (mut grants, mut grant_by_request, mut last_lease_end) =
-        (Vec::new(), SortedMap::new(), None);
+    let mut grants = Vec::new();
+    let mut grant_by_request = SortedMap::new();
+    let mut last_lease_end = None;
     for (observation, request, change) in lease_changes(facts) {
         if let LeaseChange::Granted { waited } = change {
             let predecessor = last_lease_end
@@ -47,7 +48,9 @@ fn grants<'a>(facts: &Facts<'a>) -> Vec<Grant<'a>> {
 
 /// The 99th-percentile lock wait, split among the holders that the request queued behind.
 pub(crate) fn p99_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
-    let (grants, (from, to), mut parts) = (grants(facts), facts.window(), Vec::new());
+    let grants = grants(facts);
+    let (from, to) = facts.window();
+    let mut parts = Vec::new();
     let mut measured_grants =
         grants.iter().filter(|grant| (from..to).contains(&grant.observation.at));
     let mut waits: Vec<_> = measured_grants.clone().map(|grant| grant.wait_time).collect();
@@ -55,7 +58,8 @@ pub(crate) fn p99_lock_wait(facts: &Facts<'_>) -> Vec<Part> {
     let Some(p99_grant) = measured_grants.find(|grant| Some(grant.wait_time) == p99) else {
         return parts;
     };
-    let (mut grant, mut remaining_wait) = (p99_grant, p99_grant.wait_time);
+    let mut grant = p99_grant;
+    let mut remaining_wait = p99_grant.wait_time;
     while remaining_wait > Span::ZERO {
         let (delay, time) = match grant.predecessor {
             Some((index, end)) => {

@@ -96,8 +96,10 @@ fn is_at_service(facts: &Facts<'_>, observation: &Observation) -> bool {
 
 /// Two holders of a lock are harmless only if fencing tokens guard their writes.
 fn check_mutual_exclusion(facts: &Facts<'_>) -> Judgement {
-    let (mut grant_count, mut fenced_writes) = (0, 0);
-    let (mut overlaps, mut stale_writes) = (Vec::new(), Vec::new());
+    let mut grant_count = 0;
+    let mut fenced_writes = 0;
+    let mut overlaps = Vec::new();
+    let mut stale_writes = Vec::new();
     for observation in &facts.recording.observations {
         match observation.what {
             Observed::Lease { change: LeaseChange::Granted { .. }, .. } => grant_count += 1,

@@ -185,7 +185,8 @@ fn final_active_shards(plan: &Plan, router: &NodeShape) -> f64 {
 }
 
 fn moved_key_ratio(facts: &Facts<'_>) -> Option<f64> {
-    let (mut moved_keys, mut total) = (0, 0);
+    let mut moved_keys = 0;
+    let mut total = 0;
     for (node, router) in routers(facts.plan) {
         let moves = facts.observations_of(node).filter_map(|observation| match observation.what {
             Observed::Moved { key, .. } => Some(key),
@@ -203,7 +204,8 @@ fn moved_key_ratio(facts: &Facts<'_>) -> Option<f64> {
 /// The total rebalancing time of the slowest router.
 fn rebalancing_time(facts: &Facts<'_>) -> Span {
     let router_duration = |(node, _): (&NodeShape, &RouterSettings)| {
-        let (mut started_at, mut sum) = (None, Span::ZERO);
+        let mut started_at = None;
+        let mut sum = Span::ZERO;
         for Observation { at, what, .. } in facts.observations_of(node) {
             match what {
                 Observed::Placed { .. } => {

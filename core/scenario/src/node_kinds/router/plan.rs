@@ -133,7 +133,8 @@ impl Router {
         if self.by == Division::Region
             && let Some(other) = regions.find(|other| *other != self.region())
         {
-            let (home, other) = (shorten(self.region()), shorten(other));
+            let home = shorten(self.region());
+            let other = shorten(other);
             let problem = format!(
                 "expected all zones of a geo-partitioning router to be in one region, found {home} and {other}; use one router per region"
             );

@@ -39,7 +39,8 @@ impl RouterSettings {
     pub fn new(shape: &Shape, node_index: u16, node: &Router) -> Self {
         let shards = node.shards.iter();
         let routes: Vec<_> = shards.filter_map(|shard| shape.route(node_index, shard)).collect();
-        let (allows_any_region, Rate(migration_rate)) = (node.by != Division::Region, node.pace);
+        let allows_any_region = node.by != Division::Region;
+        let Rate(migration_rate) = node.pace;
         let transfer_time = |Bytes(rate)| Span::from_secs(node.key_size.0 as f64 / rate as f64);
         let gets_keys = |route: &u16| allows_any_region || is_within_region(shape, *route);
         let active_shards = (0..).zip(&routes).take(node.active_shard_count());

@@ -29,7 +29,8 @@ impl Router {
             if transactions_of(shard)
                 .is_some_and(|transactions| Some(transactions) != transactions_of(first_shard))
             {
-                let (first_shard, shard) = (shorten(first_shard), shorten(shard));
+                let first_shard = shorten(first_shard);
+                let shard = shorten(shard);
                 let problem = format!(
                     "expected a database with the same transactions as {first_shard}, found different transactions in {shard}; declare the same transactions on every shard"
                 );

@@ -224,7 +224,8 @@ impl Orchestrator {
             step.check(site, self, &path, issues);
         }
         let count = |moves| steps.iter().filter(|step| step.moves() == moves).count();
-        let (debits, credits) = (count(Moves::Debit), count(Moves::Credit));
+        let debits = count(Moves::Debit);
+        let credits = count(Moves::Credit);
         if debits != credits {
             issues.add(
             path,
@@ -236,7 +237,8 @@ impl Orchestrator {
     }
 
     fn check_replicas(&self, path: &Path, issues: &mut Issues) {
-        let (replicas, protocol) = (self.replica_count(), self.protocol.word());
+        let replicas = self.replica_count();
+        let protocol = self.protocol.word();
         let path = path.child(self.replicas.map_or("copies", |_| "replicas"));
         if self.copies > 1 && self.copies != replicas {
             let copies = self.copies;
@@ -300,8 +302,9 @@ impl Orchestrator {
         let others = orchestrators(site.scenario, participant);
         let mut others = others.filter(|(_, other)| other.protocol != self.protocol);
         if let Some((other_name, _)) = others.next() {
-            let (protocol, participant, other) =
-                (self.protocol.word(), shorten(participant), shorten(other_name));
+            let protocol = self.protocol.word();
+            let participant = shorten(participant);
+            let other = shorten(other_name);
             let problem = format!(
                 "expected the same protocol as the orchestrator {other}, because both use the participant {participant}; found {protocol}"
             );
@@ -334,7 +337,8 @@ fn check_call(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
 /// Reports other callers of a participant's store, which would overwrite its log.
 fn check_exclusive_store(site: Site<'_>, store: &str, path: &Path, issues: &mut Issues) {
     if let Some(other_caller) = site.callers_of(store).find(|name| *name != site.name) {
-        let (store_name, other_caller) = (shorten(store), shorten(other_caller));
+        let store_name = shorten(store);
+        let other_caller = shorten(other_caller);
         let problem = format!(
             "expected a store that only this participant uses, found {store_name}, which {other_caller} also calls; give this participant its own store"
         );

@@ -148,7 +148,8 @@ impl Orchestrator {
             let mut columns = written_columns(site, step)?.into_iter();
             Some((index, columns.find(|column| !locked_columns.insert(*column))?))
         })?;
-        let (database, column) = (shorten(database), shorten(column));
+        let database = shorten(database);
+        let column = shorten(column);
         let problem = format!(
             "an earlier step locks the column {column} of the same row of {database} until the decision, so every transaction deadlocks with itself"
         );
@@ -198,7 +199,8 @@ impl ServiceStep {
 
 /// Reports a callee that is neither a service nor a load balancer in front of services.
 fn check_service(site: Site<'_>, callee: &str, path: &Path, issues: &mut Issues) {
-    let (mut to_visit, mut visited) = (vec![callee.to_owned()], SortedSet::new());
+    let mut to_visit = vec![callee.to_owned()];
+    let mut visited = SortedSet::new();
     while let Some(name) = to_visit.pop() {
         if !visited.insert(name.clone()) {
             continue;

@@ -87,8 +87,8 @@ pub(super) fn check(service: &Service, site: Site<'_>, path: &Path, issues: &mut
 /// Reports handlers that no request can reach.
 pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Notice> {
     // Both lists are computed lazily, because finding the endpoints walks every step of the scenario.
-    let (called_endpoints, topics) =
-        (LazyCell::new(|| endpoints::names(site.scenario)), LazyCell::new(|| site.topics()));
+    let called_endpoints = LazyCell::new(|| endpoints::names(site.scenario));
+    let topics = LazyCell::new(|| site.topics());
     let unused_handlers = service.handlers.keys().filter(|name| {
         !(OPERATIONS.contains(&name.as_str())
             || topics.contains(&name.as_str())
@@ -128,7 +128,8 @@ fn check_transactional(
     for event in events {
         let topics = site.topics_of(&event.to);
         if !topics.contains(&operation) {
-            let (broker, topics) = (shorten(&event.to), listed(topics));
+            let broker = shorten(&event.to);
+            let topics = listed(topics);
             let problem = format!(
                 "expected a transactional publish to {broker} to be in a handler for one of that broker's topics ({topics}), found it in another handler; move the `publish` step"
             );
@@ -313,7 +314,8 @@ fn check_cache(site: Site<'_>, name: &str, path: &Path, issues: &mut Issues) {
     if let Some(node) = site.scenario.nodes.get(name)
         && !site.traits_of(name).is_some_and(|traits| traits.is_aside)
     {
-        let (name, kind) = (shorten(name), node.kind.word());
+        let name = shorten(name);
+        let kind = node.kind.word();
         let problem =
             format!("expected a cache without a backing `store`, found {name} (kind {kind})");
         issues.add(path, problem);

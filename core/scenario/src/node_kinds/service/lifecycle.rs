@@ -21,8 +21,8 @@ pub(crate) fn resolve(
     let caller_is_broker =
         routes.map(|route| matches!(scenario.nodes[name(route.from)].kind, Kind::Broker(_)));
     // A consumer fetches its events itself, so it has no endpoint to remove.
-    let (only_consumes, consumes) =
-        (caller_is_broker.clone().min() == Some(true), caller_is_broker.max() == Some(true));
+    let only_consumes = caller_is_broker.clone().min() == Some(true);
+    let consumes = caller_is_broker.max() == Some(true);
     let path = Path::root().child("nodes").child(name(node));
     let delay = keys.endpoints.endpoint_delay;
     if only_consumes && ![Span::ZERO, LifecycleSettings::ENDPOINT_DELAY].contains(&delay) {
@@ -70,8 +70,8 @@ pub(super) fn slow_boot_notice(service: &Service, site: Site<'_>, path: &Path) -
         let liveness = service.liveness.as_ref()?;
         ("liveness", liveness.delay, liveness.period, liveness.failures)
     };
-    let (boot_time, limit) =
-        (Span::from_secs(startup.takes.mean()?), delay + period * u64::from(failures));
+    let boot_time = Span::from_secs(startup.takes.mean()?);
+    let limit = delay + period * u64::from(failures);
     // A real kubelet starts probing at an arbitrary offset, so a replica may get up to one period less.
     let (relation, result) = if boot_time > limit {
         ("exceeds", "new replicas are killed while they boot")

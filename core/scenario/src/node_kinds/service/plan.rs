@@ -47,7 +47,8 @@ impl Service {
 
     /// The contention and warm-up model, if either is configured.
     fn slowdown_model(&self) -> Option<Pace> {
-        let (contention_params, warm_up_params) = (self.strain.as_ref(), self.warm_up.as_ref());
+        let contention_params = self.strain.as_ref();
+        let warm_up_params = self.warm_up.as_ref();
         (contention_params.is_some() || warm_up_params.is_some()).then(|| Pace {
             linear: contention_params.map_or(0.0, |contention| contention.linear),
             quadratic: contention_params.map_or(0.0, |contention| contention.quadratic),
@@ -174,7 +175,8 @@ impl NodeKind for Service {
         let program = |operation: &str, writes: bool| {
             compile(resolver, &self.with_authentication(self.handler_steps(operation)), writes)
         };
-        let (read, write) = (program("read", false), program("write", true));
+        let read = program("read", false);
+        let write = program("write", true);
         let program_for = |verb: Verb| if verb.mutates() { &write } else { &read }.clone();
         let types = resolver.scenario.requests.iter();
         let types = types.filter_map(|(name, request_type)| {

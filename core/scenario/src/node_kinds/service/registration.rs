@@ -52,11 +52,13 @@ pub(super) fn session_expiry_notice(
     let topics = broker.topics.values();
     let topics = topics.filter(|topic| topic.to.iter().any(|name| name == site.name));
     let sessions = topics.filter_map(|topic| Some(topic.group.as_ref()?.session));
-    let (interval, session) = (params.every, sessions.min()?);
+    let interval = params.every;
+    let session = sessions.min()?;
     let problem = format!(
         "the heartbeat interval ({interval}) is not below the consumer group's session timeout ({session}), so healthy consumers are removed from the group"
     );
-    let (path, fix) = (path.child("registers").child("every"), "lower `every`, or raise `session`");
+    let path = path.child("registers").child("every");
+    let fix = "lower `every`, or raise `session`";
     (interval >= session).then(|| Notice::new(&path, problem, fix))
 }
 

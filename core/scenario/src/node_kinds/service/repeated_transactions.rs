@@ -19,7 +19,8 @@ pub(super) fn notices(service: &Service, site: Site<'_>, path: &Path) -> Vec<Not
         let duplicates = counts
             .filter(|((database, name), count)| *count > 1 && deduplicates(site, database, name));
         notices.extend(duplicates.map(|((database, name), count)| {
-            let (database, name) = (shorten(database), shorten(name));
+            let database = shorten(database);
+            let name = shorten(name);
             let problem = format!(
                 "the handler runs the transaction {name} up to {count} times, but {database} commits it only once, because all executions have the same idempotency key"
             );

@@ -61,8 +61,8 @@ fn backoff_notice(service: &Service, path: &Path) -> Option<Notice> {
     let problem = format!(
         "the maximum restart backoff (`max_backoff`, {longest}) is below the initial backoff ({back_off}), so the initial backoff never applies"
     );
-    let (path, fix) =
-        (path.child("startup").child("back_off"), "lower `backoff`, or raise `max_backoff`");
+    let path = path.child("startup").child("back_off");
+    let fix = "lower `backoff`, or raise `max_backoff`";
     let is_set = *back_off != defaults::<Startup>().back_off;
     (is_set && longest < back_off).then(|| Notice::new(&path, problem, fix))
 }

@@ -106,7 +106,8 @@ impl NodeKind for Store {
     fn detail(&self, processes: &str) -> String {
         // A subtitle with a replica count has no room for the word "store".
         let store = if processes.is_empty() { " store" } else { "" };
-        let (mode, threads) = (self.replication.word(), slots(self.concurrency));
+        let mode = self.replication.word();
+        let threads = slots(self.concurrency);
         format!("{processes}{mode}{store}, {threads}")
     }
 
@@ -115,7 +116,8 @@ impl NodeKind for Store {
     }
 
     fn check(&self, site: Site<'_>, path: &Path, issues: &mut Issues) {
-        let (mode, path) = (stores::of(&self.replication), path.child("replication"));
+        let mode = stores::of(&self.replication);
+        let path = path.child("replication");
         mode.check(&path, issues);
         mode.check_zones(&self.zones, &path, issues);
         stores::check_quorum_variants(&self.replication, site, &path, issues);

@@ -178,7 +178,8 @@ impl DualWrites {
         let (from, _) = facts.window();
         let operations = &facts.recording.operations;
         let counts = facts.get::<EventCounts>();
-        let (unfinished, total) = (&facts.recording.unfinished, writes.len());
+        let unfinished = &facts.recording.unfinished;
+        let total = writes.len();
         writes.retain(|request, write| {
             write.is_in_warm_up = operations[*request as usize].arrived < from;
             // A row in another database does not make up for a lost one.
@@ -205,7 +206,8 @@ pub(crate) fn phantom_events(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 fn attribute_writes(facts: &Facts<'_>, is_affected: fn(&DualWrite) -> bool) -> Vec<Part> {
-    let (writes, table) = (facts.get::<DualWrites>(), nodes_with_rows(facts.plan).next());
+    let writes = facts.get::<DualWrites>();
+    let table = nodes_with_rows(facts.plan).next();
     let affected_writes =
         writes.0.iter().filter(|(_, write)| !write.is_in_warm_up && is_affected(write));
     affected_writes

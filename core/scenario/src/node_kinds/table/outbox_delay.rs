@@ -29,7 +29,8 @@ pub(super) const P99: MetricDefinition = MetricDefinition {
 };
 
 fn p99(facts: &Facts<'_>) -> Option<f64> {
-    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let (from, to) = facts.window();
+    let end = censoring_time(facts);
     let periods = facts.get::<OutboxPeriods>();
     let measured_periods =
         periods.0.iter().filter(|&&(entered_at, _)| (from..to).contains(&entered_at));
@@ -71,7 +72,8 @@ impl Derived for OutboxPeriods {
 
 /// The number of events in outboxes at each sample point; empty if there never are any.
 pub(crate) fn outbox_backlog(facts: &Facts<'_>) -> Vec<f64> {
-    let (course, periods) = (Course::of(facts.recording), facts.get::<OutboxPeriods>());
+    let course = Course::of(facts.recording);
+    let periods = facts.get::<OutboxPeriods>();
     if periods.0.is_empty() {
         return Vec::new();
     }

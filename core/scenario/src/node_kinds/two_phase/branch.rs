@@ -61,7 +61,8 @@ impl Coordinators {
 
 /// The observation that a branch has durably reached a state.
 pub(in crate::node_kinds) fn state_observation(branch: Key, turn: Turn) -> Observed {
-    let (incarnation, part) = (branch.life as u16, branch.part as u16);
+    let incarnation = branch.life as u16;
+    let part = branch.part as u16;
     Observed::Commitment {
         transaction: branch.transaction,
         change: CommitmentChange::Part { life: incarnation, part, turn },
@@ -70,7 +71,8 @@ pub(in crate::node_kinds) fn state_observation(branch: Key, turn: Turn) -> Obser
 
 /// The observation that a replicated log has lost a record of a branch.
 pub(in crate::node_kinds) fn loss_observation(branch: Key) -> Observed {
-    let (incarnation, part) = (branch.life as u16, branch.part as u16);
+    let incarnation = branch.life as u16;
+    let part = branch.part as u16;
     Observed::Commitment {
         transaction: branch.transaction,
         change: CommitmentChange::Lost { life: incarnation, part },

@@ -269,7 +269,8 @@ impl Driver for ParticipantDriver {
         if self.commands_in_progress.get(number).is_some() {
             return self.vote(number, outcome.is_success(), run);
         }
-        let (log, retry_delay) = (self.remote_log.as_mut(), self.settings.timeouts.timeout);
+        let log = self.remote_log.as_mut();
+        let retry_delay = self.settings.timeouts.timeout;
         match log
             .and_then(|remote_log| remote_log.called(number, (outcome, value), retry_delay, run))
         {

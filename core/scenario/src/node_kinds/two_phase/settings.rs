@@ -129,7 +129,8 @@ impl CoordinatorSettings {
         let hash = mixed(request.fortune.as_u64() ^ index << 32 ^ u64::from(request.key));
         let account = if index == 0 { request.key } else { hash as u32 };
         let shard_count = self.shards.len() as u32;
-        let (shard, moves) = (self.shards[(account % shard_count) as usize], order.moves);
+        let shard = self.shards[(account % shard_count) as usize];
+        let moves = order.moves;
         Some((OrderPlan { moves, ..shard }, account / shard_count))
     }
 }

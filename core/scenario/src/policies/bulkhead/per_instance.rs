@@ -71,7 +71,8 @@ struct Instance {
 
 impl InstanceGate {
     fn is_saturated(&self, instance: u32) -> bool {
-        let (limits, index) = (&self.limits.instance_permits, instance as usize);
+        let limits = &self.limits.instance_permits;
+        let index = instance as usize;
         let limit = limits[index.min(limits.len() - 1)];
         limit > 0 && self.instances[index].in_flight >= limit
     }
@@ -126,7 +127,8 @@ impl Gate for InstanceGate {
 
     fn admit(&mut self, call: CallId, run: &mut dyn Caller) -> Admission {
         self.instances.resize_with(run.instances().end as usize, Instance::default);
-        let (total, assignment) = (self.total, self.assign(call, run));
+        let total = self.total;
+        let assignment = self.assign(call, run);
         match self.acquire(assignment) {
             Ok(ticket) => Admission::Passes(ticket),
             Err(queue) if queue.len() < total.queue as usize => {

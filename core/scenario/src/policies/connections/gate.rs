@@ -218,7 +218,8 @@ impl PoolGate {
             return;
         };
         state.is_draining = true;
-        let (index, is_idle) = (state.pool, state.in_flight == 0);
+        let index = state.pool;
+        let is_idle = state.in_flight == 0;
         self.pools[index].connections.lose(connection);
         if is_idle {
             self.close(connection, run);
@@ -237,7 +238,8 @@ impl PoolGate {
 
     /// The ticket of an attempt that fails, because its instance is unreachable.
     fn issue_unreachable_ticket(&mut self, callee: u32) -> Ticket {
-        let (pool, connection) = (self.pool_of(callee), None);
+        let pool = self.pool_of(callee);
+        let connection = None;
         self.leases.keep(AttemptLease { pool, callee, connection })
     }
 
@@ -259,7 +261,8 @@ impl PoolGate {
         call: CallId,
         run: &mut dyn Caller,
     ) -> Option<Admission> {
-        let (pool, open) = (&mut self.pools[0].connections, &self.open_connections);
+        let pool = &mut self.pools[0].connections;
+        let open = &self.open_connections;
         let is_to_callee =
             |id: CallId| open.get(&id).is_some_and(|connection| connection.callee == callee);
         if let Some(connection) = pool.lease_if(is_to_callee) {

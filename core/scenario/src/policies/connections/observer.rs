@@ -101,7 +101,8 @@ fn pool_owners(plan: &Plan) -> SortedSet<u16> {
 
 /// The highest number of open connections to one process, among the poolers or among the backends.
 fn peak_connections(facts: &Facts<'_>, at_pooler: bool) -> Option<f64> {
-    let (owners, processes) = (pool_owners(facts.plan), &facts.plan.shape.processes);
+    let owners = pool_owners(facts.plan);
+    let processes = &facts.plan.shape.processes;
     connection_changes(facts)
         .filter(|(observation, _, _)| {
             owners.contains(&processes[observation.process as usize].node) == at_pooler

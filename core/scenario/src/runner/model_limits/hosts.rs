@@ -30,7 +30,8 @@ fn is_hit_by_fault(
 
 /// True if a fault steps the wall clock of a node that never reads it.
 pub(super) fn ignores_clock_offset(plan: &Plan, recording: &Recording, node: usize) -> bool {
-    let (traits, settings) = (&plan.shape.traits[node], &plan.settings[0].nodes[node]);
+    let traits = &plan.shape.traits[node];
+    let settings = &plan.settings[0].nodes[node];
     let is_step = |fault: &PlannedFault| matches!(fault.effect, Some(Effect::Clock { offset, .. }) if offset != 0);
     is_hit_by_fault(plan, recording, node, &is_step)
         && !(traits.is_cache

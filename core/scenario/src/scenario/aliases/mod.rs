@@ -36,7 +36,8 @@ pub fn canonical_path(scenario: &Value, path: &str) -> String {
 /// unchanged.
 pub fn source_path(source: &Value, path: &str) -> String {
     let parts: Vec<_> = path.split('.').collect();
-    let (mut source_parts, mut current) = (parts.clone(), source);
+    let mut source_parts = parts.clone();
+    let mut current = source;
     for (depth, part) in source_parts.iter_mut().enumerate() {
         if let Some(map) = current.as_object().filter(|map| !map.contains_key(*part)) {
             let alias = map.keys().find(|key| canonical_key(source, &parts[..depth], key) == *part);
@@ -94,7 +95,8 @@ impl<'a> AliasResolver<'a> {
     }
 
     fn tag_value(self, owner: &[&str], tag: &str) -> &'a Value {
-        let (mut current, mut path) = (self.scenario, String::new());
+        let mut current = self.scenario;
+        let mut path = String::new();
         for part in owner.iter().chain([&tag]) {
             path.push_str(part);
             current =

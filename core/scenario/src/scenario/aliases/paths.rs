@@ -65,7 +65,8 @@ fn normalize_path_map(scenario: &Value, section: &str, map: &mut Value, issues: 
     let resolver = AliasResolver { scenario, overrides: map };
     let mut normalized = Map::new();
     for (name, value) in entries {
-        let (mut path, mut value) = (name.clone(), value.clone());
+        let mut path = name.clone();
+        let mut value = value.clone();
         // A name without a dot may be a control. `apply` resolves it when the setting is used.
         let is_path = section == "controls" || name.contains('.');
         if section == "provenance" {

@@ -81,7 +81,8 @@ pub fn standardized(scenario: &Value) -> Value {
 
 /// Returns the key and value, in standard terms, for a new entry at `path` in a canonical scenario.
 pub fn standard_entry(scenario: &Value, path: &str, value: &Value) -> (String, Value) {
-    let (context, mut value) = (AliasResolver::without_overrides(scenario), value.clone());
+    let context = AliasResolver::without_overrides(scenario);
+    let mut value = value.clone();
     context.standardize_keys(path, &mut value);
     let path = context.standard_path(path);
     (path.rsplit('.').next().unwrap_or_default().to_owned(), value)

@@ -30,7 +30,8 @@ pub(in crate::scenario) fn check_section(
         let problem = "expected at least one SLO in a challenge, found none";
         issues.add(&root.child("objectives"), problem);
     }
-    let (rules, path) = (&challenge.editable, root.child(CHALLENGE_KEY).child("editable"));
+    let rules = &challenge.editable;
+    let path = root.child(CHALLENGE_KEY).child("editable");
     let entry_count: usize = rules.iter().map(|rule| 1 + rule.values.len()).sum();
     if !(1..=MAX_EDITABLE_ENTRIES).contains(&entry_count) {
         let problem = format!(
@@ -79,7 +80,8 @@ fn check_rule(rule: &Editable, challenge: &Challenge, scenario: &Scenario) -> Re
 /// The declaration of the first setting that a path matches.
 pub(crate) fn first_matching_param(scenario: &Scenario, path: &str) -> Option<Param> {
     let keys: Vec<_> = path.split('.').collect();
-    let (name, rest) = (*keys.get(1)?, &keys[2..]);
+    let name = *keys.get(1)?;
+    let rest = &keys[2..];
     let is_match = |candidate: &&String| name == "*" || *candidate == name;
     let find_param = |entry: &String| scenario.find(&[&[keys[0], entry], rest].concat());
     let names = scenario.nodes.keys().chain(scenario.calls.keys());
@@ -99,7 +101,8 @@ impl Editable {
         };
         let range = parse_bound(&self.min, 0.0).zip(parse_bound(&self.max, f64::INFINITY));
         range.filter(|(min, max)| min <= max).ok_or_else(|| {
-            let (path, found) = (shorten(&self.path), self.range_text());
+            let path = shorten(&self.path);
+            let found = self.range_text();
             format!("expected `min` and `max` in the unit of {path} and in order, found {found}")
         })
     }

@@ -158,8 +158,8 @@ impl WholeCall {
 
     /// The path and the default of every extension key that the call's policies can have.
     pub fn extension_defaults(&self) -> Vec<(String, &'static Value)> {
-        let (scenario, mut defaults) =
-            (json!({ "calls": { "call": self.call.write() } }), Vec::new());
+        let scenario = json!({ "calls": { "call": self.call.write() } });
+        let mut defaults = Vec::new();
         for (group, owner) in owners::all_owner_paths(CallKeys::GROUPS, &scenario) {
             for (key, default) in Group::defaults(group) {
                 defaults.push((

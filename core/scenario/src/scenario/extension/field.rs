@@ -72,8 +72,8 @@ impl Field for Scenario {
     }
 
     fn write(&self) -> Value {
-        let (mut json, stored_settings) =
-            (self.base_fields(), storage::settings_with_prefix(self, ""));
+        let mut json = self.base_fields();
+        let stored_settings = storage::settings_with_prefix(self, "");
         let mut orphaned_settings = stored_settings.clone();
         put(&GROUPS, &mut json, &mut orphaned_settings);
         let written_settings =
@@ -161,7 +161,8 @@ pub fn take(
     root: &Path,
     issues: &mut Issues,
 ) -> Option<Settings> {
-    let (mut settings, mut is_valid) = (Settings::new(), true);
+    let mut settings = Settings::new();
+    let mut is_valid = true;
     for (group, owner) in owners::all_owner_paths(groups, scenario) {
         let object = value_at(scenario, &owner).unwrap_or(scenario);
         let is_percentage = |value: &Value| value.as_str().is_some_and(|text| text.ends_with('%'));

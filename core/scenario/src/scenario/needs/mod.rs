@@ -62,7 +62,8 @@ pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, Stri
 
 /// Like [`inactive_parameters`], for a scenario whose complete JSON is `json`.
 pub fn inactive_parameters_in(scenario: &Scenario, json: &Value) -> Vec<(String, String)> {
-    let (mutable_paths, mut inactive) = (paths_set_by_faults(scenario), Vec::new());
+    let mutable_paths = paths_set_by_faults(scenario);
+    let mut inactive = Vec::new();
     for_each_prerequisite(json, &mut |owner, key, (_, condition, reason)| {
         if !condition_may_hold(condition, owner, json, &mutable_paths) {
             inactive.push((format!("{owner}.{key}"), format!("No effect {reason}.")));
@@ -74,8 +75,8 @@ pub fn inactive_parameters_in(scenario: &Scenario, json: &Value) -> Vec<(String,
 /// A notice for each key that is set but has no effect, unless a control or a `set` fault can meet its prerequisite.
 pub(crate) fn no_effect_notices(document: &Document, scenario: &Scenario) -> Vec<Notice> {
     // Serialise the scenario lazily, because doing so takes longer than the rest of planning.
-    let (json, mutable_paths) =
-        (LazyCell::new(|| scenario.write()), LazyCell::new(|| variable_paths(scenario)));
+    let json = LazyCell::new(|| scenario.write());
+    let mutable_paths = LazyCell::new(|| variable_paths(scenario));
     let mut notices: Vec<Notice> = Vec::new();
     for_each_prerequisite(document.value(), &mut |owner, key, (_, condition, reason)| {
         if condition_may_hold(condition, owner, &json, &mutable_paths)
@@ -85,10 +86,8 @@ pub(crate) fn no_effect_notices(document: &Document, scenario: &Scenario) -> Vec
         }
         let path = format!("{owner}.{key}");
         if notices.iter().all(|earlier| earlier.path != path) {
-            let (problem, advice) = (
-                format!("has no effect {reason}"),
-                "change that, or remove this setting".to_owned(),
-            );
+            let problem = format!("has no effect {reason}");
+            let advice = "change that, or remove this setting".to_owned();
             notices.push(Notice { path, problem, advice });
         }
     });

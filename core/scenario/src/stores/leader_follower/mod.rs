@@ -62,7 +62,8 @@ impl StoreMode for LeaderFollower {
             );
             issues.add(&path.child("versions"), problem);
         }
-        let (timeout, heartbeat) = (self.timeout, self.heartbeat);
+        let timeout = self.timeout;
+        let heartbeat = self.heartbeat;
         if timeout < heartbeat + heartbeat {
             issues.add(
                 &path.child("timeout"),

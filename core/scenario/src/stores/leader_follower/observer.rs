@@ -29,7 +29,8 @@ pub(in crate::stores) const LEADER_FOLLOWER: Observer = Observer {
             let (from, to) = facts.window();
             let is_measured = |lag: &&Lag| (from..to).contains(&lag.leader_applied);
             let lags = facts.get::<Lags>();
-            let (end, cut_off) = (facts.recording.end, censoring_time(facts));
+            let end = facts.recording.end;
+            let cut_off = censoring_time(facts);
             let span = |lag: &Lag| {
                 if lag.follower_applied == end {
                     cut_off - lag.leader_applied
@@ -211,7 +212,8 @@ impl LagTracker {
 
 /// The maximum lag of the entries that followers applied in each window.
 fn lag_chart_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, lags) = (Course::of(facts.recording), facts.get::<Lags>());
+    let course = Course::of(facts.recording);
+    let lags = facts.get::<Lags>();
     let mut max_lag_by_bin = vec![None; course.bins()];
     for lag in &lags.0 {
         let bin_max_lag = &mut max_lag_by_bin[course.bin_of(lag.follower_applied)];

@@ -33,8 +33,10 @@ pub(crate) fn check_followers(
     let Some(mode) = node.machine_as::<LeaderFollowerSettings>() else {
         return;
     };
-    let (options, path) = (&keys.followers, path.child("replication"));
-    let (min, replicas) = (options.min_in_sync_replicas, mode.replicas);
+    let options = &keys.followers;
+    let path = path.child("replication");
+    let min = options.min_in_sync_replicas;
+    let replicas = mode.replicas;
     if min > replicas {
         let problem = format!("expected at most the number of replicas ({replicas}), found {min}");
         issues.add(&path.child("min_in_sync_replicas"), problem);

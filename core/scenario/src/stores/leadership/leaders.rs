@@ -219,7 +219,8 @@ pub(super) fn visit_leaderless_periods(
     visit: &mut dyn FnMut(&GroupState<'_>, Instant, Instant),
 ) {
     let mut group_state = GroupState::new(facts, group, leadership);
-    let (mut changes, end) = (facts.plan.changes.iter().peekable(), facts.recording.end);
+    let mut changes = facts.plan.changes.iter().peekable();
+    let end = facts.recording.end;
     let mut period_start = Instant::ZERO;
     let mut advance_to = |group_state: &GroupState<'_>, at: Instant| {
         if period_start < at && !group_state.has_working_leader() {

@@ -114,7 +114,8 @@ impl Group {
     }
 
     fn log_progress(&self, recording: &Recording, replica: usize, at: Instant) -> LogProgress {
-        let (mut last_index, mut applied_index) = (None, None);
+        let mut last_index = None;
+        let mut applied_index = None;
         for observed in self.observations_newest_first(recording, replica, at) {
             match *observed {
                 Observed::Appended { index, .. } | Observed::Installed { index, .. } => {
@@ -244,7 +245,8 @@ impl Group {
 
     /// The visible part of each log at an instant.
     pub fn visible(&self, moment: &Moment<'_>) -> VisibleLogs {
-        let (recording, at) = (moment.recording, moment.at);
+        let recording = moment.recording;
+        let at = moment.at;
         let progress_of = |replica| self.log_progress(recording, replica, at);
         let heads: Vec<_> = (0..self.observation_indices.len()).map(progress_of).collect();
         let first_index = self.first_column(recording, &heads, at);
@@ -252,8 +254,8 @@ impl Group {
         let mut replicas = Vec::new();
         for (replica, head) in heads.into_iter().enumerate() {
             let is_up = moment.status(self.first_process + replica as u32) == Status::Up;
-            let (tail, mut entries) =
-                (self.log_suffix(recording, replica, at, first_index - 1), Vec::new());
+            let tail = self.log_suffix(recording, replica, at, first_index - 1);
+            let mut entries = Vec::new();
             for (index, entry) in (first_index..first_index + MAX_COLUMNS).zip(tail.entries) {
                 let tone = entry_cell(self, at, index, entry, (head, is_up)).tone;
                 if tone == Tone::Bad {
@@ -261,7 +263,8 @@ impl Group {
                 }
                 entries.push((entry.term, tone));
             }
-            let (last, applied) = (head.last_index, head.applied_index);
+            let last = head.last_index;
+            let applied = head.applied_index;
             replicas.push(VisibleLog { entries, last, applied });
         }
         VisibleLogs { first: first_index, focus: max_applied_index, replicas }
@@ -277,7 +280,8 @@ impl LogSuffix {
 
 impl NodeTable for Group {
     fn at(&self, moment: &Moment<'_>) -> StateTable {
-        let (recording, at) = (moment.recording, moment.at);
+        let recording = moment.recording;
+        let at = moment.at;
         let replicas = 0..self.observation_indices.len();
         let progress_of = |replica| self.log_progress(recording, replica, at);
         let heads: Vec<_> = replicas.map(progress_of).collect();

@@ -55,7 +55,8 @@ fn rebuild_final_log(
     store: &NodeShape,
     leadership: Leadership,
 ) -> Option<FinalLog> {
-    let (wipes, node) = (facts.get::<Wipes>(), node_of(facts, store).into());
+    let wipes = facts.get::<Wipes>();
+    let node = node_of(facts, store).into();
     let is_wiped = |start: LeadershipStart, until| {
         wipes.between(node, start.at, until).any(|process| process == start.process)
     };
@@ -105,7 +106,8 @@ fn rebuild_final_log(
 
 /// The replicas that could lead at the end of the run. They must be running, and a failover monitor prefers replicas that it can reach.
 fn eligible_leaders(facts: &Facts<'_>, store: &NodeShape, has_monitor: bool) -> Vec<u32> {
-    let (plan, recording) = (facts.plan, facts.recording);
+    let plan = facts.plan;
+    let recording = facts.recording;
     let monitor = store.first + store.members();
     let is_up = |process: &u32| !recording.unfinished.is_unready(*process);
     let running_replicas: Vec<_> = (store.first..monitor).filter(is_up).collect();

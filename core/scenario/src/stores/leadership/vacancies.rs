@@ -28,7 +28,8 @@ pub struct VacantPeriod {
 /// Each store's first process and its leaderless periods over the whole run, in time order. Replicated orchestrators follow the stores.
 pub fn vacancies(facts: &Facts<'_>) -> Vec<(u32, Vec<VacantPeriod>)> {
     let store_periods = |(group, leadership): (&NodeShape, Leadership)| {
-        let (elections, mut periods) = (Elections::of(facts, group), Vec::<VacantPeriod>::new());
+        let elections = Elections::of(facts, group);
+        let mut periods = Vec::<VacantPeriod>::new();
         let mut trigger = None;
         visit_leaderless_periods(facts, group, leadership, &mut |group_state, from, to| {
             if periods.last().is_none_or(|last| last.to < from) {
@@ -65,10 +66,8 @@ pub(crate) fn attribute_leaderless_time(facts: &Facts<'_>) -> Vec<Part> {
         let measured_periods =
             periods.iter().filter(|period| period.from < end && start < period.to);
         let attribute_period = |period: &VacantPeriod| {
-            let (cause, from) = (
-                Mechanism::Spent(Delay::Leaderless(period.reason)).at(store),
-                period.from.max(start),
-            );
+            let cause = Mechanism::Spent(Delay::Leaderless(period.reason)).at(store);
+            let from = period.from.max(start);
             Part { amount: (period.to.min(end) - from).as_secs(), ..cause.hits(NO_REQUEST, from) }
         };
         measured_periods.map(attribute_period).collect()
@@ -237,7 +236,8 @@ impl Elections {
 
 /// The mean time that a vote from a candidate's nearest peer takes, including the voter's disk sync, in seconds.
 fn vote_round_trip_secs(facts: &Facts<'_>, group: &NodeShape, candidate: u32, at: Instant) -> f64 {
-    let (plan, shape) = (facts.plan, &facts.plan.shape);
+    let plan = facts.plan;
+    let shape = &facts.plan.shape;
     let node = usize::from(shape.processes[group.first as usize].node);
     let Some(route) = shape.peer_routes[node] else {
         return 0.0;

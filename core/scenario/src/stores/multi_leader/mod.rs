@@ -43,7 +43,8 @@ impl StoreMode for MultiLeader {
     fn check(&self, path: &Path, issues: &mut Issues) {
         let strategies = self.data.supported_strategies();
         if !strategies.contains(&self.conflicts) {
-            let (strategy, data) = (self.conflicts.word(), self.data.word());
+            let strategy = self.conflicts.word();
+            let data = self.data.word();
             let strategy_list = listed(strategies.map(Conflicts::word));
             let problem = format!("expected one of {strategy_list} for a {data}, found {strategy}");
             issues.add(&path.child("conflicts"), problem);

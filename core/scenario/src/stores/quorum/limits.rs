@@ -27,7 +27,8 @@ fn disruptive_faults<'a>(
     node: usize,
 ) -> impl Iterator<Item = &'a PlannedFault> {
     let topology = &plan.shape.topology;
-    let (shape, end) = (&topology.nodes[node], recording.end);
+    let shape = &topology.nodes[node];
+    let end = recording.end;
     let is_replica = |process: &u32| shape.member_processes().contains(process);
     let is_internal_link = |link: &u32| {
         let link = &topology.links[*link as usize];

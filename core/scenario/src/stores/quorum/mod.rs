@@ -67,7 +67,8 @@ impl StoreMode for Quorum {
                 );
             }
         }
-        let (spares, coordinators) = (self.spares, self.coordinators);
+        let spares = self.spares;
+        let coordinators = self.coordinators;
         if spares > 0 && coordinators > 0 {
             issues.add(
                 &path.child("spares"),
@@ -147,7 +148,9 @@ impl Quorum {
     }
 
     fn stale_read_weakness(&self) -> Option<Weakness> {
-        let (n, w, r) = (self.replicas, self.write, self.read);
+        let n = self.replicas;
+        let w = self.write;
+        let r = self.read;
         if self.spares > 0 && w + r > n {
             let reason = "sloppy quorums count spare nodes in place of unreachable replicas, so a read quorum can miss the latest write";
             let fix = [("replication.spares", json!(0))];
@@ -186,7 +189,8 @@ impl Quorum {
     }
 
     fn redundancy_weakness(&self) -> Option<Weakness> {
-        let (n, largest_quorum) = (self.replicas, self.write.max(self.read));
+        let n = self.replicas;
+        let largest_quorum = self.write.max(self.read);
         let problem = if n > 1 && largest_quorum == n {
             Some(format!(
                 "a quorum needs {largest_quorum} of {n} replicas, so a single failure makes it unavailable"

@@ -82,7 +82,8 @@ impl MembershipViews {
     fn quorum_views(&self) -> Vec<(GroupMembers, u16)> {
         let mut sides: Vec<(GroupMembers, u16)> = Vec::new();
         for (replica, members) in self.0.iter().enumerate() {
-            let (members, bit) = (members.voters(), 1 << replica);
+            let members = members.voters();
+            let bit = 1 << replica;
             match sides.iter_mut().find(|(other, _)| *other == members) {
                 Some((_, side)) => *side |= bit,
                 None => sides.push((members, bit)),

@@ -53,7 +53,9 @@ fn move_slider(session: &mut Session, run: u32, rate: &str) {
 fn transcript(session: &mut Session) -> String {
     move_slider(session, 1, "20/s");
     let mut received = drain_replies(session);
-    let (run, at, forward) = (1, 12.0, true);
+    let run = 1;
+    let at = 12.0;
+    let forward = true;
     for request in [
         Request::Frames { run, at: vec![at] },
         Request::Step { run, at, forward },

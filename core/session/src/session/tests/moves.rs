@@ -56,7 +56,8 @@ fn a_move_answers_with_its_design_and_its_result_together() {
 
 #[test]
 fn a_resumed_session_has_the_frames_of_the_last_move() {
-    let (mut session, mut resumed) = (Session::new(), Session::new());
+    let mut session = Session::new();
+    let mut resumed = Session::new();
     request_run(&mut session, 1, "10/s");
     move_slider(&mut session, "20/s", "30/s");
     assert_eq!(session.checkpoint(), None);

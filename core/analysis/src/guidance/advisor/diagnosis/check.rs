@@ -177,7 +177,8 @@ impl Check {
         let message = truncation.unwrap_or(message).trim_end_matches('.');
         let outcomes = sample.runs.iter().map(|run| self.outcome(run));
         let same_outcomes = outcomes.filter(|other| other.unwrap_or(Holds::Undecided) == holds);
-        let (count, seeds) = (same_outcomes.count(), sample.runs.len());
+        let count = same_outcomes.count();
+        let seeds = sample.runs.len();
         let path = match self.slo_index {
             Some(index) => format!("objectives.{index}"),
             None => format!("verdicts.{name}"),

@@ -71,8 +71,8 @@ impl System<'_> {
                 | Op::Poison(_)
                 | Op::Jump(_) => continue,
             };
-            let (endpoint, times) =
-                (op.endpoint().unwrap_or(inherited_endpoint), times * usage.mean);
+            let endpoint = op.endpoint().unwrap_or(inherited_endpoint);
+            let times = times * usage.mean;
             let to_flow = |route: &u16| ((self.call(*route).to, kind, endpoint, verb), times);
             next_flows.extend(routes.iter().map(to_flow));
         }

@@ -263,7 +263,8 @@ impl<'a> System<'a> {
 
     /// This call and all the downstream calls that it causes while its caller waits.
     pub(super) fn call_tree(&self, call: &Call<'_>) -> impl Iterator<Item = Call<'_>> {
-        let (mut routes, mut next) = (vec![call.route], 0);
+        let mut routes = vec![call.route];
+        let mut next = 0;
         while let Some(route) = routes.get(next).copied() {
             for child in self.nested_calls(&self.call(route)) {
                 if !routes.contains(&child.route) {

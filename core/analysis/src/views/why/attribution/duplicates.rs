@@ -36,7 +36,8 @@ impl TracedRun<'_> {
 
     /// The reason why a background call that reached its callee was made again.
     fn resend_cause(&self, journey: &Journey, index: usize) -> Option<Cause> {
-        let (shape, call) = (&self.plan.shape, &journey.calls[index]);
+        let shape = &self.plan.shape;
+        let call = &journey.calls[index];
         let first_delivered =
             call.attempts.iter().find(|attempt| attempt.task.is_some() && !call.is_awaited)?;
         let repeat = journey.calls[index + 1..].iter().find(|later| later.route == call.route)?;

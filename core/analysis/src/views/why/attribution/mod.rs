@@ -28,10 +28,12 @@ impl TracedRun<'_> {
 
     /// Replaces the unknown mechanisms of a harm's parts, and keeps their sum. Each result comes with its original place.
     pub(super) fn attribute(&self, harm: Harm, parts: &[Part]) -> Vec<(Part, Place)> {
-        let (mut attributed, mut limits) = (Vec::new(), SortedMap::new());
+        let mut attributed = Vec::new();
+        let mut limits = SortedMap::new();
         let latest = parts.iter().map(|part| part.witness.at).max().unwrap_or_default();
         for part in parts {
-            let (origin, at) = (part.cause.place, part.witness.at);
+            let origin = part.cause.place;
+            let at = part.witness.at;
             let request =
                 part.witness.request.filter(|_| part.cause.mechanism == Mechanism::Unknown);
             let Some((request, journey)) =
@@ -143,7 +145,8 @@ impl TracedRun<'_> {
             return Some(self.call_root_cause(request, journey, call).cause);
         }
         let orchestrator = self.observation_index.progress.get(&request)?.first()?.process;
-        let (shape, circumstances) = (&self.plan.shape, &self.conditions);
+        let shape = &self.plan.shape;
+        let circumstances = &self.conditions;
         let [from, to] =
             [orchestrator, participant].map(|process| shape.processes[process as usize].node);
         let route = shape.routes_of[usize::from(from)]
@@ -192,7 +195,8 @@ impl TracedRun<'_> {
         journey: &Journey,
         coordinator: u32,
     ) -> Vec<Part> {
-        let (from, mut path) = (part.witness.at, self.path_builder(journey));
+        let from = part.witness.at;
+        let mut path = self.path_builder(journey);
         let to = from + Span::from_secs(part.amount);
         let progress =
             part.witness.request.and_then(|request| self.observation_index.progress.get(&request));
@@ -242,7 +246,8 @@ impl TracedRun<'_> {
         journey: &Journey,
         coordinator: u32,
     ) -> Option<Cause> {
-        let (plan, progress) = (self.plan, self.observation_index.progress.get(&request)?);
+        let plan = self.plan;
+        let progress = self.observation_index.progress.get(&request)?;
         let mut awaited = None;
         for event in progress {
             match event.what {
@@ -311,9 +316,10 @@ impl TracedRun<'_> {
 
     /// True if other requests for the same key were in doubt at the callee of a route for most of a time range.
     fn is_locked(&self, request: u32, route: u16, from: Instant, to: Instant) -> bool {
-        let (shape, key) = (&self.plan.shape, |request: u32| {
+        let shape = &self.plan.shape;
+        let key = |request: u32| {
             self.recording.operations.get(request as usize).map(|operation| operation.key)
-        });
+        };
         let holders =
             self.observation_index.in_doubt_periods.iter().filter(|&(&(holder, process), _)| {
                 holder != request
@@ -414,12 +420,11 @@ impl TracedRun<'_> {
                     || node(task.process) == node(reader))
         });
         sources.find_map(|task| {
-            let (process, at) = (task.process, task.left);
+            let process = task.process;
+            let at = task.left;
             let key = self.conditions.ring_key(journey, process, at);
-            let (term, mut peers) = (
-                self.observation_index.leader_term(process, at),
-                node_of(self.plan, process).processes(),
-            );
+            let term = self.observation_index.leader_term(process, at);
+            let mut peers = node_of(self.plan, process).processes();
             let mechanism = if self.is_projection(process) {
                 Mechanism::LaggingProjection
             } else if shape.traits[node(process)].is_cache {

@@ -34,7 +34,8 @@ pub(super) fn representative_runs<'a>(
     study: &'a ChangeStudy,
     effect: &Effect<'_>,
 ) -> Result<RunPair<'a>, RequiredRun> {
-    let (typical, is_worse) = (effect.typical_seed(study.displayed_seed_count), effect.is_worse());
+    let typical = effect.typical_seed(study.displayed_seed_count);
+    let is_worse = effect.is_worse();
     let designs = if is_worse { [BEFORE, AFTER] } else { [AFTER, BEFORE] };
     let runs = |seed| -> Result<_, RequiredRun> {
         Ok([study.profile(designs[0], seed)?, study.profile(designs[1], seed)?])
@@ -51,8 +52,8 @@ pub(super) fn representative_runs<'a>(
 
 /// The clause for a verdict, from the harm that violates it.
 fn violation_clause(pair: RunPair<'_>, effect: &Effect<'_>, may_vanish: bool) -> Option<Clause> {
-    let (harm, statement) =
-        (*pair.bad.harm_by_verdict.get(effect.subject.id())?, describe_effect(effect) + ".");
+    let harm = *pair.bad.harm_by_verdict.get(effect.subject.id())?;
+    let statement = describe_effect(effect) + ".";
     // A step that is never undone is the same in both designs if only the rollbacks have changed.
     if harm == Harm::TornSagas
         && harms::growth_factor(pair, Harm::Compensations) >= harms::MIN_GROWTH_FACTOR
@@ -84,9 +85,9 @@ pub(super) fn cause_clause(
     effect: &Effect<'_>,
     is_brief: bool,
 ) -> Result<Option<Clause>, RequiredRun> {
-    let (id, is_worse, pair) = (effect.subject.id(), effect.is_worse(), || {
-        representative_runs(study, effect).map(|pair| RunPair { is_brief, ..pair })
-    });
+    let id = effect.subject.id();
+    let is_worse = effect.is_worse();
+    let pair = || representative_runs(study, effect).map(|pair| RunPair { is_brief, ..pair });
     let may_vanish = study.displayed_seed_count == 1
         || effect.subject.harm_amount(effect.displayed_means[usize::from(!is_worse)]) == 0.0;
     if effect.subject.is_verdict() {

@@ -77,7 +77,8 @@ impl<'a> Statement<'a> {
     }
 
     fn text(&self, study: &ChangeStudy) -> String {
-        let (effect, displayed) = (self.effect, study.displayed_seed_count);
+        let effect = self.effect;
+        let displayed = study.displayed_seed_count;
         let mut words = match (self.detail, &self.clauses) {
             (Detail::Omitted, _) => return String::new(),
             (Detail::Values, _) | (_, None) => describe_effect(effect) + ".",
@@ -211,7 +212,8 @@ fn strip_label<'a>(text: &'a str, labels: &[&str]) -> Option<&'a str> {
 
 /// The number of characters of a text, if each label had [`LABEL_LENGTH`].
 fn nominal_length(mut text: &str, labels: &[&str]) -> usize {
-    let (mut length, mut is_word_start) = (0, true);
+    let mut length = 0;
+    let mut is_word_start = true;
     while let Some(letter) = text.chars().next() {
         let after_label = strip_label(text, labels).filter(|_| is_word_start);
         length += after_label.map_or(1, |_| LABEL_LENGTH);

@@ -232,7 +232,8 @@ impl Effect<'_> {
     }
 
     fn passes_confirmation(&self, is_final_round: bool) -> bool {
-        let (subject, count) = (self.subject, self.samples.len());
+        let subject = self.subject;
+        let count = self.samples.len();
         let values = || self.samples.iter().map(|(_, values)| *values);
         let sign = if self.has_risen() { 1.0 } else { -1.0 };
         let differences: Vec<_> = values().map(|[before, after]| sign * (after - before)).collect();

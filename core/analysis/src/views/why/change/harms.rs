@@ -39,7 +39,8 @@ fn scales_with_load(pair: RunPair<'_>, harm: Harm) -> bool {
 
 /// The cause that explains the growth of a total.
 pub(super) fn main_growth(low: &CauseTotals, high: &CauseTotals) -> Option<CauseGrowth> {
-    let (growth, total) = (high.largest_growth_since(low)?, high.total() - low.total());
+    let growth = high.largest_growth_since(low)?;
+    let total = high.total() - low.total();
     let mechanism = growth.cause.mechanism;
     let is_known = !matches!(mechanism, Mechanism::Unknown | Mechanism::Spent(Delay::Unknown));
     (is_known
@@ -234,7 +235,8 @@ pub(super) fn retry_clause(pair: RunPair<'_>) -> Option<Clause> {
 
 /// Describes how the good run recovers from attempts that fail in both runs.
 fn recovery_phrase(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<&'static str> {
-    let (good, bad) = (pair.good, pair.bad);
+    let good = pair.good;
+    let bad = pair.bad;
     let [good_fallbacks, bad_fallbacks] =
         pair.pooled(&|run| run.totals_by_cause(Harm::Fallbacks, None));
     let extra_fallbacks = good_fallbacks.largest_growth_since(&bad_fallbacks);

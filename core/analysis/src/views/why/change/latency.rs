@@ -110,11 +110,10 @@ pub(super) fn clause(pair: RunPair<'_>, band: LatencyBand<'_>, id: &str) -> Opti
     {
         return Some(Clause { text: capital(&text) + ".", cause: None });
     }
-    let (good, bad) = (pair.good, pair.bad);
-    let (fast, slow) = (
-        band.representative_traces(good, good.metric_value(id)?),
-        band.representative_traces(bad, bad.metric_value(id)?),
-    );
+    let good = pair.good;
+    let bad = pair.bad;
+    let fast = band.representative_traces(good, good.metric_value(id)?);
+    let slow = band.representative_traces(bad, bad.metric_value(id)?);
     let [low, high] = pair.pooled(&|run| {
         mean_time_by_cause(
             run,

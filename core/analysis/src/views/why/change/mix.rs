@@ -126,7 +126,8 @@ pub(super) fn explains_extra_failures(RunPair { good, bad, .. }: RunPair<'_>) ->
     else {
         return false;
     };
-    let (good_mix, bad_mix) = (request_type_ratios(good, band), request_type_ratios(bad, band));
+    let good_mix = request_type_ratios(good, band);
+    let bad_mix = request_type_ratios(bad, band);
     let ratio = |run: &Profile, weight: &dyn Fn(usize) -> f64| {
         let failed = run.latencies.iter().filter(|request| !request.is_success);
         failed.map(|request| weight(usize::from(request.kind.0))).sum::<f64>()
@@ -155,7 +156,8 @@ fn growth_within_types(pair: RunPair<'_>, band: LatencyBand<'_>, mix: &[f64]) ->
 
 /// The clause for a latency of all request types, if the slower run would be about as fast with the other run's mix.
 pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Option<String> {
-    let (good, bad) = (pair.good, pair.bad);
+    let good = pair.good;
+    let bad = pair.bad;
     if is_survivorship_bias(pair, band) {
         return Some(
             pair.pick_by_direction(
@@ -168,7 +170,8 @@ pub(super) fn mix_shift_clause(pair: RunPair<'_>, band: LatencyBand<'_>) -> Opti
     if good.plan.request_types != bad.plan.request_types {
         return None;
     }
-    let (good_mix, bad_mix) = (request_type_ratios(good, band), request_type_ratios(bad, band));
+    let good_mix = request_type_ratios(good, band);
+    let bad_mix = request_type_ratios(bad, band);
     let (low, high) =
         (reweighted_statistic(good, band, &good_mix)?, reweighted_statistic(bad, band, &bad_mix)?);
     let mut explained_by_mix = high - reweighted_statistic(bad, band, &good_mix)?;

@@ -44,7 +44,8 @@ fn extra_attempts(run: &Profile, route: usize) -> f64 {
 
 fn jitter_reason(pair: RunPair<'_>, [good, bad]: [usize; 2]) -> Option<&'static str> {
     let backoff = |run: &Profile, route: usize| run.plan.settings[0].routes[route].retry.backoff;
-    let (jittered, fixed) = (backoff(pair.good, good), backoff(pair.bad, bad));
+    let jittered = backoff(pair.good, good);
+    let fixed = backoff(pair.bad, bad);
     let is_herd = extra_attempts(pair.bad, bad) > HERD_FACTOR * extra_attempts(pair.good, good)
         || pair.bad.peak_attempt_rates[bad] > HERD_FACTOR * pair.good.peak_attempt_rates[good];
     (is_herd
@@ -80,7 +81,8 @@ fn queue_order_reason(pair: RunPair<'_>, growth: &CauseGrowth) -> Option<String>
                 .order,
         )
     };
-    let (good, bad) = (order(pair.good)?, order(pair.bad)?);
+    let good = order(pair.good)?;
+    let bad = order(pair.bad)?;
     let phrase = match pair.pick_by_direction(bad, good) {
         Order::Fifo => "@ serves the oldest queued request first",
         Order::Lifo => "@ serves the newest queued request first",

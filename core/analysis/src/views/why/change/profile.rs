@@ -110,7 +110,8 @@ impl Profiler {
     /// Selects requests from a finished run, and prepares its rerun. `summary` and `seed` must be that run's.
     pub fn new(plan: &Arc<Plan>, recording: &Arc<Recording>, summary: Summary, seed: u32) -> Self {
         let facts = Facts::new(plan, recording);
-        let ((from, to), operations) = (facts.window(), &recording.operations);
+        let (from, to) = facts.window();
+        let operations = &recording.operations;
         let count_before =
             |moment| operations.partition_point(|request| request.arrived < moment) as u32;
         let mut measured_requests: Vec<u32> = (count_before(from)..count_before(to)).collect();
@@ -126,7 +127,8 @@ impl Profiler {
             slowest(&measured_requests, SAMPLE_SIZES[1]),
             slowest(&successes, SAMPLE_SIZES[2]),
         ];
-        let (mut followed, mut harms) = (samples.concat(), Vec::new());
+        let mut followed = samples.concat();
+        let mut harms = Vec::new();
         followed.extend(stalled_request(recording));
         let has_violation = summary.verdicts.iter().any(|verdict| verdict.evidence.is_some());
         for (harm, id) in Harm::ALL {
@@ -207,7 +209,9 @@ impl Profiler {
     pub fn finish(mut self) -> Profile {
         while self.advance(u32::MAX) == Progress::Running {}
         let violations = self.harm_by_verdict();
-        let (plan, recording, summary) = (&self.plan, &*self.recording, self.summary);
+        let plan = &self.plan;
+        let recording = &*self.recording;
+        let summary = self.summary;
         let rerun = self.simulation.finish();
         let traced_run = TracedRun::new(plan, recording, &rerun.steps)
             .with_lineage(self.lineage, rerun.annotations());
@@ -466,7 +470,8 @@ impl Profile {
 
     /// The indices of a route, or of all routes to a node from other nodes.
     pub(super) fn routes_to(&self, name: &str) -> Vec<usize> {
-        let (routes, node) = (&self.plan.shape.topology.routes, self.plan.shape.node(name));
+        let routes = &self.plan.shape.topology.routes;
+        let node = self.plan.shape.node(name);
         let is_wanted = |index: &usize| {
             let route = &routes[*index];
             route.name == name || Some(route.to as u16) == node && !route.is_between_peers()

@@ -48,7 +48,8 @@ fn queue_limit_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> 
         let node = usize::from(run.plan.shape.node(&queue.place_name)?);
         Some(run.plan.settings[0].nodes[node].pool.queue.unwrap_or(u32::MAX))
     };
-    let (good, bad) = (limit(pair.good)?, limit(pair.bad)?);
+    let good = limit(pair.good)?;
+    let bad = limit(pair.bad)?;
     let shorter_queue_run = if bad < good { pair.bad } else { pair.good };
     let has_rejections = |route: &usize| {
         shorter_queue_run.summary.routes[*route].outcomes.get(Outcome::Rejected as usize) > Some(&0)
@@ -62,7 +63,9 @@ fn queue_limit_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> 
 }
 
 fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
-    let (good, bad, shape) = (pair.good, pair.bad, &pair.bad.plan.shape);
+    let good = pair.good;
+    let bad = pair.bad;
+    let shape = &pair.bad.plan.shape;
     let (low, high) = (
         usize::from(good.plan.shape.node(&queue.place_name)?),
         usize::from(shape.node(&queue.place_name)?),
@@ -72,8 +75,10 @@ fn saturation_reason(pair: RunPair<'_>, queue: &CauseGrowth) -> Option<String> {
             run.routes_to(&queue.place_name).into_iter().map(|route| run.attempt_rates[route]);
         rates.fold((0.0, 0.0), |sum, rate| (sum.0 + rate.0, sum.1 + rate.1))
     };
-    let ((all_low, first_low), (all_high, first_high)) = (arrivals(good), arrivals(bad));
-    let (short, long) = (&good.thread_times[low], &bad.thread_times[high]);
+    let (all_low, first_low) = arrivals(good);
+    let (all_high, first_high) = arrivals(bad);
+    let short = &good.thread_times[low];
+    let long = &bad.thread_times[high];
     let thread_ratio = good.thread_counts[low]
         .zip(bad.thread_counts[high])
         .map_or(1.0, |(more, fewer)| more / fewer);

@@ -121,7 +121,9 @@ fn companion<'a>(
     confirmed: &[&'a Effect<'a>],
     is_lead_explained: bool,
 ) -> Result<Option<&'a Effect<'a>>, RequiredRun> {
-    let (lead, mut largest, mut largest_size) = (confirmed[0], None, MIN_COMPANION_SIZE);
+    let lead = confirmed[0];
+    let mut largest = None;
+    let mut largest_size = MIN_COMPANION_SIZE;
     for &effect in &confirmed[1..] {
         if effect.is_better() != lead.is_better() || effect.subject.is_verdict() {
             continue;
@@ -266,8 +268,8 @@ fn skip_shared_cause(
     study: &ChangeStudy,
     confirmed: &[&Effect<'_>],
 ) -> Result<Option<usize>, RequiredRun> {
-    let (lead, is_harm) =
-        (confirmed[0], |effect: &Effect<'_>| Harm::of(effect.subject.id()).is_some());
+    let lead = confirmed[0];
+    let is_harm = |effect: &Effect<'_>| Harm::of(effect.subject.id()).is_some();
     let opposite = confirmed.iter().find(|effect| is_trade_off(lead, effect, confirmed));
     let Some(opposite) = opposite
         .filter(|effect| lead.is_seen && effect.is_seen && is_harm(lead) && is_harm(effect))

@@ -39,7 +39,8 @@ fn random_history(rng: &mut Rng, has_unknown: bool) -> History {
         let (call, outcome) = match kind {
             0..3 => (Call::Write(value(index)), Completion::Done),
             3 => {
-                let (expected, new) = (pick_read_value(rng, key, index), value(index));
+                let expected = pick_read_value(rng, key, index);
+                let new = value(index);
                 (Call::CompareAndSet { expected, new }, Completion::Done)
             }
             _ => (Call::Read, Completion::Returned(pick_read_value(rng, key, index))),
@@ -180,8 +181,8 @@ fn causal_order(operations: &[Operation]) -> Relation {
 /// True if the history satisfies causal convergence: in some order that extends the causal order, each read returns the last write to its key in its
 /// causal past.
 fn is_convergent(operations: &[Operation]) -> bool {
-    let (happens_before, any_operation) =
-        (causal_order(operations), |test: &dyn Fn(usize) -> bool| (0..operations.len()).any(test));
+    let happens_before = causal_order(operations);
+    let any_operation = |test: &dyn Fn(usize) -> bool| (0..operations.len()).any(test);
     let sees = |read: usize, write: usize| {
         value_written(&operations[write]).is_some()
             && operations[write].key == operations[read].key
@@ -205,8 +206,8 @@ fn satisfies_session_guarantee(
     guarantee: Guarantee,
     order: WriteOrder,
 ) -> bool {
-    let (happens_before, exists) =
-        (causal_order(operations), |test: &dyn Fn(usize) -> bool| (0..operations.len()).any(test));
+    let happens_before = causal_order(operations);
+    let exists = |test: &dyn Fn(usize) -> bool| (0..operations.len()).any(test);
     let had_read = |write, later| {
         exists(&|read| {
             is_source(operations, write, read) && precedes_in_session(operations, read, later)
@@ -258,7 +259,8 @@ fn satisfies_session_guarantee(
 
 /// Causal memory by its definition: for each client, all writes and that client's reads have a valid order that respects causality.
 fn is_causal_memory(operations: &[Operation]) -> bool {
-    let (count, happens_before) = (operations.len(), causal_order(operations));
+    let count = operations.len();
+    let happens_before = causal_order(operations);
     is_acyclic(&happens_before)
         && (0..3).all(|client| {
             let is_in_view = |index: &usize| {

@@ -212,7 +212,8 @@ impl Polygraph {
             self.add_rw_edges(versions.reads_of(previous), writer, key);
             previous = Some(writer);
         }
-        let (reads, updater) = (versions.reads_of(previous), versions.find_updater(previous));
+        let reads = versions.reads_of(previous);
+        let updater = versions.find_updater(previous);
         let Some(junction) = self.add_junction(reads, key) else {
             return;
         };

@@ -39,8 +39,8 @@ pub(super) struct CycleRank(bool, Precedence, CycleClass, Reverse<usize>);
 impl Cycle {
     pub(super) fn new(mut edges: Vec<Edge>, precedence: Precedence) -> Self {
         let has_type = |dependency| move |edge: &Edge| edge.dependency == dependency;
-        let (is_rw, is_order_edge) =
-            (has_type(Dependency::ReadBefore), has_type(Dependency::RealTime));
+        let is_rw = has_type(Dependency::ReadBefore);
+        let is_order_edge = has_type(Dependency::RealTime);
         let start_index = edges.iter().position(is_rw);
         let start_index =
             start_index.or_else(|| edges.iter().position(|edge| !is_order_edge(edge)));

@@ -77,7 +77,8 @@ impl OrderedGraph {
     ) -> Result<Vec<u32>, Vec<u32>> {
         let bounds = (self.position(start), self.position(goal));
         let window = bounds.0.min(bounds.1)..=bounds.0.max(bounds.1);
-        let (mut reached_nodes, mut queue) = (vec![start], VecDeque::from([start]));
+        let mut reached_nodes = vec![start];
+        let mut queue = VecDeque::from([start]);
         while let Some(node) = queue.pop_front()
             && self.reached_by[goal as usize].is_none()
         {

@@ -156,7 +156,8 @@ impl<T: Copy + Ord> Solver<T> {
             return Err(self.max_tag(conflict));
         }
         let nogood = self.analyze_conflict(conflict, steps);
-        let (index, asserting_literal) = (self.nogoods.len(), nogood.literals[0]);
+        let index = self.nogoods.len();
+        let asserting_literal = nogood.literals[0];
         let mut backjump_level = 0;
         if let Some(&second_watch) = nogood.literals.get(1) {
             backjump_level = self.decision_level(second_watch);

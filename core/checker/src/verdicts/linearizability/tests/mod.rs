@@ -89,7 +89,8 @@ fn fast_path_accepts_only_valid_non_overlapping_operations() {
     let defaults = Options::default();
     assert!(is_valid_sequence(&[write(1, 2), read(3, 1)], &defaults));
     let cas = |from, expected, outcome| {
-        let (expected, new) = (Value::Int(expected), Value::Int(2));
+        let expected = Value::Int(expected);
+        let new = Value::Int(2);
         let call = Call::CompareAndSet { expected, new };
         operation(2, call, from, from + 1, outcome)
     };
@@ -187,7 +188,8 @@ fn unobserved_append_orders_are_pruned() {
 #[test]
 fn identical_indeterminate_operations_are_interchangeable() {
     let cas = |process, expected, new| {
-        let (expected, new) = (Value::Int(expected), Value::Int(new));
+        let expected = Value::Int(expected);
+        let new = Value::Int(new);
         let call = Call::CompareAndSet { expected, new };
         operation(process, call, 1, 0, Completion::Unknown)
     };
@@ -269,7 +271,8 @@ fn memo_distinguishes_which_indeterminate_operations_remain() {
         operation(process, Call::Read, from, from + 1, outcome)
     };
     let cas = |process, expected| {
-        let (expected, new) = (Value::Int(expected), Value::Int(1));
+        let expected = Value::Int(expected);
+        let new = Value::Int(1);
         let call = Call::CompareAndSet { expected, new };
         operation(process, call, 1, 0, Completion::Unknown)
     };

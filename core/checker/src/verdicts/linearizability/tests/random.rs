@@ -90,7 +90,8 @@ pub(super) fn history(rng: &mut Rng, options: &Options) -> History {
 }
 
 fn random_call(rng: &mut Rng, model: Model) -> Call {
-    let (argument, new_value) = (random_value(rng, model), random_value(rng, model));
+    let argument = random_value(rng, model);
+    let new_value = random_value(rng, model);
     match (model, rng.next_below(4)) {
         (Model::Mutex, 0 | 1) => Call::Acquire,
         (Model::Mutex, _) => Call::Release,

@@ -32,7 +32,8 @@ fn make_values_unique(rng: &mut Rng, history: &mut History) {
 
 #[test]
 fn zone_check_matches_brute_force() {
-    let (mut outcome_counts, mut undecided_count) = ([0, 0], 0);
+    let mut outcome_counts = [0, 0];
+    let mut undecided_count = 0;
     for seed in 0..8000 {
         let mut rng = Rng::new(seed);
         let options = Options {
@@ -68,7 +69,8 @@ fn read(process: u32, value: i64, from: u64, to: u64) -> Operation {
 }
 
 fn cas_operation(process: u32, pair: (i64, i64), from: u64, outcome: Completion) -> Operation {
-    let (expected, new) = (Value::Int(pair.0), Value::Int(pair.1));
+    let expected = Value::Int(pair.0);
+    let new = Value::Int(pair.1);
     let call = Call::CompareAndSet { expected, new };
     operation(process, call, from, from + 1, outcome)
 }

@@ -207,7 +207,8 @@ impl Replica {
 
     /// Handles an input, and appends the resulting effects to the context.
     pub(crate) fn step(&mut self, input: Input, cx: &mut Context<'_>) {
-        let (phase, was_ready) = (self.phase, self.is_ready());
+        let phase = self.phase;
+        let was_ready = self.is_ready();
         match input {
             Input::Booted { starts }
             | Input::StartupProbe { starts, .. }

@@ -43,7 +43,8 @@ impl Replica {
         self.container = ContainerState::Booting;
         cx.emit(Effect::Initialise);
         record_startup(StartupChange::Begun, cx);
-        let (process, starts) = (self.process, self.start_stop_count);
+        let process = self.process;
+        let starts = self.start_stop_count;
         let key = DrawKey::ordinal(u64::from(starts));
         let boot_time = startup.takes.sample(cx.rng.draw(cx.entity, Purpose::Boot, key));
         cx.emit(Effect::Schedule(boot_time, Event::Booted { process, starts }));
@@ -74,7 +75,8 @@ impl Replica {
     }
 
     fn schedule_startup_probe(&self, delay: Span, cx: &mut Context<'_>) {
-        let (process, starts) = (self.process, self.start_stop_count);
+        let process = self.process;
+        let starts = self.start_stop_count;
         cx.emit(Effect::Schedule(delay, Event::Probe { process, starts }));
     }
 
@@ -127,7 +129,8 @@ impl Replica {
 
     pub(super) fn restart_after(&mut self, delay: Span, cx: &mut Context<'_>) {
         // The coming exit will increment `starts`. If the process is already down, increment it here, which cancels any earlier restart.
-        let (process, starts) = (self.process, self.start_stop_count + 1);
+        let process = self.process;
+        let starts = self.start_stop_count + 1;
         if self.container == ContainerState::Down {
             self.start_stop_count = starts;
         }

@@ -144,7 +144,8 @@ impl Transport {
         path: LinkContext<'_>,
         now: Instant,
     ) -> Option<Instant> {
-        let (shape, link) = (&self.shape, packet.link);
+        let shape = &self.shape;
+        let link = packet.link;
         let (rng, condition) = path.rng_and_condition(packet, shape);
         let profile = profile_of(shape, path.settings, link);
         let size = || message_size(shape, path.settings, link);

@@ -49,7 +49,8 @@ impl Generator {
     }
 
     fn write_collection(&mut self, pointer: &str, indent: usize, in_flow: bool) {
-        let (is_map, is_flow) = (self.rng.bool(), in_flow || self.rng.usize(..3) == 0);
+        let is_map = self.rng.bool();
+        let is_flow = in_flow || self.rng.usize(..3) == 0;
         let is_expanded = !is_flow || self.rng.bool();
         if is_flow {
             self.text += if is_map { " {" } else { " [" };
@@ -129,7 +130,8 @@ enum Edit {
 
 fn random_edit(rng: &mut Rng, root: &mut Value, pointer: &str) -> Edit {
     let (parent, key) = pointer.rsplit_once('/').unwrap();
-    let (value, name) = (random_value(rng), format!("new{}", rng.u32(..)));
+    let value = random_value(rng);
+    let name = format!("new{}", rng.u32(..));
     let edit = rng.choice([Edit::Set, Edit::Insert, Edit::Remove, Edit::Rename]).unwrap();
     match (edit, root.pointer_mut(parent).unwrap()) {
         (Edit::Insert, Value::Object(map)) => drop(map.insert(name, value)),
@@ -167,7 +169,8 @@ fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
         let mut after = document(&text).value().clone();
         let edit = random_edit(&mut rng, &mut after, &pointer);
         let edited = checked_update(&text, &after);
-        let (head, tail) = (&text[..range.start], &text[range.end..]);
+        let head = &text[..range.start];
+        let tail = &text[range.end..];
         // A trailing comment belongs to the entry.
         let (rest_of_line, later_lines) = tail.split_once('\n').unwrap();
         let is_last_on_line = rest_of_line.trim_start_matches([',', ' ']).starts_with(['#', '/']);

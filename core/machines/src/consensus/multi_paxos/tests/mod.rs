@@ -80,7 +80,8 @@ impl Host {
     }
 
     fn defer_until_synced(&mut self, out: Outputs) -> Outputs {
-        let (mut ready_outputs, mut awaits_sync) = (Vec::new(), false);
+        let mut ready_outputs = Vec::new();
+        let mut awaits_sync = false;
         for effect in out {
             match effect {
                 Output::Persist(record) => {

@@ -216,7 +216,8 @@ impl Cluster {
         let mut out = Vec::new();
         let host = &mut self.nodes[node as usize];
         if host.replica.is_none() {
-            let (parameters, disk) = (self.parameters, host.disk.clone());
+            let parameters = self.parameters;
+            let disk = host.disk.clone();
             let replica = Replica::recover(node, self.initial_members, parameters, disk, &mut out);
             self.nodes[node as usize].replica = Some((self.variant)(replica));
             self.execute_outputs(node, out);

@@ -107,7 +107,8 @@ impl ModelState {
         let mut actions: Vec<Action> = sent.filter_map(delivery_action).collect();
         for (me, process) in (0..).zip(&self.processes) {
             let replica = &process.replica;
-            let (is_ready, is_leader) = (accepts_input(me), replica.role() == Role::Leader);
+            let is_ready = accepts_input(me);
+            let is_leader = replica.role() == Role::Leader;
             let can_request =
                 is_ready && is_leader && replica.log().last().index < bounds.max_log_length;
             let can_campaign = is_ready && !is_leader && replica.term() < bounds.max_term;
@@ -238,7 +239,8 @@ fn explore_states(bounds: Bounds, limit: usize) -> SearchResult {
     let initial_world = ModelState::new(bounds);
     let mut seen = BTreeSet::from([hash(&initial_world)]);
     let mut frontier = VecDeque::from([initial_world]);
-    let (mut states_with_leader, mut max_committed) = (0, 0);
+    let mut states_with_leader = 0;
+    let mut max_committed = 0;
     while let Some(world) = frontier.pop_front() {
         let mut processes = world.processes.iter();
         states_with_leader +=

@@ -41,7 +41,8 @@ impl World {
     /// A group that replica 0 leads.
     fn new(mode: Forwarding, replicas: u32) -> Self {
         let member = |me| {
-            let (members, parameters) = (Members::first(replicas), Parameters::default());
+            let members = Members::first(replicas);
+            let parameters = Parameters::default();
             let raft = Raft::recover(me, members, parameters, Durable::default(), &mut Vec::new());
             (raft.with_commit_announcements(), Forwarder::new(mode))
         };
@@ -62,7 +63,8 @@ impl World {
 
     fn run(&mut self, index: usize) {
         let (me, event) = self.pending.remove(index);
-        let ((raft, forwarder), mut out) = (&mut self.members[me as usize], Vec::new());
+        let (raft, forwarder) = &mut self.members[me as usize];
+        let mut out = Vec::new();
         match event {
             Event::Deliver(from, message) => {
                 forwarder.receive(raft, self.now, (from, message), &mut out);
@@ -114,7 +116,8 @@ impl World {
 #[test]
 fn forwarded_requests_are_linearizable_and_get_one_reply_in_random_runs() {
     for (seed, mode) in (0..20).zip([Forwarding::Proxy, Forwarding::Apply].into_iter().cycle()) {
-        let (mut world, mut rng) = (World::new(mode, 3), Rng(seed));
+        let mut world = World::new(mode, 3);
+        let mut rng = Rng(seed);
         for number in 0..2_000 {
             let me = rng.next_below(3) as u32;
             match rng.next_below(200) {
@@ -156,7 +159,8 @@ fn forwarded_requests_are_linearizable_in_every_run_with_a_leader_change() {
         let mut start = World::new(mode, 2);
         let events = [Event::Ask(0), Event::Ask(1), Event::Timeout(Timer::Election)];
         start.pending.extend(events.map(|event| (1, event)));
-        let (mut frontier, mut seen) = (VecDeque::from([start]), BTreeSet::new());
+        let mut frontier = VecDeque::from([start]);
+        let mut seen = BTreeSet::new();
         let mut most_forwarded = 0;
         while let Some(world) = frontier.pop_front() {
             most_forwarded = most_forwarded.max(world.forwarded_count);

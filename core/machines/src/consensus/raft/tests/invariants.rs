@@ -42,7 +42,8 @@ impl InvariantChecker {
         if replica.role() != Role::Leader {
             return Ok(());
         }
-        let (me, term) = (replica.me(), replica.term());
+        let me = replica.me();
+        let term = replica.term();
         let first_leader = *self.leaders.entry(term).or_insert(me);
         let violation = || format!("election safety: {first_leader} and {me} lead term {term}");
         (first_leader == me).then_some(()).ok_or_else(violation)
@@ -69,7 +70,8 @@ impl InvariantChecker {
         if replica.role() != Role::Leader {
             return Ok(());
         }
-        let (me, term) = (replica.me(), replica.term());
+        let me = replica.me();
+        let term = replica.term();
         let committed = (1..).zip(&self.committed);
         for (index, (entry, commit_term)) in committed.skip(replica.log().start().index as usize) {
             if *commit_term < term && replica.log().get(index) != Some(entry) {

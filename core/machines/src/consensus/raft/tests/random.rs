@@ -157,7 +157,8 @@ fn deliver_random_message(cluster: &mut Cluster) {
 fn request_membership_change(cluster: &mut Cluster) {
     let bits = 1 + cluster.rng.next_below((1 << cluster.size()) - 1);
     let members = (0..cluster.size()).filter(|node| bits >> node & 1 == 1);
-    let (members, node) = (members.collect(), cluster.random_node());
+    let members = members.collect();
+    let node = cluster.random_node();
     cluster.feed_input(node, Input::Members(members));
 }
 

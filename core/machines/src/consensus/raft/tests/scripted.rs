@@ -131,7 +131,8 @@ fn check_quorum_deposes_a_leader_without_a_majority() {
 #[test]
 fn a_retried_compare_and_set_gets_the_first_reply() {
     let mut out = Vec::new();
-    let (parameters, disk) = (Parameters::default(), Durable::default());
+    let parameters = Parameters::default();
+    let disk = Durable::default();
     let mut store: Raft<Command, KeyValue, u64> =
         Raft::recover(0, Members::first(1), parameters, disk, &mut out);
     let attempt = |request| Input::Request {

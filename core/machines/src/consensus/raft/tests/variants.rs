@@ -39,7 +39,8 @@ fn one_cut_link_deposes_the_leader_unless_candidates_are_ignored() {
     let keeps_leader = |variant| {
         let parameters = Parameters { check_quorum: true, ..Parameters::default() };
         let (mut cluster, leader) = settled_cluster(parameters, variant);
-        let (term, follower) = (cluster.leader().unwrap().term(), (leader + 1) % 3);
+        let term = cluster.leader().unwrap().term();
+        let follower = (leader + 1) % 3;
         cluster.partitioned_links.extend([(leader, follower), (follower, leader)]);
         (0..2_000).for_each(|_| cluster.run_fault_free_millisecond());
         cluster.leader().map(Replica::term) == Some(term)

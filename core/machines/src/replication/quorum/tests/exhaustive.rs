@@ -46,7 +46,8 @@ impl Search {
     }
 
     fn deliver(&mut self, world: &mut World, me: u32, input: Input<()>) {
-        let ((process, log), mut outputs) = (&mut world.processes[me as usize], Vec::new());
+        let (process, log) = &mut world.processes[me as usize];
+        let mut outputs = Vec::new();
         process.step(Instant::ZERO, input, &mut outputs);
         let pending = &mut world.pending_inputs;
         for output in outputs {

@@ -176,7 +176,8 @@ impl Cluster {
     /// Restarts a crashed process. Does nothing if the process is already running.
     fn restart(&mut self, me: u32) {
         let incarnation = self.incarnations[me as usize];
-        let (process, log) = (&mut self.processes[me as usize], &self.logs[me as usize]);
+        let process = &mut self.processes[me as usize];
+        let log = &self.logs[me as usize];
         process.get_or_insert_with(|| {
             Quorum::recover(self.settings, me, incarnation, log).with_variants(self.variants)
         });
@@ -185,7 +186,8 @@ impl Cluster {
     fn start_request(&mut self, me: u32, request: u32) {
         let is_write = self.draw().chance(0.4);
         self.started_requests.insert(request, (self.now, is_write));
-        let (key, value) = (self.key, request);
+        let key = self.key;
+        let value = request;
         self.step(
             me,
             if is_write {

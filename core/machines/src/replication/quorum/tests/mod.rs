@@ -204,7 +204,8 @@ fn records_become_durable_in_write_order() {
     step(&mut process, 1, Input::Synced { records: 1 });
     let read = |key| received_from(2, QuorumMessage::Read { round: ROUND, key });
     let value = |copy| {
-        let (round, copy) = (ROUND, Some(copy));
+        let round = ROUND;
+        let copy = Some(copy);
         send(2, QuorumMessage::Value { round, copy })
     };
     assert_eq!(step(&mut process, 1, read(7)), [value(first)]);
@@ -237,7 +238,9 @@ fn a_replica_has_the_newest_copy_of_each_key() {
 fn assign_write_timestamps(process: &mut Quorum<char>, millis: &[u64]) -> Vec<u64> {
     let mut assigned = Vec::new();
     for time_ms in millis {
-        let (request, key, value) = ('a', 7, 42);
+        let request = 'a';
+        let key = 7;
+        let value = 42;
         let input = Input::Write { request, key, value, seen: 0 };
         assigned.extend(step(process, *time_ms, input).iter().find_map(|output| match output {
             Output::Send { message: QuorumMessage::Write { copy, .. }, .. } => {

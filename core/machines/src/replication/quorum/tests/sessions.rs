@@ -25,7 +25,8 @@ fn a_write_is_newer_than_the_session_version_despite_clock_skew() {
         let write = Input::Write { request: 'a', key: 7, value: 42, seen: 9_000_000 };
         let mut out = step(&mut process, 5, write);
         if read_before_write {
-            let (round, copy) = (ROUND, Some(versioned(1, 41)));
+            let round = ROUND;
+            let copy = Some(versioned(1, 41));
             out = step(&mut process, 6, received_from(1, QuorumMessage::Value { round, copy }));
         }
         let write = QuorumMessage::Write { round: ROUND, key: 7, copy: versioned(9_000_001, 42) };

@@ -156,7 +156,8 @@ fn a_replica_counts_as_unreachable_until_it_sends_a_message() {
     let hints_added_by_write = |ring: &mut InstantCluster| {
         let hints_before = ring.processes[3].hints();
         ring.timers.clear();
-        let (request, value) = ('a', 1);
+        let request = 'a';
+        let value = 1;
         let key = 100 + ring.now as u32;
         ring.feed_input(0, Input::Write { request, key, value, seen: 0 });
         ring.processes[3].hints() - hints_before

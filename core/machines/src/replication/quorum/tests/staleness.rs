@@ -94,7 +94,8 @@ fn reads_miss_k_versions_as_often_as_the_closed_form_says() {
             read_repair: false,
             ..QuorumSettings::default()
         };
-        let (mut store, mut rng) = (PartialQuorumStore::new(settings), rng());
+        let mut store = PartialQuorumStore::new(settings);
+        let mut rng = rng();
         let mut miss_counts = [0_u32; 4];
         for value in 1..=ROUNDS {
             let write_set = rng.sample_distinct(write, replicas);

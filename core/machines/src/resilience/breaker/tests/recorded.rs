@@ -141,7 +141,8 @@ fn parse_settings(config: &Value) -> BreakerSettings {
         return resilience4j_settings(config);
     }
     let failure_threshold = parse_k_of_n(config["failure_threshold"].as_str().unwrap_or("1"));
-    let (count, window) = (failure_threshold.0, Window::Calls(failure_threshold.1));
+    let count = failure_threshold.0;
+    let window = Window::Calls(failure_threshold.1);
     let success_threshold = config["success_threshold"].as_str().map(parse_k_of_n);
     let trial = match success_threshold {
         Some((k, n)) => Trial { probes: n, successes: k, failures: n - k + 1 },
@@ -182,7 +183,8 @@ fn gobreaker_settings(config: &Value, trip: &str) -> BreakerSettings {
 fn resilience4j_settings(config: &Value) -> BreakerSettings {
     let number = |name: &str| config[name].as_u64().expect("a number") as u32;
     assert_eq!(config["window"], "time 20s");
-    let (percent, probes) = (number("failure_rate_threshold_pct"), number("half_open_permitted"));
+    let percent = number("failure_rate_threshold_pct");
+    let probes = number("half_open_permitted");
     let failures = (percent * probes).div_ceil(100);
     BreakerSettings {
         trip: Trip::Rate {

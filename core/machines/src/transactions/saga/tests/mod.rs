@@ -156,8 +156,8 @@ fn parallel_steps_start_together_and_a_rejected_one_is_not_compensated() {
         |(index, step): (usize, &Step<Command>)| Step { joined: index == 1, ..*step };
     let steps: Arc<[_]> = steps.iter().enumerate().map(make_parallel).collect();
     let input = Input::Begin { request: 'a', saga: 7, steps };
-    let (send_debit, send_credit) =
-        (action_output(0, 0, debit(0, 100)), action_output(1, 1, credit(1, 100)));
+    let send_debit = action_output(0, 0, debit(0, 100));
+    let send_credit = action_output(1, 1, credit(1, 100));
     assert_eq!(
         step_orchestrator(&mut orchestrator, input)[1..],
         [send_debit, send_credit.clone(), retry_timer(1)]
@@ -305,13 +305,12 @@ fn recovery_resumes_from_the_log() {
 
 #[test]
 fn a_participant_applies_each_command_once_in_any_order() {
-    let (act, compensate) = (
-        Order::Act { key: key(0), command: debit(0, 100) },
-        Order::Compensate { key: key(0), command: credit(0, 100) },
-    );
+    let act = Order::Act { key: key(0), command: debit(0, 100) };
+    let compensate = Order::Compensate { key: key(0), command: credit(0, 100) };
     let overdraft = Order::Act { key: key(0), command: debit(0, 1_001) };
     let unknown_account = Order::Act { key: key(0), command: credit(9, 100) };
-    let (acted, refused) = (Report::Acted(key(0)), Report::Refused(key(0)));
+    let acted = Report::Acted(key(0));
+    let refused = Report::Refused(key(0));
     let compensated = Report::Compensated(key(0));
     for (orders, reports, balance) in [
         (vec![act, act], vec![acted, acted], 900),
@@ -326,7 +325,8 @@ fn a_participant_applies_each_command_once_in_any_order() {
         for order in &orders {
             participant.step(3, *order, true, &mut out);
         }
-        let (mut log, mut sent_reports) = (Vec::new(), Vec::new());
+        let mut log = Vec::new();
+        let mut sent_reports = Vec::new();
         for output in out {
             match output {
                 ParticipantOutput::Persist(entry) => log.push(entry),

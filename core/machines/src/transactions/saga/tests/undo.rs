@@ -24,7 +24,9 @@ impl Case {
     /// Runs the saga. Returns for each step whether it was started, whether it replied before the abort, and whether it was compensated.
     fn run(&self) -> [[bool; 3]; 3] {
         let step = |index| Step { joined: self.is_parallel && index > 0, ..debit(0, 1).at(index) };
-        let (mut orchestrator, mut log, mut out) = (orchestrator(), Vec::new(), Vec::new());
+        let mut orchestrator = orchestrator();
+        let mut log = Vec::new();
+        let mut out = Vec::new();
         let [mut started, mut replied, mut compensated] = [[false; 3]; 3];
         orchestrator.step(
             Input::Begin { request: 'a', saga: 7, steps: (0..3).map(step).collect() },

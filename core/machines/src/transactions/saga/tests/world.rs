@@ -168,7 +168,8 @@ impl World {
     /// Sends a client request and schedules its retry, unless the request has been answered.
     fn send_request(&mut self, request: u32) {
         if !self.outcomes.contains_key(&request) {
-            let (saga, steps) = (u64::from(request), Arc::clone(&self.sagas[request as usize]));
+            let saga = u64::from(request);
+            let steps = Arc::clone(&self.sagas[request as usize]);
             self.step_orchestrator(Input::Begin { request, saga, steps });
             self.schedule(Span::from_millis(10_000), None, Event::Ask(request));
         }

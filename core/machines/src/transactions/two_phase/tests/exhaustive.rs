@@ -36,7 +36,8 @@ impl<M, P: PartialEq, T, R, V> Disk<M, P, T, R, V> {
 
     /// Queues a step's records, and returns the messages that need not wait for a sync.
     fn queue_outputs(&mut self, out: Vec<Output<M, P, T, R, V>>) -> Vec<(u32, M)> {
-        let (mut ready_messages, mut awaits_sync) = (Vec::new(), false);
+        let mut ready_messages = Vec::new();
+        let mut awaits_sync = false;
         for output in out {
             match output {
                 Output::Persist(record) => {
@@ -265,7 +266,8 @@ impl World {
         (self.crashes, self.incarnation) = (self.crashes + 1, self.incarnation + 1);
         self.coordinator_disk.pending_writes.clear();
         let mut out = Vec::new();
-        let (timeouts, log) = (Patience::default(), &self.coordinator_disk.log);
+        let timeouts = Patience::default();
+        let log = &self.coordinator_disk.log;
         self.coordinator = Coordinator::recover(timeouts, self.incarnation, log, &mut out);
         let messages = self.coordinator_disk.queue_outputs(out);
         self.send_commands(messages);

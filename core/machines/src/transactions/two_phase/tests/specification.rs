@@ -45,7 +45,8 @@ impl State {
         });
         apply_rule(is_undecided, &|next| next.stages.0 = Stage::Aborted);
         for (participant, stage) in participants.iter().enumerate() {
-            let (bit, is_working) = (1 << participant, *stage == Stage::Working);
+            let bit = 1 << participant;
+            let is_working = *stage == Stage::Working;
             apply_rule(is_undecided && self.prepared_sent & bit != 0, &|next| {
                 next.prepared_received |= bit;
             });
@@ -66,8 +67,8 @@ impl State {
 
 fn reachable_states(participants: usize) -> BTreeSet<State> {
     let stages = (Stage::Working, vec![Stage::Working; participants]);
-    let (mut seen, mut frontier) =
-        (BTreeSet::new(), vec![State { stages, prepared_sent: 0, prepared_received: 0 }]);
+    let mut seen = BTreeSet::new();
+    let mut frontier = vec![State { stages, prepared_sent: 0, prepared_received: 0 }];
     while let Some(state) = frontier.pop() {
         if seen.insert(state.clone()) {
             frontier.extend(state.successors());

@@ -132,7 +132,8 @@ impl BrokerDriver {
         arrived_at: Instant,
         run: &mut dyn Runtime,
     ) {
-        let (events, now) = (&self.events, run.local_now());
+        let events = &self.events;
+        let now = run.local_now();
         let is_open = |event| events.contains_key(&event);
         if let Some(delay) = self.retention.track(event, (arrived_at, now), is_open) {
             self.schedule_retention_check(event.topic(), delay, run);

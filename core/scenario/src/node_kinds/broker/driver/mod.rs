@@ -240,7 +240,8 @@ impl Driver for BrokerDriver {
             Outcome::Refused if self.groups.contains_key(&subscription_index) => End::Unreached,
             _ => End::Failed,
         };
-        let (number, delivery) = (event.event_id().number(), event.attempt.into());
+        let number = event.event_id().number();
+        let delivery = event.attempt.into();
         if let Some(group) = self.groups.get_mut(&subscription_index) {
             group.end_delivery((number, event.attempt));
         }

@@ -54,7 +54,8 @@ fn last_leader(facts: &Facts<'_>, broker: &NodeShape) -> u32 {
 
 /// Classifies an event that its subscriber has not processed, and that its broker has not reported as discarded.
 pub(super) fn classify(facts: &Facts<'_>, history: &DeliveryHistory) -> PendingState {
-    let (shape, unfinished) = (&facts.plan.shape, &facts.recording.unfinished);
+    let shape = &facts.plan.shape;
+    let unfinished = &facts.recording.unfinished;
     let route = &shape.routes[history.route as usize];
     let broker = &shape.topology.nodes[route.from as usize];
     let BrokerStorage { leader, is_durable } = facts.get::<StorageByBroker>().0[&broker.first];

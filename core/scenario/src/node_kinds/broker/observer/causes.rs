@@ -75,7 +75,8 @@ pub(crate) fn repeated_events(facts: &Facts<'_>) -> Vec<Part> {
 
 /// The delivery problem of each affected request: an event that was never handled or, failing that, an event that was handled out of order.
 pub(crate) fn misdeliveries(facts: &Facts<'_>) -> SortedMap<u32, Cause> {
-    let (mut causes, mut last_handled) = (SortedMap::new(), SortedMap::new());
+    let mut causes = SortedMap::new();
+    let mut last_handled = SortedMap::new();
     for history in &facts.get::<DeliveryHistories>().0 {
         if let Some(handled_at) = history.handled_at[0] {
             let previous_at =

@@ -66,7 +66,8 @@ fn has_several_deliveries(plan: &Plan) -> bool {
 
 /// For each request in the measurement window, the time from its first event until all of its events were handled.
 fn chain_durations(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let (from, to) = facts.window();
+    let end = censoring_time(facts);
     let finished_at = |history: &DeliveryHistory| match history.outcome() {
         DeliveryOutcome::Handled => history.handled_at[0],
         DeliveryOutcome::Pending => Some(end),
@@ -91,9 +92,12 @@ fn chain_durations(facts: &Facts<'_>) -> Vec<Span> {
 /// Counts the requests that have more events in a topic than their handlers should publish. Topics that event handlers publish to are left to the
 /// exactly-once check.
 fn count_duplicate_publishes(facts: &Facts<'_>) -> Option<f64> {
-    let (plan, histories) = (facts.plan, facts.get::<DeliveryHistories>());
-    let ((from, to), operations) = (facts.window(), &facts.recording.operations);
-    let (all_transforms, excluded_topics) = (transforms(plan), uncounted_topics(plan));
+    let plan = facts.plan;
+    let histories = facts.get::<DeliveryHistories>();
+    let (from, to) = facts.window();
+    let operations = &facts.recording.operations;
+    let all_transforms = transforms(plan);
+    let excluded_topics = uncounted_topics(plan);
     let brokers = plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
     let mut topics: Vec<_> = subscriptions.map(|subscription| subscription.topic).collect();
@@ -142,7 +146,8 @@ pub(in crate::node_kinds) fn request_handlers<'a>(
     facts: &Facts<'a>,
     request: u32,
 ) -> impl Iterator<Item = &'a Program> + use<'a> {
-    let (recording, index) = (facts.recording, request as usize);
+    let recording = facts.recording;
+    let index = request as usize;
     let verb = recording.operations.get(index).map_or(Verb::Write, |operation| operation.kind);
     let kind = recording.kinds.get(index).copied().unwrap_or_default();
     let nodes = facts.plan.settings[0].nodes.iter();

@@ -28,7 +28,8 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
     let Some(settings) = facts.plan.settings[0].nodes[node].machine_as::<Settings>() else {
         return;
     };
-    let (plans, histories) = (&settings.subscriptions, facts.get::<DeliveryHistories>());
+    let plans = &settings.subscriptions;
+    let histories = facts.get::<DeliveryHistories>();
     let subscription_index = |topic, route| {
         let mut subscriptions = plans.iter();
         subscriptions.position(|plan| (plan.topic, plan.route) == (topic, route))
@@ -82,8 +83,8 @@ impl PartitionDeltas {
         event: &DeliveryHistory,
         deliveries: &[(u32, Instant)],
     ) {
-        let (offset, end) =
-            (partition.published.len() as u32, event.final_change.map(|(_, at)| at));
+        let offset = partition.published.len() as u32;
+        let end = event.final_change.map(|(_, at)| at);
         partition.published.push(event.published_at);
         partition.deliveries.extend(deliveries.iter().map(|(_, at)| (offset, *at)));
         let delivery_time = |index: usize| deliveries.get(index).map(|(_, at)| *at);
@@ -120,7 +121,8 @@ fn subscription_history(
         [const { Vec::new() }; 4];
     sort::ascending(&mut records.deliveries);
     for event in records.histories {
-        let (deliveries, number) = (&records.deliveries, event.event.number());
+        let deliveries = &records.deliveries;
+        let number = event.event.number();
         let [from, to] = [number, number + 1]
             .map(|bound| deliveries.partition_point(|&(event_number, _)| event_number < bound));
         let index = event.key as usize % partition_count;

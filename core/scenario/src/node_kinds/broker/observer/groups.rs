@@ -163,7 +163,8 @@ struct OwnershipPeriod {
 impl OwnershipHistory {
     /// The longest continuous time without a running owner.
     fn longest_unowned_time(&self) -> Span {
-        let (mut gap_start, mut longest) = (None, Span::ZERO);
+        let mut gap_start = None;
+        let mut longest = Span::ZERO;
         for span in &self.periods {
             if span.state.running_owner().is_some() {
                 gap_start = None;
@@ -178,7 +179,8 @@ impl OwnershipHistory {
     /// Records that the broker revoked the partition. An owner that restarted within the last session timeout never resumed consuming, so the outage
     /// continues.
     fn revoke(&mut self, at: Instant, session: Span) {
-        let (owner, is_recent) = (self.state.owner, at - self.since < session);
+        let owner = self.state.owner;
+        let is_recent = at - self.since < session;
         let was_down = |last: &mut OwnershipPeriod| last.state.is_down && last.state.owner == owner;
         if is_recent && let Some(outage) = self.periods.pop_if(was_down) {
             (self.since, self.state) = (outage.from, outage.state);
@@ -203,7 +205,8 @@ impl Derived for PartitionOwners {
         }
         let end = facts.recording.end;
         for partition in owners.partitions.values_mut() {
-            let (from, state) = (partition.since, partition.state);
+            let from = partition.since;
+            let state = partition.state;
             partition.periods.push(OwnershipPeriod { from, to: end, state });
         }
         owners

@@ -195,7 +195,8 @@ fn count_deliveries(facts: &Facts<'_>, predicate: impl Fn(&DeliveryHistory) -> b
 
 /// The latency of each event in the measurement window. For a pending event, it is measured up to the end of the run.
 fn event_latencies(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let (from, to) = facts.window();
+    let end = censoring_time(facts);
     let histories = facts.get::<DeliveryHistories>();
     let measured_events =
         histories.0.iter().filter(|history| (from..to).contains(&history.published_at));
@@ -217,7 +218,8 @@ fn sorted(times: impl Iterator<Item = Instant>) -> Vec<Instant> {
 /// The peak backlog, and the index of the delivery history that first reaches it.
 fn longest_backlog(histories: &[DeliveryHistory]) -> (usize, usize) {
     let finish_times = sorted(histories.iter().filter_map(DeliveryHistory::finished_at));
-    let (mut finished_count, mut peak) = (0, (0, 0));
+    let mut finished_count = 0;
+    let mut peak = (0, 0);
     for (index, history) in histories.iter().enumerate() {
         while finish_times.get(finished_count).is_some_and(|at| *at <= history.published_at) {
             finished_count += 1;
@@ -273,7 +275,8 @@ fn backlog_series(facts: &Facts<'_>, histories: &[DeliveryHistory]) -> Vec<f64> 
 
 /// The backlog over time: in total, and per subscriber if there are several.
 fn backlog_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, histories) = (Course::of(facts.recording), facts.get::<DeliveryHistories>());
+    let course = Course::of(facts.recording);
+    let histories = facts.get::<DeliveryHistories>();
     let brokers = facts.plan.nodes_with::<Settings>();
     let subscriptions = brokers.flat_map(|(_, settings)| &settings.subscriptions);
     // `changes` maps each route to the net change of its backlog in each time bin.

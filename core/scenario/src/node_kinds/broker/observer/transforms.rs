@@ -72,7 +72,8 @@ pub(super) fn event_counts_by_request(
 }
 
 fn check(facts: &Facts<'_>) -> Judgement {
-    let (histories, transforms) = (facts.get::<DeliveryHistories>(), transforms(facts.plan));
+    let histories = facts.get::<DeliveryHistories>();
+    let transforms = transforms(facts.plan);
     let is_sink = |history: &&DeliveryHistory| {
         let mut candidates = transforms.iter();
         !candidates.any(|transform| {
@@ -118,7 +119,8 @@ fn check_sinks<'a>(
         .filter_map(|history| Some((history, history.finished_at()?, "was dead-lettered")));
     let handled_count =
         histories.filter(|history| history.outcome() == DeliveryOutcome::Handled).count();
-    let (duplicate_count, lost_count) = (duplicates.clone().count(), losses.clone().count());
+    let duplicate_count = duplicates.clone().count();
+    let lost_count = losses.clone().count();
     let summary = format!(
         "Events that final subscribers processed once: {}; more than once: {duplicate_count}; lost: {lost_count}; dead-lettered: {}.",
         handled_count - duplicate_count,
@@ -128,8 +130,8 @@ fn check_sinks<'a>(
     let first_problem = duplicates.chain(losses).chain(dead_letters).min_by_key(|(_, at, _)| *at);
     let violation = first_problem.map(|(history, at, problem)| {
         let shape = &facts.plan.shape;
-        let (event, to) =
-            (guarantees::event_name(shape, history), guarantees::subscriber_label(shape, history));
+        let event = guarantees::event_name(shape, history);
+        let to = guarantees::subscriber_label(shape, history);
         let description = format!("Event {event} for {to} {problem} at {:.3} s.", at.as_secs());
         guarantees::evidence(shape, history, at, vec![history.request], description)
     });
@@ -154,7 +156,10 @@ fn check_transforms(
     let is_recent = |history: &DeliveryHistory| {
         history.finished_at().is_some_and(|at| at + IN_TRANSIT > facts.recording.end)
     };
-    let (mut exact_count, mut missing, mut duplicated, mut pending) = (0, 0, 0, 0);
+    let mut exact_count = 0;
+    let mut missing = 0;
+    let mut duplicated = 0;
+    let mut pending = 0;
     let mut first_mismatch: Option<(&DeliveryHistory, RequestKind, usize)> = None;
     for transform in transforms {
         let output_counts = event_counts_by_request(histories, transform.output_topic);
@@ -170,8 +175,8 @@ fn check_transforms(
         for history in finished_events {
             let count =
                 |counts: &SortedMap<u32, usize>| counts.get(&history.request).copied().unwrap_or(0);
-            let (actual, expected) =
-                (count(&output_counts), count(&input_counts) * transform.outputs_per_input);
+            let actual = count(&output_counts);
+            let expected = count(&input_counts) * transform.outputs_per_input;
             match actual.cmp(&expected) {
                 std::cmp::Ordering::Equal => exact_count += 1,
                 // The output of an event published during the cool-down may still be in flight.
@@ -213,8 +218,8 @@ fn evidence(
     let shape = &facts.plan.shape;
     let route = &shape.routes[history.route as usize];
     let node = |node: u16| &shape.topology.nodes[node as usize];
-    let (input_topic, output_topic) =
-        (shape.topic_name(history.event.topic()), shape.topic_name(to));
+    let input_topic = shape.topic_name(history.event.topic());
+    let output_topic = shape.topic_name(to);
     let at = history.finished_at().unwrap_or(history.published_at).as_secs();
     Evidence {
         at,

@@ -16,7 +16,8 @@ pub(crate) struct DeliveryWait {
 }
 
 pub(crate) fn longest_wait(facts: &Facts<'_>) -> Option<DeliveryWait> {
-    let (histories, end) = (facts.get::<DeliveryHistories>(), facts.recording.end);
+    let histories = facts.get::<DeliveryHistories>();
+    let end = facts.recording.end;
     let sent_at =
         |event: &DeliveryHistory| event.first_delivered_at.or(event.finished_at()).unwrap_or(end);
     let slowest_event =

@@ -155,7 +155,8 @@ fn count_in_window(
 fn message_rate_per_member(facts: &Facts<'_>) -> Option<f64> {
     let shape = &facts.plan.shape;
     let clusters = facts.plan.nodes_with::<Settings>();
-    let (mut messages, mut members) = (0, 0);
+    let mut messages = 0;
+    let mut members = 0;
     for (node, _) in clusters {
         let index = shape.processes[node.first as usize].node;
         let route = shape.peer_routes[index as usize]?;
@@ -186,7 +187,8 @@ fn check_single_leader(facts: &Facts<'_>) -> Judgement {
         Some(_) => "Two cluster members acted as leader at the same time (split brain).",
     };
     // A second leader can appear only if the failure detectors run, so the check is conclusive only if members exchanged messages.
-    let (shape, clusters) = (&facts.plan.shape, facts.plan.nodes_with::<Settings>());
+    let shape = &facts.plan.shape;
+    let clusters = facts.plan.nodes_with::<Settings>();
     let routes = clusters.filter_map(|(node, _)| {
         shape.peer_routes[shape.processes[node.first as usize].node as usize]
     });

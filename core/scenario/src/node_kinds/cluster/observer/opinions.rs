@@ -27,7 +27,8 @@ pub(super) fn node_table(
 ) -> Option<Box<dyn NodeTable>> {
     plan.settings[0].nodes[node as usize].machine_as::<Settings>()?;
     let node_info = &plan.shape.topology.nodes[node as usize];
-    let (first, size) = (node_info.first, node_info.replicas);
+    let first = node_info.first;
+    let size = node_info.replicas;
     let observations = recording.observations.iter();
     let observations =
         observations.filter(|observation| (first..first + size).contains(&observation.process));

@@ -41,7 +41,8 @@ impl DatabaseDriver {
         completion: Completion,
         run: &mut dyn Runtime,
     ) {
-        let (request, changes_data) = (commit.request, commit.changes_data());
+        let request = commit.request;
+        let changes_data = commit.changes_data();
         if changes_data && self.settings.observes_rows {
             self.reported_writes += 1;
             observations.push(Observed::Stored {

@@ -103,8 +103,8 @@ impl DatabaseDriver {
         if fencing_token(&request) > 0 {
             self.fence.pass(request.key, fencing_token(&request), request.request);
         }
-        let (row, columns) =
-            (request.key % self.settings.row_count, self.settings.initial_row.len());
+        let row = request.key % self.settings.row_count;
+        let columns = self.settings.initial_row.len();
         let state = OpenTransaction {
             owner,
             request,
@@ -275,7 +275,8 @@ impl DatabaseDriver {
         execution_result: Result<(), Abort>,
         run: &mut dyn Runtime,
     ) {
-        let (request, token) = (query.request, fencing_token(&query.request));
+        let request = query.request;
+        let token = fencing_token(&query.request);
         let newer_holder = self.fence.newer(request.key, token);
         let newer_holder = newer_holder.filter(|_| token > 0 && execution_result.is_ok());
         let is_fenced = newer_holder.is_some() && self.settings.fencing;
@@ -357,11 +358,13 @@ impl DatabaseDriver {
     ) -> Vec<Observed> {
         let mut observed = transaction_observations(request.request, result);
         if self.can_lose_commits && result.as_ref().is_ok_and(|commit| commit.number > 0) {
-            let (wal, last_lsn) = (self.log.wal(), self.log.last_lsn());
+            let wal = self.log.wal();
+            let last_lsn = self.log.last_lsn();
             let versions =
                 self.row_items(request.key).filter_map(|item| wal.item_version_at(last_lsn, item));
             let commit = versions.map(|version| version.commit).max().unwrap_or(0);
-            let (request, change) = (request.request, TransactionChange::Follows { commit });
+            let request = request.request;
+            let change = TransactionChange::Follows { commit };
             observed.insert(0, Observed::Transaction { request, change });
         }
         observed

@@ -155,10 +155,8 @@ impl Wal {
     ///
     /// After two quick failovers, `head` may belong to an older timeline. The lost records of that timeline are then restored.
     pub(super) fn fork_timeline(&mut self, head: Lsn, run: &mut dyn Runtime) -> usize {
-        let (dropped_lsns, restored_lsns) = (
-            self.records_missing_from(self.tail, head),
-            self.records_missing_from(head, self.tail),
-        );
+        let dropped_lsns = self.records_missing_from(self.tail, head);
+        let restored_lsns = self.records_missing_from(head, self.tail);
         for lsn in &restored_lsns {
             let entry = &mut self.entries[lsn.0 as usize - 1];
             entry.emit_observations(false, run);
@@ -259,7 +257,8 @@ impl Wal {
 
     /// The outbox events that the log ending at `head` does not mark as published, oldest first.
     pub(super) fn unpublished_events(&self, head: Lsn) -> Vec<(Lsn, Request)> {
-        let (mut events, mut relayed_lsn) = (Vec::new(), Lsn::default());
+        let mut events = Vec::new();
+        let mut relayed_lsn = Lsn::default();
         for (lsn, entry) in self.walk_back(head) {
             match &*entry.record {
                 _ if lsn <= relayed_lsn => break,

@@ -36,7 +36,8 @@ fn progress_lookup<'a>(facts: &Facts<'a>) -> impl Fn(u32) -> RequestProgress + u
     let is_pending = broker::pending_predicate(facts);
     let mut open_requests: SortedSet<u32> = saga::observer::unfinished_requests(facts);
     open_requests.extend(two_phase::requests_in_doubt(facts));
-    let (recording, (_, cool_down)) = (facts.recording, facts.window());
+    let recording = facts.recording;
+    let (_, cool_down) = facts.window();
     move |number| {
         let Some(request) = recording.operations.get(number as usize) else {
             return RequestProgress::Finished;
@@ -62,7 +63,8 @@ impl RowVersions<'_> {
         let last_version_of: SortedMap<_, _> = requests.zip(0..).collect();
         let finished_versions =
             self.0.iter().take_while(|(_, progress)| *progress == RequestProgress::Finished);
-        let (mut open_until, mut at_rest) = (0, None);
+        let mut open_until = 0;
+        let mut at_rest = None;
         for (index, (row, _)) in finished_versions.enumerate() {
             open_until = last_version_of[&row.transaction.request].max(open_until);
             if open_until == index {
@@ -107,15 +109,19 @@ impl RowVersions<'_> {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (transactions, progress) = (facts.get::<Transactions>(), progress_lookup(facts));
-    let (mut checked_rows, mut unknown_rows, mut violations) = (0, 0, Vec::new());
+    let transactions = facts.get::<Transactions>();
+    let progress = progress_lookup(facts);
+    let mut checked_rows = 0;
+    let mut unknown_rows = 0;
+    let mut violations = Vec::new();
     let databases = transactional_databases(facts.plan).zip(&transactions.0);
     for ((_, settings), history) in
         databases.filter(|((_, settings), _)| !settings.at_rest.is_empty())
     {
         let mut rows: SortedMap<u32, RowVersions<'_>> = SortedMap::new();
         for row in row_versions(settings, history).filter(|row| !row.transaction.is_lost) {
-            let (number, progress) = (row.number, progress(row.transaction.request));
+            let number = row.number;
+            let progress = progress(row.transaction.request);
             rows.entry(number).or_default().0.push((row, progress));
         }
         for versions in rows.values() {

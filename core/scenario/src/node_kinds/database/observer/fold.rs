@@ -56,8 +56,11 @@ impl Derived for Transactions {
     fn of(facts: &Facts<'_>) -> Self {
         let databases = transactional_databases(facts.plan);
         let per_database = databases.map(|(node, _)| {
-            let (mut transactions, mut reads, mut writes) = (Vec::new(), Vec::new(), Vec::new());
-            let (mut previous_commit, mut lost_commits) = (None, SortedSet::new());
+            let mut transactions = Vec::new();
+            let mut reads = Vec::new();
+            let mut writes = Vec::new();
+            let mut previous_commit = None;
+            let mut lost_commits = SortedSet::new();
             for observation in facts.observations_of(node) {
                 let Observed::Transaction { request, change } = observation.what else {
                     continue;

@@ -64,7 +64,8 @@ pub fn history(ended: &[Ended]) -> History {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (transactions, reports) = (facts.get::<Transactions>(), facts.get::<IsolationReports>());
+    let transactions = facts.get::<Transactions>();
+    let reports = facts.get::<IsolationReports>();
     let count = transactions.ended().filter(|transaction| transaction.commit().is_some()).count();
     let committed_count = Unit::Count.print(count as f64);
     let databases = transactional_databases(facts.plan);

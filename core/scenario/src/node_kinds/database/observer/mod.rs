@@ -60,7 +60,8 @@ pub(in crate::node_kinds) const DATABASES: Observer = Observer {
         unit: Unit::Share,
         applies: has_databases,
         lines: |facts| {
-            let (course, transactions) = (Course::of(facts.recording), facts.get::<Transactions>());
+            let course = Course::of(facts.recording);
+            let transactions = facts.get::<Transactions>();
             let count_per_bin = |aborted_only: bool| {
                 let matches = transactions
                     .ended()
@@ -106,8 +107,8 @@ const METRICS: [MetricDefinition; 2] = [
         text: "Serialization anomalies: the percentage of committed transactions in the measurement window that are part of a dependency cycle. Transactions in a dependency cycle produce results that no serial execution could produce.",
         applies: has_databases,
         measure: |facts| {
-            let (transactions, reports) =
-                (facts.get::<Transactions>(), facts.get::<IsolationReports>());
+            let transactions = facts.get::<Transactions>();
+            let reports = facts.get::<IsolationReports>();
             let committed = measured_transactions(facts, &transactions)
                 .filter(|transaction| transaction.commit().is_some());
             let in_cycles = reports.in_cycles(&transactions);
@@ -154,8 +155,9 @@ pub(crate) fn aborts(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
-    let (transactions, reports, (from, to)) =
-        (facts.get::<Transactions>(), facts.get::<IsolationReports>(), facts.window());
+    let transactions = facts.get::<Transactions>();
+    let reports = facts.get::<IsolationReports>();
+    let (from, to) = facts.window();
     let mut mechanisms = SortedMap::new();
     for race in races::races(facts) {
         let mechanism = match race.kind {
@@ -178,7 +180,8 @@ pub(crate) fn anomalies(facts: &Facts<'_>) -> Vec<Part> {
 
 /// The finished requests that committed at least one write transaction, but fewer than the median of such requests.
 pub(crate) fn partial_requests(facts: &Facts<'_>) -> Vec<Part> {
-    let (transactions, mut commits) = (facts.get::<Transactions>(), SortedMap::new());
+    let transactions = facts.get::<Transactions>();
+    let mut commits = SortedMap::new();
     let is_finished = |transaction: &Ended| {
         facts
             .recording

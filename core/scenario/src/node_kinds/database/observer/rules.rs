@@ -34,7 +34,8 @@ pub(super) fn row_versions<'a>(
     settings: &Settings,
     transactions: &'a [Ended],
 ) -> impl Iterator<Item = RowVersion<'a>> {
-    let (columns, initial_row) = (settings.initial_row.len() as u32, settings.initial_row.clone());
+    let columns = settings.initial_row.len() as u32;
+    let initial_row = settings.initial_row.clone();
     let mut rows: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let mut by_commit: SortedMap<u32, Vec<i64>> = SortedMap::new();
     let commits = transactions.iter().filter(|transaction| !transaction.writes.is_empty());

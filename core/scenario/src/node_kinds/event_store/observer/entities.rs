@@ -269,7 +269,8 @@ pub(super) fn wrong_balances(facts: &Facts<'_>, node: usize) -> Vec<(Instant, i6
 
 /// Chart lines for a value of the event stores over time.
 fn chart_lines(facts: &Facts<'_>, value: impl Fn(&History, Instant) -> f64) -> Vec<Line> {
-    let (course, histories) = (Course::of(facts.recording), facts.get::<Histories>());
+    let course = Course::of(facts.recording);
+    let histories = facts.get::<Histories>();
     let bin = facts.recording.bin.0;
     let sample_time = |sample: usize| Instant(sample as u64 * bin).min(facts.recording.end);
     let sum = |sample| {
@@ -291,7 +292,9 @@ pub(crate) fn wrong_reads(facts: &Facts<'_>) -> Vec<Part> {
 
 /// The measured reads of a wrong balance, and the number of all measured reads.
 fn check_reads(facts: &Facts<'_>) -> (Vec<Part>, usize) {
-    let ((from, to), mut bad_reads, mut total) = (facts.window(), Vec::new(), 0);
+    let (from, to) = facts.window();
+    let mut bad_reads = Vec::new();
+    let mut total = 0;
     for history in &facts.get::<Histories>().0 {
         let cause =
             Mechanism::FaultyHandler.at(facts.plan.shape.topology.nodes[history.node].first);
@@ -319,8 +322,8 @@ fn check(facts: &Facts<'_>) -> Judgement {
             facts.recording.unfinished.is_unready(process)
         });
     let accounts = ready_stores.iter().flat_map(|history| history.accounts.values());
-    let (entities, wrong_count) =
-        (accounts.clone().count(), accounts.clone().filter(|account| account.is_wrong()).count());
+    let entities = accounts.clone().count();
+    let wrong_count = accounts.clone().filter(|account| account.is_wrong()).count();
     let events: u32 = accounts.map(|account| account.event_count).sum();
     let summary = if wrong_count == 0 {
         format!(

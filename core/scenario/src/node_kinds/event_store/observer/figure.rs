@@ -42,7 +42,9 @@ pub fn index_log(facts: &Facts<'_>, node: usize, log: &mut LogHistory) {
         return;
     };
     let store = &facts.plan.shape.topology.nodes[node];
-    let (mut append_times, mut state_offsets, mut snapshots) = (Vec::new(), Vec::new(), Vec::new());
+    let mut append_times = Vec::new();
+    let mut state_offsets = Vec::new();
+    let mut snapshots = Vec::new();
     let mut replaying = Series::default();
     for (at, change) in changes(facts, store.first) {
         let log_length = append_times.len() as u32;
@@ -115,7 +117,8 @@ fn index_projections(
         has_projections = true;
         log.omitted += projection.replicas.saturating_sub(MAX_REPLICAS);
         for process in projection.processes().take(MAX_REPLICAS as usize) {
-            let (mut offsets, mut replaying) = (Vec::new(), Series::default());
+            let mut offsets = Vec::new();
+            let mut replaying = Series::default();
             for (at, change) in changes(facts, process) {
                 match change {
                     SourceChange::Shown { events } => offsets.push((at, events)),

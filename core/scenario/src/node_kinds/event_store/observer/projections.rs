@@ -179,7 +179,8 @@ impl ProjectionReplica {
 
 /// For each event in the measurement window, the time until a projection applied it, or until the end of the run if it never did.
 fn event_lags(facts: &Facts<'_>) -> Vec<Span> {
-    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let (from, to) = facts.window();
+    let end = censoring_time(facts);
     let histories = facts.get::<ProjectionHistories>();
     let follower_lags = |follower: &ProjectionReplica| {
         let append_times = histories.append_times[follower.store].iter().enumerate();
@@ -192,7 +193,8 @@ fn event_lags(facts: &Facts<'_>) -> Vec<Span> {
 }
 
 fn max_lag(facts: &Facts<'_>) -> Option<f64> {
-    let ((from, to), histories) = (facts.window(), facts.get::<ProjectionHistories>());
+    let (from, to) = facts.window();
+    let histories = facts.get::<ProjectionHistories>();
     let peak_backlog = |follower: &ProjectionReplica| {
         let append_times = (1_u32..).zip(&histories.append_times[follower.store]);
         let measured_events = append_times.filter(|(_, at)| (from..to).contains(*at));
@@ -206,7 +208,8 @@ fn max_lag(facts: &Facts<'_>) -> Option<f64> {
 
 /// The lag of the slowest projection instance over time, in events.
 fn lag_lines(facts: &Facts<'_>) -> Vec<Line> {
-    let (course, histories) = (Course::of(facts.recording), facts.get::<ProjectionHistories>());
+    let course = Course::of(facts.recording);
+    let histories = facts.get::<ProjectionHistories>();
     let bin = facts.recording.bin.0;
     let backlog = |follower: &ProjectionReplica, at: Instant| {
         let log_length =
@@ -225,7 +228,8 @@ fn lag_lines(facts: &Facts<'_>) -> Vec<Line> {
 ///
 /// A projection that is behind at the end fails the check only if it has stalled. If it is still making progress, it counts as unfinished.
 fn check(facts: &Facts<'_>) -> Judgement {
-    let (histories, (_, to)) = (facts.get::<ProjectionHistories>(), facts.window());
+    let histories = facts.get::<ProjectionHistories>();
+    let (_, to) = facts.window();
     let expected_events = |follower: &ProjectionReplica| {
         histories.append_times[follower.store].partition_point(|at| *at < to)
     };

@@ -101,7 +101,8 @@ impl Balances {
 }
 
 fn cell(change: &BalanceChange, old_balance: i32) -> Cell {
-    let (at, balance) = (change.at.as_secs(), change.balance);
+    let at = change.at.as_secs();
+    let balance = change.balance;
     let Some((id, amount)) = change.event else {
         return Cell {
             text: balance.to_string(),

@@ -147,7 +147,8 @@ fn two_owners_failure(plan: &Plan, call: &StoreCall, shards: [usize; 2]) -> Judg
 
 fn check_residency(facts: &Facts<'_>) -> Judgement {
     let plan = facts.plan;
-    let (mut total, mut out_of_region) = (0_u32, 0_u32);
+    let mut total = 0_u32;
+    let mut out_of_region = 0_u32;
     let mut first_violation: Option<(&StoreCall, usize)> = None;
     for shard in shards(plan) {
         let shard_region = region_of(plan, shard);

@@ -92,7 +92,8 @@ impl History {
     /// The committed transaction that a read fails to see. `retried_values` are the values of retried single-key writes, which may legitimately
     /// reappear after the transaction.
     pub fn missed(&self, read: &Read, retried_values: &SortedSet<u32>) -> Option<u32> {
-        let (commits, version) = (self.commits.get(&read.key)?, (read.key, read.value));
+        let commits = self.commits.get(&read.key)?;
+        let version = (read.key, read.value);
         let (at, request) =
             *commits[..commits.partition_point(|(at, _)| *at < read.began)].last()?;
         let may_reappear =

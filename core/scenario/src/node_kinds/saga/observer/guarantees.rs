@@ -57,15 +57,16 @@ fn inconclusive_if_stalled(facts: &Facts<'_>, result: Judgement) -> Judgement {
     if result.holds != Holds::Yes {
         return result;
     }
-    let (plan, unreachable_pairs) = (facts.plan, separated(facts));
+    let plan = facts.plan;
+    let unreachable_pairs = separated(facts);
     let node = |process: u32| plan.shape.processes[process as usize].node;
     let is_stalled = |saga: &&Saga| {
         let Some(orchestrator) = plan.orchestrator(saga.process).filter(|_| saga.is_under_way())
         else {
             return false;
         };
-        let (idle_time, timeout) =
-            (facts.recording.end - saga.progress, orchestrator.patience.timeout);
+        let idle_time = facts.recording.end - saga.progress;
+        let timeout = orchestrator.patience.timeout;
         let mut callees = saga.steps.iter().map(|step| node(step.participant));
         let is_cut_off =
             callees.any(|callee| unreachable_pairs.contains(&(orchestrator.node, callee)));
@@ -185,7 +186,8 @@ pub fn money_conserved(plan: &Plan, sagas: &[Saga]) -> Judgement {
     let (running_sagas, finished_sagas): (Vec<_>, Vec<_>) =
         sagas.iter().partition(|saga| saga.is_under_way());
     let sum = |sagas: &[&Saga]| sagas.iter().map(|saga| saga.moved()).sum::<i64>();
-    let (running_net, finished_net) = (sum(&running_sagas), sum(&finished_sagas));
+    let running_net = sum(&running_sagas);
+    let finished_net = sum(&finished_sagas);
     // Money that one saga creates does not make up for money that another loses.
     let unaccounted = finished_sagas.iter().map(|saga| saga.moved().abs()).sum();
     let first_unbalanced = finished_sagas.iter().find(|saga| saga.moved() != 0);
@@ -241,7 +243,8 @@ pub fn nothing_stuck(plan: &Plan, recording: &Recording, sagas: &[Saga]) -> Judg
         let participant = saga.waits_for().map_or_else(String::new, |step| {
             participant_label(plan, saga, step)
         });
-        let (request, since) = (saga.request(), saga.progress.as_secs());
+        let request = saga.request();
+        let since = saga.progress.as_secs();
         let description = if saga.given_up {
             format!("The saga of request {request} was abandoned at {since:.3} s: {participant} had not acknowledged the compensation command.")
         } else {

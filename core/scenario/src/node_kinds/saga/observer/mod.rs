@@ -108,7 +108,8 @@ pub(crate) fn compensations(facts: &Facts<'_>) -> Vec<Part> {
 /// The saga at the 99th percentile of duration.
 pub(crate) fn p99_saga(facts: &Facts<'_>) -> Option<Part> {
     let sagas = facts.get::<AllSagas>();
-    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let (from, to) = facts.window();
+    let end = censoring_time(facts);
     let duration = |saga: &Saga| saga.outcome().map_or(end, |_| saga.progress) - saga.begun;
     let mut measured_sagas = sagas.0.iter().filter(|saga| (from..to).contains(&saga.begun));
     let mut durations: Vec<Span> = measured_sagas.clone().map(duration).collect();

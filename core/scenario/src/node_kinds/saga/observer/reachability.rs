@@ -33,7 +33,8 @@ fn is_usable(facts: &Facts<'_>, conditions: &Conditions, route: &RoutePlan) -> b
 
 /// The (caller, callee) node pairs that cannot communicate at the end of the run because of faults.
 pub(in crate::node_kinds) fn separated(facts: &Facts<'_>) -> SortedSet<(u16, u16)> {
-    let (plan, recording) = (facts.plan, facts.recording);
+    let plan = facts.plan;
+    let recording = facts.recording;
     let is_active = |fault: usize| {
         let fault_plan = &plan.faults[fault];
         fault_plan.from < recording.end && recording.end <= fault_plan.to

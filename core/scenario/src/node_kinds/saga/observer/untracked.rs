@@ -20,8 +20,8 @@ pub(super) struct UntrackedEffects {
 impl UntrackedEffects {
     pub(super) fn of(plan: &Plan, step: CallStep, kind: RequestKind) -> Self {
         let footprint = |target| Footprint::of_call(plan, target, kind);
-        let (action, undo) =
-            (footprint(step.action), step.compensation.map(footprint).unwrap_or_default());
+        let action = footprint(step.action);
+        let undo = step.compensation.map(footprint).unwrap_or_default();
         Self {
             acts_by_event: causes_writes(plan, action.topics),
             undoes_by_event: causes_writes(plan, undo.topics),

@@ -59,7 +59,8 @@ fn check_atomicity(plan: &Plan, transactions: &[Transaction]) -> Judgement {
     let mut losses =
         transactions.iter().filter_map(|transaction| lost_branch_evidence(plan, transaction));
     if let Some(first_loss) = losses.next() {
-        let (count, total) = (losses.count() + 1, transactions.len());
+        let count = losses.count() + 1;
+        let total = transactions.len();
         let summary = format!(
             "A participant lost a committed write (transactions affected: {count} of {total})."
         );

@@ -34,9 +34,11 @@ fn retry_horizon(timeouts: Patience) -> Span {
 }
 
 pub(super) fn check(facts: &Facts<'_>) -> Judgement {
-    let (transactions, unreachable_pairs) = (facts.get::<AllTransactions>(), separated(facts));
+    let transactions = facts.get::<AllTransactions>();
+    let unreachable_pairs = separated(facts);
     let node = |process: u32| facts.plan.shape.processes[process as usize].node;
-    let (mut blocked_transactions, mut slow_count) = (Vec::new(), 0);
+    let mut blocked_transactions = Vec::new();
+    let mut slow_count = 0;
     for transaction in &transactions.0 {
         let Some(settings) = coordinator_settings(facts.plan, transaction.process) else {
             continue;

@@ -274,7 +274,8 @@ fn log_line(_: &Facts<'_>, observation: &Observation) -> Option<(String, bool)> 
 
 /// The aborted transactions, each attributed to its coordinator.
 pub(crate) fn aborted_transactions(facts: &Facts<'_>) -> Vec<Part> {
-    let ((from, to), transactions) = (facts.window(), facts.get::<AllTransactions>());
+    let (from, to) = facts.window();
+    let transactions = facts.get::<AllTransactions>();
     let decided_transactions = transactions.0.iter().filter(|transaction| {
         (from..to).contains(&transaction.begun) && transaction.outcome().is_some()
     });

@@ -35,7 +35,8 @@ fn is_balanced(transfer: &Transaction, steps: &[OrderPlan]) -> bool {
 
 pub(in crate::node_kinds) fn check_money_conserved(facts: &Facts<'_>) -> Judgement {
     let transactions = facts.get::<AllTransactions>();
-    let (mut decided_count, mut violations) = (0, Vec::new());
+    let mut decided_count = 0;
+    let mut violations = Vec::new();
     for transfer in transactions.0.iter().filter(|transfer| transfer.is_decided()) {
         if let Some(settings) = coordinator_settings(facts.plan, transfer.process)
             .filter(|settings| moves_money(settings))

@@ -43,7 +43,8 @@ fn route_badge(moment: &Moment<'_>, route: u32) -> Option<Mark> {
         let states = caller.processes().map(|process| moment.breaker(process, route as u16));
         states.filter(|state| *state == target_state).count()
     };
-    let (open, half_open) = (count(BreakerState::Open), count(BreakerState::HalfOpen));
+    let open = count(BreakerState::Open);
+    let half_open = count(BreakerState::HalfOpen);
     let describe = |count: usize, state_name: &str| match caller.replicas {
         1 => format!("breaker {state_name}"),
         total => format!("{count} of {total} breakers {state_name}"),

@@ -261,7 +261,8 @@ fn format_count(count: usize, singular: &str, plural: &str) -> String {
 impl How {
     /// Describes the violation, given the names of the processes.
     pub fn says(&self, names: &[&str]) -> String {
-        let (first_process, second_process) = (names[0], names[1]);
+        let first_process = names[0];
+        let second_process = names[1];
         match self {
             Self::TwoLeaders { term } => {
                 format!(

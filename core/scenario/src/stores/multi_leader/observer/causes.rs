@@ -37,7 +37,9 @@ pub(crate) fn resurrected_items(facts: &Facts<'_>) -> Vec<Part> {
 }
 
 pub(crate) fn conflicting_writes(facts: &Facts<'_>) -> Vec<Part> {
-    let ((from, to), mut parts, mut total) = (facts.window(), Vec::new(), 0);
+    let (from, to) = facts.window();
+    let mut parts = Vec::new();
+    let mut total = 0;
     for store in &facts.get::<AllWrites>().0 {
         for (index, write) in
             store.durable_writes().filter(|(_, write)| (from..to).contains(&write.at))
@@ -58,8 +60,9 @@ pub(crate) struct OutrankedWrites(pub(crate) SortedSet<u32>);
 
 impl Derived for OutrankedWrites {
     fn of(facts: &Facts<'_>) -> Self {
-        let (mut accepted_at, mut current_values, mut outranked_values) =
-            (SortedMap::new(), SortedMap::new(), SortedSet::new());
+        let mut accepted_at = SortedMap::new();
+        let mut current_values = SortedMap::new();
+        let mut outranked_values = SortedSet::new();
         for observation in &facts.recording.observations {
             if let Observed::Written { value, .. } = observation.what {
                 accepted_at.insert(value, observation.at);

@@ -19,7 +19,9 @@ pub(super) fn check_convergence(facts: &Facts<'_>) -> Judgement {
     if let Some(evidence) = divergence {
         return Judgement::failed(evidence.says.clone(), evidence);
     }
-    let (mut converged_count, mut pending_count, mut first_overdue) = (0, 0, None);
+    let mut converged_count = 0;
+    let mut pending_count = 0;
+    let mut first_overdue = None;
     let healed_at = last_fault_end_time(facts);
     let settings = facts.plan.nodes_with::<MultiLeaderSettings>();
     for (store, (_, settings)) in writes.0.iter().zip(settings) {

@@ -169,7 +169,9 @@ fn is_causal(plan: &Plan) -> bool {
 /// The numbers of conflicting writes, all writes and detected conflicts in the measured window.
 fn conflict_counts(facts: &Facts<'_>) -> (u64, u64, u64) {
     let (from, to) = facts.window();
-    let (mut conflicting, mut total, mut detected) = (0, 0, 0);
+    let mut conflicting = 0;
+    let mut total = 0;
+    let mut detected = 0;
     for store in &facts.get::<AllWrites>().0 {
         let measured_writes =
             store.durable_writes().filter(|(_, write)| (from..to).contains(&write.at));
@@ -184,7 +186,8 @@ fn conflict_counts(facts: &Facts<'_>) -> (u64, u64, u64) {
 }
 
 fn full_replication_p99(facts: &Facts<'_>) -> Option<f64> {
-    let ((from, to), end) = (facts.window(), censoring_time(facts));
+    let (from, to) = facts.window();
+    let end = censoring_time(facts);
     let mut replication_delays = Vec::new();
     for store in &facts.get::<AllWrites>().0 {
         let measured_writes =

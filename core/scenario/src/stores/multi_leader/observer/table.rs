@@ -66,7 +66,8 @@ impl MultiLeaderTable {
         let newest_first = observations[..past_count].iter().rev().filter(|observation| {
             (node_info.first..node_info.first + node_info.members()).contains(&observation.process)
         });
-        let (mut values, mut replaced_writes) = (ValuesByKey::new(), SortedSet::new());
+        let mut values = ValuesByKey::new();
+        let mut replaced_writes = SortedSet::new();
         for observation in newest_first.take(SCAN_LIMIT) {
             let local_replica = observation.process - node_info.first;
             let is_register = self.data_type == Data::Register;

@@ -235,7 +235,8 @@ fn mismatch_evidence(
     mismatch: Mismatch,
 ) -> Evidence {
     let write_at = |write: u32| &store.accepted_writes[write as usize];
-    let (key, process) = (write_at(applied.write).key, store.first_process + applied.replica);
+    let key = write_at(applied.write).key;
+    let process = store.first_process + applied.replica;
     let replica_name = facts.plan.process_label(process);
     let (write, description) = match mismatch {
         Mismatch::Count(expected_count) => {
@@ -248,7 +249,8 @@ fn mismatch_evidence(
             )
         }
         Mismatch::Missing(item, write) => {
-            let (item, at) = (item_letter(item), write_at(write).at.as_secs());
+            let item = item_letter(item);
+            let at = write_at(write).at.as_secs();
             (
                 write,
                 format!(
@@ -257,7 +259,8 @@ fn mismatch_evidence(
             )
         }
         Mismatch::Resurrected(item, write) => {
-            let (item, at) = (item_letter(item), write_at(write).at.as_secs());
+            let item = item_letter(item);
+            let at = write_at(write).at.as_secs();
             (
                 write,
                 format!(

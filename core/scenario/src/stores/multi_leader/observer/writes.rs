@@ -250,7 +250,8 @@ impl WritesBuilder {
     }
 
     fn observe(&mut self, turn: u32, observation: &Observation) {
-        let (at, local_replica) = (observation.at, observation.process - self.writes.first_process);
+        let at = observation.at;
+        let local_replica = observation.process - self.writes.first_process;
         let write_index_of = |fold: &Self, replica: u8, number: u32| {
             let write_indices = &fold.write_indices[replica as usize];
             write_indices.get(number as usize - 1).copied()

@@ -41,7 +41,8 @@ fn pass_summary(store: &Decrees) -> String {
 
 fn evidence_of(plan: &Plan, store: &Decrees, violation: &Violation) -> Evidence {
     let name = plan.process_label(violation.processes[0]);
-    let (decree, value) = (violation.decree, describe_value(violation.value));
+    let decree = violation.decree;
+    let value = describe_value(violation.value);
     let description = match &violation.kind {
         ViolationKind::Changed { first } => format!(
             "{name} completes a majority for {value} in slot {decree}, but {} was already chosen in {}",

@@ -105,14 +105,15 @@ impl<'a> FreshnessModel<'a> {
             TrialDraws { randomness: Luck::new(Seed(1)), draw_index: trial * DRAWS_PER_TRIAL };
         let (start, end) = self.plan.shape.routes[self.caller_route].endpoints;
         let mut pick_coordinator = || start + draws.draw().below(end - start);
-        let (writer, reader) = (pick_coordinator(), pick_coordinator());
+        let writer = pick_coordinator();
+        let reader = pick_coordinator();
         let trip = |replica| {
             let mut delay =
                 |coordinator, kind| self.message_latency(coordinator, replica, kind, &mut draws);
-            let (write, acknowledgement) =
-                (delay(writer, MessageKind::Write), delay(writer, MessageKind::Acknowledge));
-            let (read, answer) =
-                (delay(reader, MessageKind::Read), delay(reader, MessageKind::Value));
+            let write = delay(writer, MessageKind::Write);
+            let acknowledgement = delay(writer, MessageKind::Acknowledge);
+            let read = delay(reader, MessageKind::Read);
+            let answer = delay(reader, MessageKind::Value);
             let fsync = self.node.fsync.as_ref();
             let fsync_time = fsync.map_or(Span::ZERO, |fsync| draws.sample(fsync));
             Trip {

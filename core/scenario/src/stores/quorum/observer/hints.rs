@@ -23,7 +23,8 @@ struct Hints(Vec<Hint>);
 
 impl Derived for Hints {
     fn of(facts: &Facts<'_>) -> Self {
-        let (mut hints, mut pending_hints) = (Vec::new(), SortedMap::new());
+        let mut hints = Vec::new();
+        let mut pending_hints = SortedMap::new();
         for observation in observations(facts) {
             match observation.what {
                 Observed::Hinted { key, home, .. } => {
@@ -60,7 +61,8 @@ fn hint_count_changes(hints: &Hints) -> Vec<(Instant, i64)> {
 /// The peak number of hints in the measured window.
 pub(super) fn peak_hint_count(facts: &Facts<'_>) -> i64 {
     let (from, to) = facts.window();
-    let (mut pending_count, mut peak) = (0, 0);
+    let mut pending_count = 0;
+    let mut peak = 0;
     for (at, change) in hint_count_changes(&facts.get::<Hints>()) {
         if at >= to {
             break;

@@ -111,7 +111,8 @@ impl QuorumTable {
         let observations = &moment.recording.observations;
         let past_count = observations.partition_point(|observation| observation.at <= moment.at);
         let newest_first = observations[..past_count].iter().rev();
-        let (mut hints, mut seen) = (SortedMap::new(), SortedSet::new());
+        let mut hints = SortedMap::new();
+        let mut seen = SortedSet::new();
         for observation in newest_first
             .filter(|observation| spares.contains(&observation.process))
             .take(SCAN_LIMIT)

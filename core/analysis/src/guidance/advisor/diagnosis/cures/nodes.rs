@@ -27,7 +27,8 @@ fn node_field_fix(
 
 /// Candidate fixes that add capacity to a node, such as more replicas or threads, in increasing amounts.
 pub(super) fn capacity_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFix> {
-    let (node, parameters) = (system.node(index), system.parameters(index));
+    let node = system.node(index);
+    let parameters = system.parameters(index);
     let name = &node.name;
     let mut fixes = cpu_fixes(node, parameters);
     if let Some((min, max)) = autoscale_range(parameters) {
@@ -59,7 +60,8 @@ pub(super) fn capacity_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFi
 
 /// Candidate fixes that raise the CPU limit or add cores.
 fn cpu_fixes(node: &NodeShape, parameters: &Value) -> Vec<CandidateFix> {
-    let (name, cpu) = (&node.name, &parameters["cpu"]);
+    let name = &node.name;
+    let cpu = &parameters["cpu"];
     let limits = cpu["limit"].as_f64().into_iter().flat_map(|old| [2.0 * old, 4.0 * old]);
     let limit_fixes = limits.map(|new| {
         let remedy = format!("Raise the CPU limit of {name} to {new}");

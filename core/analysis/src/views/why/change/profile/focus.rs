@@ -59,7 +59,8 @@ impl Profile {
 impl Profiler {
     /// A profiler with the harms that may explain `ids`, which follows no request yet.
     fn untraced(run: &Run, seed: u32, ids: &[String]) -> Self {
-        let (facts, mut harms) = (Facts::new(&run.plan, &run.recording), Vec::new());
+        let facts = Facts::new(&run.plan, &run.recording);
+        let mut harms = Vec::new();
         let has_verdict = ids.iter().any(|id| run.summary.verdict(id).is_some());
         for (harm, metric) in Harm::ALL {
             let may_violate = has_verdict
@@ -86,12 +87,14 @@ impl Profiler {
 
     /// Selects the requests to follow, and returns them with the time by which the rerun may end.
     fn select_requests(&mut self, run: &Run, ids: &[String]) -> (Vec<u32>, Instant) {
-        let (operations, violations) = (&run.recording.operations, self.harm_by_verdict());
+        let operations = &run.recording.operations;
+        let violations = self.harm_by_verdict();
         let count_before =
             |moment| operations.partition_point(|request| request.arrived < moment) as u32;
         let (from, to) = run.plan.window;
         let mut measured: Vec<_> = (count_before(from)..count_before(to)).collect();
-        let (mut followed, mut end) = (Vec::new(), Instant::ZERO);
+        let mut followed = Vec::new();
+        let mut end = Instant::ZERO;
         for id in ids {
             let (base, kind) = split_metric_id(id);
             let mut harms = harms_of(id);
@@ -149,7 +152,8 @@ fn has_queueing_or_retries(summary: &Summary) -> bool {
 
 /// The requests whose latency is closest to the metric `id`. Ties, such as timeouts, are sampled evenly over time.
 fn requests_near(run: &Run, measured: &[u32], id: &str, only_successes: bool) -> Vec<u32> {
-    let (recording, kind) = (&run.recording, split_metric_id(id).1);
+    let recording = &run.recording;
+    let kind = split_metric_id(id).1;
     let latency = run.summary.metric(id).and_then(|metric| metric.value).unwrap_or(0.0);
     let target = Span::from_secs(latency);
     let distance = |request: &u32| {
@@ -160,7 +164,8 @@ fn requests_near(run: &Run, measured: &[u32], id: &str, only_successes: bool) ->
         let index = usize::from(recording.kinds.get(request as usize)?.0).checked_sub(1)?;
         run.plan.request_types.get(index).map(String::as_str)
     };
-    let (mut requests, max_distance) = (measured.to_vec(), Span::from_secs(latency / 4.0));
+    let mut requests = measured.to_vec();
+    let max_distance = Span::from_secs(latency / 4.0);
     requests.retain(|request| {
         distance(request) <= max_distance
             && (!only_successes || recording.operations[*request as usize].is_success())

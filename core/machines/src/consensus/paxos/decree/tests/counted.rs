@@ -218,7 +218,8 @@ fn hash(world: &ModelState) -> u64 {
 fn count_states(clients: u32) -> (u64, u64) {
     let initial_world = ModelState::new(clients);
     let mut seen = BTreeSet::from([hash(&initial_world)]);
-    let (mut frontier, mut generated_count) = (VecDeque::from([initial_world]), 1);
+    let mut frontier = VecDeque::from([initial_world]);
+    let mut generated_count = 1;
     while let Some(world) = frontier.pop_front() {
         world.check_agreement();
         for successor in world.in_flight.keys().filter_map(|message| world.after_delivery(message))

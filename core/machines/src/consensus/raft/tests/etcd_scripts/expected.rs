@@ -124,7 +124,8 @@ impl Node {
                 Some(_) | None => Ok(usize::from(etcd.is_some())),
             }
         }
-        let (log, last_index) = (replica.log(), replica.log().last().index);
+        let log = replica.log();
+        let last_index = replica.log().last().index;
         let mut compared = same(self.role_and_term, &(replica.role(), replica.term()))?
             + same(self.commit_index, &replica.commit_index())?
             + same(self.voters, &replica.configuration().voters())?

@@ -61,8 +61,10 @@ impl Node {
 
     /// Takes a snapshot, and compacts the log up to `index`.
     fn compact(&mut self, index: u64) {
-        let (log, applied) = (self.replica.log(), self.replica.last_applied());
-        let (last, start) = (log.position(applied).unwrap(), log.position(index).unwrap());
+        let log = self.replica.log();
+        let applied = self.replica.last_applied();
+        let last = log.position(applied).unwrap();
+        let start = log.position(index).unwrap();
         let state = self.replica.applied_state.clone();
         let snapshot = Snapshot { last, configuration: log.configuration_at(applied), state };
         self.replica.durable.snapshot = Some(Arc::new(snapshot));

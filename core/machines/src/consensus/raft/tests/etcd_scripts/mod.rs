@@ -41,7 +41,8 @@ fn command_of(text: &str) -> u32 {
 
 /// Runs a script. Returns the number of values compared, or the first difference.
 fn replay(script: &str) -> Result<usize, String> {
-    let (mut group, mut expected) = (Interpreter::default(), Expected::default());
+    let mut group = Interpreter::default();
+    let mut expected = Expected::default();
     let mut compared = 0;
     for (input, output) in script.split("\n\n").filter_map(|block| block.split_once("\n----\n")) {
         let input: Vec<_> = input.lines().filter(|line| !line.starts_with('#')).collect();

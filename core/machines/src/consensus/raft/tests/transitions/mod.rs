@@ -171,7 +171,8 @@ fn a_vote_goes_to_one_candidate_whose_log_is_up_to_date() {
 #[test]
 fn a_replica_with_a_live_leader_grants_no_pre_vote() {
     let grants_pre_vote = |replica: &mut Replica, now| {
-        let (term, last_log) = (replica.term(), log_position(9, 9));
+        let term = replica.term();
+        let last_log = log_position(9, 9);
         let mut out = Vec::new();
         replica.step(now, received_from(2, RaftMessage::PreVote { term, last_log }), &mut out);
         let [RaftMessage::PreVoteReply { granted, .. }] = sent_messages(&out)[..] else {
@@ -197,7 +198,8 @@ fn a_pre_vote_counts_for_the_term_in_which_it_was_asked() {
     let mut replica = follower_with_parameters(3, &[], parameters);
     step(&mut replica, Input::Timer(Timer::Election));
     let pre_vote_grant = |asked| {
-        let (term, granted) = (asked, true);
+        let term = asked;
+        let granted = true;
         let reply = RaftMessage::PreVoteReply { term, asked, granted };
         received_from(1, reply)
     };

@@ -38,7 +38,8 @@ impl Wal {
     /// Builds and stores the checkpoint from which a new primary starts at `head`.
     pub(in super::super) fn checkpoint(&mut self, head: Lsn, run: &dyn Runtime) -> Checkpoint {
         self.extend_index(head, run);
-        let (mut state, mut recent_entries) = (Checkpoint::default(), Vec::new());
+        let mut state = Checkpoint::default();
+        let mut recent_entries = Vec::new();
         for (_, entry) in self.walk_back(head) {
             if let Some(checkpoint) = &entry.checkpoint {
                 state.clone_from(checkpoint);

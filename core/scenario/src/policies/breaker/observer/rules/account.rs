@@ -249,8 +249,8 @@ impl ReferenceBreaker {
     }
 
     fn is_threshold_reached(&self, trip: Trip, is_full: bool) -> bool {
-        let (total, (failed_calls, slow_calls)) =
-            (self.window.len() as u64, self.failed_and_slow_counts);
+        let total = self.window.len() as u64;
+        let (failed_calls, slow_calls) = self.failed_and_slow_counts;
         let reaches_rate =
             |count: u64, thousandths: u32| count * 1000 >= u64::from(thousandths) * total;
         match trip {

@@ -68,7 +68,8 @@ pub fn check(facts: &Facts<'_>) -> Judgement {
 fn breaker_events(recording: &Recording) -> Vec<SequencedEvent> {
     let mut steps = Vec::with_capacity(recording.guarded.len() * 2);
     for call in &recording.guarded {
-        let (process, route) = (call.asked.process, call.asked.route);
+        let process = call.asked.process;
+        let route = call.asked.route;
         let step =
             |turn, at, event| SequencedEvent { sequence_number: turn, at, process, route, event };
         steps.push(step(call.turn, call.asked.at, BreakerEvent::Asked(*call)));
