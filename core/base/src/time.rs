@@ -186,20 +186,20 @@ fn round_to_u64(value: f64) -> u64 {
 }
 
 /// The accepted spellings of each time unit, and its length in nanoseconds.
-const UNIT_SPELLINGS: [(&str, u64); 7] = [
-    ("ms msec millis millisecond milliseconds", 1_000_000),
-    ("s sec secs second seconds", SECOND),
-    ("us \u{b5}s \u{3bc}s usec microsecond microseconds", 1_000),
-    ("ns nanosecond nanoseconds", 1),
-    ("m min mins minute minutes", 60 * SECOND),
-    ("h hr hrs hour hours", 3600 * SECOND),
-    ("d day days", 86_400 * SECOND),
+const UNIT_SPELLINGS: [(&[&str], u64); 7] = [
+    (&["ms", "msec", "millis", "millisecond", "milliseconds"], 1_000_000),
+    (&["s", "sec", "secs", "second", "seconds"], SECOND),
+    (&["us", "\u{b5}s", "\u{3bc}s", "usec", "microsecond", "microseconds"], 1_000),
+    (&["ns", "nanosecond", "nanoseconds"], 1),
+    (&["m", "min", "mins", "minute", "minutes"], 60 * SECOND),
+    (&["h", "hr", "hrs", "hour", "hours"], 3600 * SECOND),
+    (&["d", "day", "days"], 86_400 * SECOND),
 ];
 
 /// The length of a unit of time, in any of its spellings.
 pub(crate) fn parse_unit(name: &str) -> Option<Span> {
     let mut units = UNIT_SPELLINGS.iter();
-    let (_, size) = units.find(|(names, _)| names.split(' ').any(|spelling| spelling == name))?;
+    let (_, size) = units.find(|(names, _)| names.contains(&name))?;
     Some(Span(*size))
 }
 

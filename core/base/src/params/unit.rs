@@ -33,7 +33,8 @@ const INPUT_ONLY_SIZE_UNITS: [(&str, f64); 4] =
     [("kB", 1e3), ("KiB", 1024.0), ("MiB", 1_048_576.0), ("GiB", 1_073_741_824.0)];
 
 /// The nouns allowed in a rate, such as `req` in `40 req/s`. Other words are rejected, because they could be a multiplier or a size unit.
-const RATE_NOUNS: &str = "r req request op call msg message event tx txn";
+const RATE_NOUNS: &[&str] =
+    &["r", "req", "request", "op", "call", "msg", "message", "event", "tx", "txn"];
 
 /// Parses a finite, non-negative decimal number.
 fn parse_decimal(text: &str) -> Option<f64> {
@@ -79,8 +80,7 @@ impl FromStr for Rate {
                 normalised_text.split_once('/').or(count_per_second.zip(Some("s")))?;
             let digits = count.trim_end().trim_end_matches(char::is_alphabetic);
             let noun = count[digits.len()..].trim().trim_end_matches('s');
-            let has_known_noun = RATE_NOUNS.split(' ').any(|known| known == noun);
-            let count = parse_decimal(if has_known_noun { digits } else { count })?;
+            let count = parse_decimal(if RATE_NOUNS.contains(&noun) { digits } else { count })?;
             Some(Self(count / crate::time::parse_unit(period.trim())?.as_secs()))
         };
         parse_rate().map_or_else(|| parse_error(text, "a rate such as 100/s, 6/min or 3600/h"), Ok)

@@ -2,7 +2,9 @@
 //!
 //! Metrics and verdicts depend on the plan, so the parser receives their names as a [`Catalogue`].
 
-use netsplit_base::internal::{COMPARISON_SIGNS, NameSource, result_id, result_names};
+use netsplit_base::internal::{
+    COMPARISON_SIGNS, NameSource, result_id, result_names, split_metric_id,
+};
 use netsplit_base::params::{Money, Rate, Share, shorten, unknown};
 use netsplit_base::summary::Holds;
 use netsplit_base::time::Span;
@@ -38,14 +40,6 @@ impl Catalogue {
             format!("{} of {}", id_of(metric)?, request_type?)
         };
         self.unit_of(&id).map(|unit| (id, unit))
-    }
-}
-
-/// Splits an id such as `p99 of search` into its metric and optional request type.
-fn split_metric_id(id: &str) -> (&str, Option<&str>) {
-    match id.split_once(" of ") {
-        Some((name, kind)) => (name, Some(kind)),
-        None => (id, None),
     }
 }
 

@@ -10,6 +10,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_model::internal::{Group, NodeKeys, WholeCall, put, take};
 use netsplit_model::scenario::{self, Document, Scenario};
 use netsplit_model::{planner, runner};
+use netsplit_scenario::internal::tested::pattern::Segment::{Any, AnyDepth, At, When};
 use serde_json::{Map, Value, json};
 
 const TIMEOUT_PATH: &str = "calls.users->app.connections.connect_timeout";
@@ -165,8 +166,9 @@ declare! {
 #[test]
 fn faults_and_steps_can_own_keys() {
     static DEFAULTS: OnceLock<Map<String, Value>> = OnceLock::new();
-    let fault_group = Group::new::<Extra>(&["faults", "*", "fault=crash"], false, &DEFAULTS);
-    let step_group = Group::new::<Extra>(&["nodes", "**", "cached"], false, &DEFAULTS);
+    let fault_group =
+        Group::new::<Extra>(&[At("faults"), Any, When("fault", &["crash"])], false, &DEFAULTS);
+    let step_group = Group::new::<Extra>(&[At("nodes"), AnyDepth, At("cached")], false, &DEFAULTS);
     let groups = [&fault_group, &step_group];
     let original = json!({
         "faults": [{ "fault": "pause" }, { "fault": "crash", "extra": 1 }],

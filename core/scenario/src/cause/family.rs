@@ -1,5 +1,7 @@
 //! The family of each metric and verdict. [`Harm`] declares the harm that it measures, from which most families follow.
 
+use netsplit_base::internal::split_metric_id;
+
 use super::Harm;
 use crate::violations;
 
@@ -27,7 +29,7 @@ pub enum Family {
 impl Family {
     /// The family of a metric, with or without a request type, or of a verdict that has no harm of its own.
     pub fn of(id: &str) -> Self {
-        let base = id.split(' ').next().unwrap_or(id);
+        let (base, _) = split_metric_id(id);
         match (base, Harm::of(base).as_ref().or(Harm::behind(base).first())) {
             ("recovers" | "contained" | "no-crash-loop", _) => Self::Resilience,
             ("dead_letters", _) | (_, Some(Harm::LostWrites | Harm::LostEvents)) => Self::DataLoss,

@@ -3,76 +3,115 @@
 use netsplit_engine::vocabulary::Outcome;
 
 use super::{Delay, Mechanism, Vacancy};
+use Owner::{Call, Node, Replication};
+use Setting::{Decisive, Relevant};
+
+/// The object that holds a setting.
+enum Owner {
+    Node,
+    /// The node's `replication`.
+    Replication,
+    Call,
+}
+
+/// A setting, by its path in its owner.
+enum Setting {
+    Relevant(Owner, &'static str),
+    /// Its default can decide a result.
+    Decisive(Owner, &'static str),
+}
+
+const READ_QUORUM: Setting = Relevant(Replication, "read");
+const WRITE_QUORUM: Setting = Relevant(Replication, "write");
+const ELECTION_TIMEOUT: Setting = Relevant(Replication, "election_timeout");
+const REPLICATION_TIMEOUT: Setting = Relevant(Replication, "timeout");
+const REPLICAS: Setting = Relevant(Node, "replicas");
+const CALL_TIMEOUT: Setting = Relevant(Call, "timeout");
+const REPLICATION_FACTOR: Setting = Relevant(Replication, "replicas");
 
 impl Mechanism {
     /// The paths of the settings at a node and a call, the most relevant first, each with true if its default can decide a result.
     /// A node or call may have only some of them.
     pub fn settings(self, node: &str, call: &str) -> Vec<(String, bool)> {
-        let resolve = |pattern: &str| {
-            let path = match pattern.trim_end_matches('!').split_at(1) {
-                ("@", key) => format!("nodes.{node}{key}"),
-                (_, key) => format!("calls.{call}{key}"),
+        let resolve = |setting: &Setting| {
+            let (Relevant(owner, key) | Decisive(owner, key)) = setting;
+            let path = match owner {
+                Node => format!("nodes.{node}.{key}"),
+                Replication => format!("nodes.{node}.replication.{key}"),
+                Call => format!("calls.{call}.{key}"),
             };
-            (path, pattern.ends_with('!'))
+            (path, matches!(setting, Decisive(..)))
         };
-        setting_patterns(self).split_terminator(' ').map(resolve).collect()
+        settings_of(self).iter().map(resolve).collect()
     }
 }
 
-/// `@` is the node, `^` is the call, and `!` marks a default that can decide a result.
 #[rustfmt::skip]
-fn setting_patterns(mechanism: Mechanism) -> &'static str {
+fn settings_of(mechanism: Mechanism) -> &'static [Setting] {
     use Mechanism as M;
     match (mechanism, mechanism.delay()) {
-        (M::DisjointQuorums, _) => "@.replication.read! @.replication.replicas @.replication.write!",
-        (M::PartialWrite, _) => "@.replication.read @.replication.replicas @.replication.write_back!",
-        (_, Some(Delay::Replica | Delay::Replication)) => "@.replication.read @.replication.replicas @.replication.write @.read @.write",
-        (M::ReplicaDown | M::Minority | M::Failed(Outcome::Unavailable), _) | (_, Some(Delay::NoQuorum)) => "@.replication.write @.replication.replicas @.replication.read",
-        (M::UnreplicatedTail, _) => "@.replication.lag @.replication.batch @.replication.acknowledge!",
-        (M::LaggingReplica, _) => "@.replication.lag @.replication.batch @.replication.reads",
-        (M::IsolatedReplica, _) => "@.replication.reads @.replication.read @.replication.write",
-        (M::SloppyQuorum, _) => "@.replication.spares @.replication.handoff @.replication.read @.replication.write",
-        (_, Some(Delay::Heartbeat)) => "@.replication.heartbeat @.replication.reads",
-        (_, Some(Delay::FollowerLag)) => "@.replication.lag @.replication.batch",
-        (_, Some(Delay::Leaderless(Vacancy::SplitVote))) => "@.replication.election_spread",
-        (_, Some(Delay::Leaderless(Vacancy::NoMajority | Vacancy::NoCommitQuorum))) => "@.replication.replicas @.replication.election_quorum @.replication.commit_quorum",
-        (_, Some(Delay::Leaderless(Vacancy::Deposed))) => "@.replication.election_timeout @.replication.timeout @.replication.pre_vote!",
-        (_, Some(Delay::Leaderless(Vacancy::RareHeartbeats))) => "@.replication.election_timeout @.replication.heartbeat",
-        (_, Some(Delay::Leaderless(Vacancy::SlowVotes))) => "@.replication.election_timeout @.replication.timeout @.fsync",
-        (_, Some(Delay::Leaderless(_))) => "@.replication.election_timeout @.replication.timeout",
-        (_, Some(Delay::Preempted | Delay::BallotBackoff)) => "@.replication.proposers! @.replication.backoff",
-        (M::OlderTimestamp, _) => "@.replication.read_before_write! @.replication.hybrid_clock!",
-        (M::DelayedWrite, _) => "^.retry.idempotent_only",
-        (M::CpuSaturated, _) => "@.cpu.cores @.replicas",
-        (M::HeldThreads | M::CallTimeout, _) => "^.timeout",
-        (M::RetryLoad, _) => "^.retry.attempts ^.retry.budget",
-        (M::RetryDenied, _) => "^.retry.active ^.retry.budget ^.retry.tokens",
-        (M::RevisitedHost, _) => "^.retry.host",
-        (M::EmptyDisk, _) => "@.replication.replicas @.replication.write @.replication.read @.replication.timeout",
-        (M::DeposedLeader, _) => "@.replication.fencing!",
-        (M::Overwritten, _) => "@.replication.conflicts!",
-        (M::LostUpdate | M::WriteSkew, _) => "@.isolation!",
-        (M::CachedCopy, _) => "@.ttl! @.hit_ratio!",
-        (M::LaggingProjection, _) | (_, Some(Delay::ProjectionLag)) => "@.poll!",
-        (M::StaleHolder | M::SlowHolder, _) | (_, Some(Delay::LeaseExpiry)) => "@.lease!",
-        (M::Vetoed, _) => "@.refuse",
-        (M::Hedged, _) | (_, Some(Delay::HedgeDelay)) => "^.hedge.after",
-        (M::Failed(Outcome::BreakerOpen), _) => "^.breaker.failures ^.breaker.open!",
-        (M::Failed(Outcome::BulkheadFull), _) => "^.bulkhead.permits!",
-        (M::Failed(Outcome::TooManyRequests), _) => "@.limit.rate! ^.limit.rate! @.limit.limit! ^.limit.limit!",
-        (M::Failed(Outcome::NoConnection), _) | (_, Some(Delay::Connection)) => "^.connections.size!",
-        (_, Some(Delay::Admission)) => "^.bulkhead.permits! ^.limit.rate! ^.timeout",
-        (_, Some(Delay::Permit)) => "@.limit.wait @.limit.rate",
-        (_, Some(Delay::Throttled)) => "@.cpu.limit",
-        (_, Some(Delay::Disk)) => "@.fsync!",
-        (_, Some(Delay::Backoff)) => "^.retry.backoff ^.retry.base! ^.retry.cap!",
-        (M::Failed(Outcome::Rejected), _) | (_, Some(Delay::Queue)) => "@.concurrency! @.replicas",
-        (M::Shed | M::Burst | M::BusyThreads, _) => "@.concurrency @.replicas",
-        (M::TimedOut(Delay::Work), _) => "@.timeout ^.timeout @.handlers! @.work! @.read! @.write! @.transactions!",
-        (_, Some(Delay::Work)) => "@.concurrency @.replicas @.handlers! @.work! @.read! @.write! @.transactions!",
-        (M::Spent(Delay::Timer | Delay::CompensationRetry | Delay::StepRetry), _) => "@.timeout! @.replication.timeout!",
-        (M::TimedOut(_), _) => "@.timeout ^.timeout",
-        (M::Down | M::Crashed | M::NoInstance | M::Failed(_), _) => "^.retry.attempts @.replicas ^.health_check.interval ^.health_check.fall ^.eject.failures",
-        _ => "",
+        (M::DisjointQuorums, _) => &[Decisive(Replication, "read"), REPLICATION_FACTOR, Decisive(Replication, "write")],
+        (M::PartialWrite, _) => &[READ_QUORUM, REPLICATION_FACTOR, Decisive(Replication, "write_back")],
+        (_, Some(Delay::Replica | Delay::Replication)) => &[READ_QUORUM, REPLICATION_FACTOR, WRITE_QUORUM, Relevant(Node, "read"), Relevant(Node, "write")],
+        (M::ReplicaDown | M::Minority | M::Failed(Outcome::Unavailable), _) | (_, Some(Delay::NoQuorum)) => &[WRITE_QUORUM, REPLICATION_FACTOR, READ_QUORUM],
+        (M::UnreplicatedTail, _) => &[Relevant(Replication, "lag"), Relevant(Replication, "batch"), Decisive(Replication, "acknowledge")],
+        (M::LaggingReplica, _) => &[Relevant(Replication, "lag"), Relevant(Replication, "batch"), Relevant(Replication, "reads")],
+        (M::IsolatedReplica, _) => &[Relevant(Replication, "reads"), READ_QUORUM, WRITE_QUORUM],
+        (M::SloppyQuorum, _) => &[Relevant(Replication, "spares"), Relevant(Replication, "handoff"), READ_QUORUM, WRITE_QUORUM],
+        (_, Some(Delay::Heartbeat)) => &[Relevant(Replication, "heartbeat"), Relevant(Replication, "reads")],
+        (_, Some(Delay::FollowerLag)) => &[Relevant(Replication, "lag"), Relevant(Replication, "batch")],
+        (_, Some(Delay::Leaderless(Vacancy::SplitVote))) => &[Relevant(Replication, "election_spread")],
+        (_, Some(Delay::Leaderless(Vacancy::NoMajority | Vacancy::NoCommitQuorum))) => &[
+            REPLICATION_FACTOR, Relevant(Replication, "election_quorum"), Relevant(Replication, "commit_quorum"),
+        ],
+        (_, Some(Delay::Leaderless(Vacancy::Deposed))) => &[ELECTION_TIMEOUT, REPLICATION_TIMEOUT, Decisive(Replication, "pre_vote")],
+        (_, Some(Delay::Leaderless(Vacancy::RareHeartbeats))) => &[ELECTION_TIMEOUT, Relevant(Replication, "heartbeat")],
+        (_, Some(Delay::Leaderless(Vacancy::SlowVotes))) => &[ELECTION_TIMEOUT, REPLICATION_TIMEOUT, Relevant(Node, "fsync")],
+        (_, Some(Delay::Leaderless(_))) => &[ELECTION_TIMEOUT, REPLICATION_TIMEOUT],
+        (_, Some(Delay::Preempted | Delay::BallotBackoff)) => &[Decisive(Replication, "proposers"), Relevant(Replication, "backoff")],
+        (M::OlderTimestamp, _) => &[Decisive(Replication, "read_before_write"), Decisive(Replication, "hybrid_clock")],
+        (M::DelayedWrite, _) => &[Relevant(Call, "retry.idempotent_only")],
+        (M::CpuSaturated, _) => &[Relevant(Node, "cpu.cores"), REPLICAS],
+        (M::HeldThreads | M::CallTimeout, _) => &[CALL_TIMEOUT],
+        (M::RetryLoad, _) => &[Relevant(Call, "retry.attempts"), Relevant(Call, "retry.budget")],
+        (M::RetryDenied, _) => &[Relevant(Call, "retry.active"), Relevant(Call, "retry.budget"), Relevant(Call, "retry.tokens")],
+        (M::RevisitedHost, _) => &[Relevant(Call, "retry.host")],
+        (M::EmptyDisk, _) => &[REPLICATION_FACTOR, WRITE_QUORUM, READ_QUORUM, REPLICATION_TIMEOUT],
+        (M::DeposedLeader, _) => &[Decisive(Replication, "fencing")],
+        (M::Overwritten, _) => &[Decisive(Replication, "conflicts")],
+        (M::LostUpdate | M::WriteSkew, _) => &[Decisive(Node, "isolation")],
+        (M::CachedCopy, _) => &[Decisive(Node, "ttl"), Decisive(Node, "hit_ratio")],
+        (M::LaggingProjection, _) | (_, Some(Delay::ProjectionLag)) => &[Decisive(Node, "poll")],
+        (M::StaleHolder | M::SlowHolder, _) | (_, Some(Delay::LeaseExpiry)) => &[Decisive(Node, "lease")],
+        (M::Vetoed, _) => &[Relevant(Node, "refuse")],
+        (M::Hedged, _) | (_, Some(Delay::HedgeDelay)) => &[Relevant(Call, "hedge.after")],
+        (M::Failed(Outcome::BreakerOpen), _) => &[Relevant(Call, "breaker.failures"), Decisive(Call, "breaker.open")],
+        (M::Failed(Outcome::BulkheadFull), _) => &[Decisive(Call, "bulkhead.permits")],
+        (M::Failed(Outcome::TooManyRequests), _) => &[
+            Decisive(Node, "limit.rate"), Decisive(Call, "limit.rate"), Decisive(Node, "limit.limit"), Decisive(Call, "limit.limit"),
+        ],
+        (M::Failed(Outcome::NoConnection), _) | (_, Some(Delay::Connection)) => &[Decisive(Call, "connections.size")],
+        (_, Some(Delay::Admission)) => &[Decisive(Call, "bulkhead.permits"), Decisive(Call, "limit.rate"), CALL_TIMEOUT],
+        (_, Some(Delay::Permit)) => &[Relevant(Node, "limit.wait"), Relevant(Node, "limit.rate")],
+        (_, Some(Delay::Throttled)) => &[Relevant(Node, "cpu.limit")],
+        (_, Some(Delay::Disk)) => &[Decisive(Node, "fsync")],
+        (_, Some(Delay::Backoff)) => &[Relevant(Call, "retry.backoff"), Decisive(Call, "retry.base"), Decisive(Call, "retry.cap")],
+        (M::Failed(Outcome::Rejected), _) | (_, Some(Delay::Queue)) => &[Decisive(Node, "concurrency"), REPLICAS],
+        (M::Shed | M::Burst | M::BusyThreads, _) => &[Relevant(Node, "concurrency"), REPLICAS],
+        (M::TimedOut(Delay::Work), _) => &[
+            Relevant(Node, "timeout"), CALL_TIMEOUT, Decisive(Node, "handlers"), Decisive(Node, "work"),
+            Decisive(Node, "read"), Decisive(Node, "write"), Decisive(Node, "transactions"),
+        ],
+        (_, Some(Delay::Work)) => &[
+            Relevant(Node, "concurrency"), REPLICAS, Decisive(Node, "handlers"), Decisive(Node, "work"),
+            Decisive(Node, "read"), Decisive(Node, "write"), Decisive(Node, "transactions"),
+        ],
+        (M::Spent(Delay::Timer | Delay::CompensationRetry | Delay::StepRetry), _) => &[Decisive(Node, "timeout"), Decisive(Replication, "timeout")],
+        (M::TimedOut(_), _) => &[Relevant(Node, "timeout"), CALL_TIMEOUT],
+        (M::Down | M::Crashed | M::NoInstance | M::Failed(_), _) => &[
+            Relevant(Call, "retry.attempts"), REPLICAS, Relevant(Call, "health_check.interval"), Relevant(Call, "health_check.fall"),
+            Relevant(Call, "eject.failures"),
+        ],
+        _ => &[],
     }
 }

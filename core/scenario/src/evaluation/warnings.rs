@@ -1,8 +1,7 @@
 //! Warnings on SLOs whose pass is right but may mislead: a small sample, a growing backlog, blocked closed-loop users, a
 //! threshold without a unit, or a part of the scenario that the run did not exercise.
 
-use netsplit_base::internal::COMPARISON_SIGNS;
-use netsplit_base::internal::{Caveat, CaveatCode};
+use netsplit_base::internal::{COMPARISON_SIGNS, Caveat, CaveatCode, split_metric_id};
 use netsplit_base::params::{Share, capital, shorten};
 use netsplit_base::summary::{Chart, Holds, ObjectiveResult};
 use netsplit_base::time::Span;
@@ -127,7 +126,7 @@ pub(crate) fn unitless_threshold_caveat(want: &str, goal: &Goal) -> Option<Cavea
     };
     let threshold_text = want.rsplit(COMPARISON_SIGNS).next()?.trim();
     let number = threshold_text.parse::<f64>().ok().filter(|number| *number > 0.0)?;
-    let name = id.split(" of ").next()?;
+    let (name, _) = split_metric_id(id);
     let (reading, unit) = match super::metrics().find(|metric| metric.id == name)?.unit {
         Unit::Seconds => (format!("{threshold_text}s"), "ms"),
         Unit::Share if number > 1.0 || want.contains(['<', '≤']) => {

@@ -75,7 +75,7 @@ pub mod table {
 }
 
 pub mod pattern {
-    pub use crate::scenario::pattern::{Pattern, each_schema, each_value};
+    pub use crate::scenario::pattern::{Pattern, Segment, each_schema, each_value};
 }
 
 pub mod history {

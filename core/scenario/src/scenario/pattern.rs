@@ -3,41 +3,73 @@
 use netsplit_base::params::option_of;
 use serde_json::Value;
 
-/// A path pattern. `*` matches every entry of a map or list, `tag=a|b` matches objects whose tag is `a` or `b`, and `tag=!a|b` matches objects with
-/// any other tag.
-pub type Pattern = &'static [&'static str];
+use Segment::{Any, AnyDepth, At, Unless, When};
 
-/// True if the value of a tag meets the condition after the `=`.
-pub(super) fn tag_matches(tag: &str, condition: &str, value: &Value) -> bool {
-    let Some(tag_value) = value.as_str() else {
-        return false;
-    };
-    let mut words = condition.trim_start_matches('!').split('|');
-    words.any(|word| word == tag_value || option_of(tag, tag_value, &[word]).is_some())
-        != condition.starts_with('!')
+/// A path pattern.
+pub type Pattern = &'static [Segment];
+
+/// One step of a [`Pattern`].
+#[derive(Clone, Copy, Debug)]
+pub enum Segment {
+    /// The value of a key.
+    At(&'static str),
+    /// Every entry of a map or list.
+    Any,
+    /// Every object at any depth. Only the owners of extension keys use it.
+    AnyDepth,
+    /// The current object, if its tag, such as `kind`, has one of these values.
+    When(&'static str, &'static [&'static str]),
+    /// The current object, if its tag has any other value.
+    Unless(&'static str, &'static [&'static str]),
+}
+
+pub(super) const NODES: Segment = At("nodes");
+pub(super) const CALLS: Segment = At("calls");
+pub(super) const FAULTS: Segment = At("faults");
+
+impl Segment {
+    /// The tag that this segment tests, if it is a condition.
+    pub(super) fn tag(self) -> Option<&'static str> {
+        match self {
+            When(tag, _) | Unless(tag, _) => Some(tag),
+            _ => None,
+        }
+    }
+
+    /// True if this segment descends into `key`.
+    pub(super) fn matches_key(self, key: &str) -> bool {
+        matches!(self, Any) || matches!(self, At(name) if name == key)
+    }
+
+    /// True if this segment is a condition that the value of its tag meets.
+    pub(super) fn matches_tag(self, value: &Value) -> bool {
+        let (When(tag, words) | Unless(tag, words), Value::String(value)) = (self, value) else {
+            return false;
+        };
+        words.iter().any(|word| word == value || option_of(tag, value, &[word]).is_some())
+            == matches!(self, When(..))
+    }
 }
 
 /// Calls `visit` with each value that a pattern matches.
-pub fn each_value(value: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mut Value)) {
+pub fn each_value(value: &mut Value, pattern: &[Segment], visit: &mut dyn FnMut(&mut Value)) {
     let Some((segment, rest)) = pattern.split_first() else {
         return visit(value);
     };
-    if let Some((tag, condition)) = segment.split_once('=') {
-        if tag_matches(tag, condition, &value[tag]) {
-            each_value(value, rest, visit);
+    let mut descend = |inner: &mut Value| each_value(inner, rest, visit);
+    match (segment, value) {
+        (When(tag, _) | Unless(tag, _), value) if segment.matches_tag(&value[tag]) => {
+            descend(value);
         }
-        return;
-    }
-    let descend = |inner: &mut Value| each_value(inner, rest, visit);
-    match value {
-        Value::Object(map) if *segment == "*" => map.values_mut().for_each(descend),
-        Value::Array(items) if *segment == "*" => items.iter_mut().for_each(descend),
-        _ => value.get_mut(segment).into_iter().for_each(descend),
+        (At(key), value) => value.get_mut(key).into_iter().for_each(descend),
+        (Any, Value::Object(map)) => map.values_mut().for_each(descend),
+        (Any, Value::Array(items)) => items.iter_mut().for_each(descend),
+        _ => {}
     }
 }
 
 /// Calls `visit` with each schema that a pattern matches. Each alternative of a union is visited separately.
-pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&mut Value)) {
+pub fn each_schema(schema: &mut Value, pattern: &[Segment], visit: &mut dyn FnMut(&mut Value)) {
     for union in ["oneOf", "anyOf"] {
         if let Some(Value::Array(variants)) = schema.get_mut(union) {
             for variant in variants.iter_mut().filter(|variant| variant["type"] != "null") {
@@ -49,23 +81,24 @@ pub fn each_schema(schema: &mut Value, pattern: &[&str], visit: &mut dyn FnMut(&
     let Some((segment, rest)) = pattern.split_first() else {
         return visit(schema);
     };
-    let next = match segment.split_once('=') {
-        Some((tag, condition)) => {
-            tag_matches(tag, condition, &schema["properties"][tag]["const"]).then_some(schema)
+    let next = match segment {
+        When(tag, _) | Unless(tag, _) => {
+            segment.matches_tag(&schema["properties"][tag]["const"]).then_some(schema)
         }
-        None if *segment == "*" && schema["type"] == "array" => schema.get_mut("items"),
-        None if *segment == "*" => schema.get_mut("additionalProperties"),
-        None => schema.get_mut("properties").and_then(|properties| properties.get_mut(segment)),
+        Any if schema["type"] == "array" => schema.get_mut("items"),
+        Any => schema.get_mut("additionalProperties"),
+        AnyDepth => None,
+        At(key) => schema.get_mut("properties").and_then(|properties| properties.get_mut(key)),
     };
     if let Some(next) = next {
         each_schema(next, rest, visit);
     }
 }
 
-/// Calls `visit` with the path, prefixed by `path`, of each object that matches `pattern`. `**` matches any depth.
+/// Calls `visit` with the path, prefixed by `path`, of each object that matches `pattern`.
 pub(super) fn for_each_path(
     value: &Value,
-    pattern: &[&str],
+    pattern: &[Segment],
     path: &mut String,
     visit: &mut dyn FnMut(&str),
 ) {
@@ -75,13 +108,13 @@ pub(super) fn for_each_path(
         }
         return;
     };
-    if let Some((tag, word)) = segment.split_once('=') {
-        if tag_matches(tag, word, &value[tag]) {
+    if let Some(tag) = segment.tag() {
+        if segment.matches_tag(&value[tag]) {
             for_each_path(value, rest, path, visit);
         }
         return;
     }
-    let is_recursive = segment == "**";
+    let is_recursive = matches!(segment, AnyDepth);
     if is_recursive {
         for_each_path(value, rest, path, visit);
     }
@@ -95,14 +128,13 @@ pub(super) fn for_each_path(
             path.truncate(parent_length);
         }
     };
-    match value {
-        Value::Object(map) if segment.starts_with('*') => {
-            map.iter().for_each(|(key, inner)| descend(key, inner));
-        }
-        Value::Array(items) if segment.starts_with('*') => {
+    match (segment, value) {
+        (At(key), _) => value.get(key).into_iter().for_each(|inner| descend(key, inner)),
+        (_, Value::Object(map)) => map.iter().for_each(|(key, inner)| descend(key, inner)),
+        (_, Value::Array(items)) => {
             (items.iter().enumerate())
                 .for_each(|(index, inner)| descend(&index.to_string(), inner));
         }
-        _ => value.get(segment).into_iter().for_each(|inner| descend(segment, inner)),
+        _ => {}
     }
 }

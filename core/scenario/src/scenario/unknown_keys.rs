@@ -8,34 +8,37 @@ use super::{aliases, extension};
 
 /// Keys that users often put in the wrong object, each with the place where they belong.
 #[rustfmt::skip]
-const KEY_OWNERS: &[(&str, &str)] = &[
-    ("timeout deadline retry retries breaker circuit_breaker bulkhead hedge fallback balance load_balancing health_check rate_limit connection_pool outlier_detection",
+const KEY_OWNERS: &[(&[&str], &str)] = &[
+    (&["timeout", "deadline", "retry", "retries", "breaker", "circuit_breaker", "bulkhead", "hedge", "fallback", "balance",
+        "load_balancing", "health_check", "rate_limit", "connection_pool", "outlier_detection"],
         "an entry of `calls`, which is named `caller->callee`"),
-    ("attempts max_attempts backoff jitter max_backoff budget", "the `retry` of a call"),
-    ("rate spike ramp mix users think_time loop", "a client's entry in `workload`"),
-    ("reads read_ratio keys skew", "the `mix` of a workload"),
-    ("replicas mode", "the `replication` of a store or database, and of a service or cache"),
-    ("partitions retention consumer_group", "an entry of a broker's `topics`"),
-    ("work call cached publish", "a step in a service's `handlers`"),
-    ("latency bandwidth", "`network`"),
-    ("cores", "the `cpu` of a service"),
-    ("min_replicas max_replicas", "the `autoscale` of a service"),
-    ("weight operation priority", "an entry of `requests`"),
-    ("slos faults calls workload requests", "the top level"),
+    (&["attempts", "max_attempts", "backoff", "jitter", "max_backoff", "budget"], "the `retry` of a call"),
+    (&["rate", "spike", "ramp", "mix", "users", "think_time", "loop"], "a client's entry in `workload`"),
+    (&["reads", "read_ratio", "keys", "skew"], "the `mix` of a workload"),
+    (&["replicas", "mode"], "the `replication` of a store or database, and of a service or cache"),
+    (&["partitions", "retention", "consumer_group"], "an entry of a broker's `topics`"),
+    (&["work", "call", "cached", "publish"], "a step in a service's `handlers`"),
+    (&["latency", "bandwidth"], "`network`"),
+    (&["cores"], "the `cpu` of a service"),
+    (&["min_replicas", "max_replicas"], "the `autoscale` of a service"),
+    (&["weight", "operation", "priority"], "an entry of `requests`"),
+    (&["slos", "faults", "calls", "workload", "requests"], "the top level"),
 ];
 
-/// Keys that belong in a child or in another variant of the object where users write them. Each row starts with that object's node kind or key; `->`
-/// stands for a call.
+/// Stands for the name of every call.
+const ANY_CALL: &str = "->";
+
+/// Keys that belong in a child or in another variant of the object where users write them. Each row starts with that object's node kind or key.
 #[rustfmt::skip]
-const NEARBY_KEYS: &[(&str, &str, &str)] = &[
-    ("limiter ->", "rate burst window by", "its `limit`, as in `limit: { by: token-bucket, rate: 100/s }`"),
-    ("limit", "rate burst", "a limit with `by: token-bucket`"),
-    ("limit", "limit window", "a limit with `by: fixed-window`"),
-    ("cache", "to", "a workload or load balancer; a cache names its backing store with `store`, as in `store: db`"),
-    ("service", "to", "a workload or load balancer; a service calls a node in a step, as in `handlers: { any: [{ call: db }] }`"),
-    ("service", "work call", "a step, as in `handlers: { any: [{ work: 5ms }, { call: db }] }`"),
-    ("broker", "replicas acks min_isr", "its `replicated`"),
-    ("store", "reads election_timeout heartbeat read_quorum write_quorum", "its `replication`"),
+const NEARBY_KEYS: &[(&[&str], &[&str], &str)] = &[
+    (&["limiter", ANY_CALL], &["rate", "burst", "window", "by"], "its `limit`, as in `limit: { by: token-bucket, rate: 100/s }`"),
+    (&["limit"], &["rate", "burst"], "a limit with `by: token-bucket`"),
+    (&["limit"], &["limit", "window"], "a limit with `by: fixed-window`"),
+    (&["cache"], &["to"], "a workload or load balancer; a cache names its backing store with `store`, as in `store: db`"),
+    (&["service"], &["to"], "a workload or load balancer; a service calls a node in a step, as in `handlers: { any: [{ call: db }] }`"),
+    (&["service"], &["work", "call"], "a step, as in `handlers: { any: [{ work: 5ms }, { call: db }] }`"),
+    (&["broker"], &["replicas", "acks", "min_isr"], "its `replicated`"),
+    (&["store"], &["reads", "election_timeout", "heartbeat", "read_quorum", "write_quorum"], "its `replication`"),
 ];
 
 pub(super) fn improve_messages(scenario: &Value, keys: &[UnknownKey], issues: &mut Issues) {
@@ -71,20 +74,16 @@ fn improved_message(scenario: &Value, path: &str, declared_keys: &[&str]) -> Opt
     let extensions = extension::keys_at(scenario, parent);
     let mut known_keys = declared_keys.to_vec();
     known_keys.extend(extensions.iter().map(String::as_str));
-    let name = parts.last().map_or("", |name| if name.contains("->") { "->" } else { name });
+    let name = parts.last().map_or("", |name| if name.contains("->") { ANY_CALL } else { name });
     let kind =
         super::document::value_at(scenario, parent).and_then(|object| object["kind"].as_str());
-    let applies_here = |objects: &str| has_word(objects, kind.unwrap_or(name));
+    let applies_here = |objects: &[&str]| objects.contains(&kind.unwrap_or(name));
     let nearby_key =
-        NEARBY_KEYS.iter().find(|(objects, keys, _)| applies_here(objects) && has_word(keys, key));
+        NEARBY_KEYS.iter().find(|(objects, keys, _)| applies_here(objects) && keys.contains(&key));
     match nearby_key {
         Some((.., location)) => Some(misplaced_key_error(key, location)),
         None => Some(unknown_key_error(key, known_keys, &aliases)),
     }
-}
-
-fn has_word(words: &str, word: &str) -> bool {
-    words.split(' ').any(|known| known == word)
 }
 
 fn misplaced_key_error(key: &str, location: &str) -> String {
@@ -120,7 +119,7 @@ pub(super) fn unknown_key_error<'a>(
     }
     let is_long = known_keys.len() > MAX_LISTED_NAMES;
     let message = unknown_key(key, &known_keys);
-    match KEY_OWNERS.iter().find(|(keys, _)| has_word(keys, key)) {
+    match KEY_OWNERS.iter().find(|(keys, _)| keys.contains(&key)) {
         Some((_, location)) if is_long => misplaced_key_error(key, location),
         Some((_, location)) => format!("{message}; elsewhere, it is a key of {location}"),
         // All node kinds start with the same keys, so the first few would not help.

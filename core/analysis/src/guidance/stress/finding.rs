@@ -2,6 +2,7 @@
 
 use std::cmp::{Ordering, Reverse};
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::{RouteSummary, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::{self, Goal};
@@ -115,7 +116,7 @@ impl IncidentCost {
         let is_lower_bound = comparison == ComparisonMode::Load || after.measurements.may_cost_more;
         let cost = |(slo, goal): &(String, Goal)| match goal {
             Goal::Metric { id, comparison: plan::Comparison::AtLeast, bound }
-                if id.split(' ').next() == Some("availability") =>
+                if split_metric_id(id).0 == "availability" =>
             {
                 let error_rate = |run: &Run| Some(1.0 - run.metric(id)?.value?);
                 let ratios = [error_rate(&baseline.runs[0])?, error_rate(after)?, 1.0 - bound];

@@ -1,5 +1,6 @@
 //! The results that need an explanation: failed SLOs and verdicts, and sizeable harms that no SLO covers.
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_base::summary::{Holds, Summary};
 use netsplit_base::time::Instant;
 use netsplit_engine::observer::Facts;
@@ -12,7 +13,7 @@ use crate::cause::Family;
 /// The metric whose measured parts explain the metric `id`.
 fn explaining_metric(id: &str) -> &str {
     match Family::of(id) {
-        Family::Failures if id.split(' ').next() != Some("availability") => "availability",
+        Family::Failures if split_metric_id(id).0 != "availability" => "availability",
         Family::Backlog => "backlog",
         _ => id,
     }

@@ -2,6 +2,7 @@
 
 use std::rc::Rc;
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_base::params::capital;
 use netsplit_base::summary::{Line, Metric};
 use netsplit_engine::observer::{Derived, Facts, MetricDefinition};
@@ -33,7 +34,7 @@ pub(in crate::evaluation) fn resolve_metric_id<'a>(
     facts: &Facts<'_>,
     id: &'a str,
 ) -> Option<(&'a str, Rc<MeasuredRequests>)> {
-    let Some((metric, name)) = id.split_once(" of ") else {
+    let (metric, Some(name)) = split_metric_id(id) else {
         return Some((id, facts.get::<MeasuredRequests>()));
     };
     let mut names = facts.plan.request_types.iter();

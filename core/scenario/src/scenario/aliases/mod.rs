@@ -14,7 +14,8 @@ use netsplit_base::params::{Issues, is_same_term, option_of};
 use serde_json::{Map, Value};
 
 use super::document::child_value;
-use super::pattern::{Pattern, each_value, tag_matches};
+use super::pattern::Segment::At;
+use super::pattern::{Pattern, each_value};
 pub(super) use paths::{normalize_paths, normalize_targets};
 pub(super) use schema::{annotate_spellings, expand_aliases};
 use table::{KEYS, Key, OPTIONS};
@@ -110,17 +111,15 @@ impl<'a> AliasResolver<'a> {
     fn remaining_pattern(self, mut pattern: Pattern, path: &[&str]) -> Option<Pattern> {
         for (depth, part) in path.iter().enumerate() {
             let (segment, rest) = self.strip_condition(pattern, &path[..depth])?.split_first()?;
-            pattern = (*segment == "*" || segment == part).then_some(rest)?;
+            pattern = segment.matches_key(part).then_some(rest)?;
         }
         Some(pattern)
     }
 
     /// Strips a leading condition from `pattern`. Returns `None` if the object at `path` does not meet the condition.
     fn strip_condition(self, pattern: Pattern, path: &[&str]) -> Option<Pattern> {
-        match pattern.first().and_then(|first| first.split_once('=')) {
-            Some((tag, condition)) => {
-                tag_matches(tag, condition, self.tag_value(path, tag)).then(|| &pattern[1..])
-            }
+        match pattern.first().and_then(|first| first.tag()) {
+            Some(tag) => pattern[0].matches_tag(self.tag_value(path, tag)).then(|| &pattern[1..]),
             None => Some(pattern),
         }
     }
@@ -170,7 +169,7 @@ impl<'a> AliasResolver<'a> {
                     normalize_spelling(value);
                 }
                 _ => visit_matches(value, owner, &mut |object| {
-                    each_value(object, &[key], &mut normalize_spelling);
+                    each_value(object, &[At(key)], &mut normalize_spelling);
                 }),
             }
         }

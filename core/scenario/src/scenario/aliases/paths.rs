@@ -3,8 +3,9 @@
 use netsplit_base::params::{Issues, Path, shorten};
 use serde_json::{Map, Value};
 
-use super::table::PATH_MAPS;
+use super::table::{PATH_MAPS, TARGET_PATHS};
 use super::{AliasResolver, duplicate_key_error};
+use crate::scenario::pattern::Segment::Any;
 use crate::scenario::pattern::each_value;
 
 /// Normalises embedded paths, and the values set at them, in one top-level section or in all sections. Returns an issue for each duplicate path.
@@ -19,13 +20,13 @@ pub(in crate::scenario) fn normalize_paths(
         let Some(mut section) = section.map(Value::take) else {
             continue;
         };
-        for pattern in PATH_MAPS.iter().filter(|pattern| pattern[0] == name) {
+        for pattern in PATH_MAPS.iter().filter(|pattern| pattern[0].matches_key(name)) {
             each_value(&mut section, &pattern[1..], &mut |map| {
                 normalize_path_map(scenario, name, map, &mut issues);
             });
         }
         if matches!(name, "faults" | "controls") {
-            each_value(&mut section, &["*"], &mut |item| {
+            each_value(&mut section, &[Any], &mut |item| {
                 normalize_targets(scenario, item);
             });
         }
@@ -38,7 +39,7 @@ pub(in crate::scenario) fn normalize_paths(
 pub(in crate::scenario) fn normalize_targets(scenario: &Value, item: &mut Value) {
     let overrides = &item["when"].clone();
     let context = AliasResolver { scenario, overrides };
-    for pattern in [&["path"][..], &["also", "*"]] {
+    for pattern in TARGET_PATHS {
         each_value(item, pattern, &mut |path| {
             if let Value::String(path) = path {
                 *path = context.resolve_path(path);

@@ -5,7 +5,8 @@ use serde_json::{Value, json};
 
 use super::shorthands::ZERO_SPELLINGS;
 use super::table::{BALANCER_POOLS, CLIENT_ZONE, KEYS, LISTS, OPTIONS, ZERO_IS_NONE};
-use crate::scenario::pattern::each_schema;
+use crate::scenario::pattern::Segment::{Any, At};
+use crate::scenario::pattern::{CALLS, each_schema};
 
 const SPELLINGS_KEY: &str = "spellings";
 
@@ -23,7 +24,7 @@ pub(in crate::scenario) fn annotate_spellings(schema: &mut Value) {
         });
     }
     for (owner, key, words) in OPTIONS {
-        for suffix in [&[*key][..], &[key, "*"]] {
+        for suffix in [&[At(key)][..], &[At(key), Any]] {
             each_schema(schema, &[owner, suffix].concat(), &mut |option| {
                 if let Some(word) = words.iter().find(|word| option["const"] == **word) {
                     option[SPELLINGS_KEY] = option_spellings(key, word).into();
@@ -51,14 +52,14 @@ fn option_spellings(key: &str, word: &str) -> Vec<String> {
 ///
 /// Where a value has two types, the first type is its long form and the second type is its shorthand.
 pub(in crate::scenario) fn expand_aliases(schema: &mut Value) {
-    for (pattern, shorthand) in [(["objectives", "*"], "string"), (["calls", "*"], "null")] {
+    for (pattern, shorthand) in [([At("objectives"), Any], "string"), ([CALLS, Any], "null")] {
         each_schema(schema, &pattern, &mut |entry| {
             entry["type"] = json!(["object", shorthand]);
         });
     }
     for (owner, keys) in ZERO_IS_NONE {
         for key in *keys {
-            each_schema(schema, &[owner, &[*key][..]].concat(), &mut |limit| {
+            each_schema(schema, &[owner, &[At(key)][..]].concat(), &mut |limit| {
                 if limit["type"] == "integer" {
                     limit["type"] = json!(["integer", "string"]);
                     limit["pattern"] = format!("^({})$", ZERO_SPELLINGS.join("|")).into();
@@ -77,7 +78,7 @@ pub(in crate::scenario) fn expand_aliases(schema: &mut Value) {
 fn expand_zones(schema: &mut Value) {
     for list in LISTS {
         let owner_pattern = &list[..list.len() - 1];
-        each_schema(schema, &[owner_pattern, &["zone"]].concat(), &mut |zone| {
+        each_schema(schema, &[owner_pattern, &[At("zone")]].concat(), &mut |zone| {
             if zone["type"] == "array" {
                 *zone = json!({
                     "type": ["string", "array"], "items": { "type": "string" },

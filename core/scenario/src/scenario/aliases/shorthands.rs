@@ -6,7 +6,8 @@ use serde_json::{Map, Value, json};
 use super::AliasResolver;
 use super::table::{BALANCER_POOLS, CLIENT_ZONE, LISTS, ZERO_IS_NONE};
 use crate::scenario::Document;
-use crate::scenario::pattern::each_value;
+use crate::scenario::pattern::Segment::{Any, At};
+use crate::scenario::pattern::{CALLS, FAULTS, each_value};
 
 /// The strings that turn off an optional limit or interval.
 pub(super) const ZERO_SPELLINGS: [&str; 4] = ["0", "0s", "0ms", "0B"];
@@ -40,23 +41,23 @@ impl AliasResolver<'_> {
                 *pools = json!({ name: 1 });
             }
         });
-        visit_matches(value, &["objectives", "*"], &mut |slo| {
+        visit_matches(value, &[At("objectives"), Any], &mut |slo| {
             if slo.is_string() {
                 *slo = json!({ "want": slo.take() });
             }
         });
         // Setting a call itself to `null` removes it.
         if path.len() < 2 {
-            visit_matches(value, &["calls", "*"], &mut |call| {
+            visit_matches(value, &[CALLS, Any], &mut |call| {
                 if call.is_null() {
                     *call = Map::new().into();
                 }
             });
         }
         for key in [
-            &["faults", "*", "target"][..],
-            &["faults", "*", "from", "*"],
-            &["faults", "*", "to", "*"],
+            &[FAULTS, Any, At("target")][..],
+            &[FAULTS, Any, At("from"), Any],
+            &[FAULTS, Any, At("to"), Any],
         ] {
             visit_matches(value, key, &mut normalize_leader_target);
         }
@@ -67,7 +68,7 @@ impl AliasResolver<'_> {
                 }
                 _ => visit_matches(value, owner, &mut |object| {
                     for key in *keys {
-                        each_value(object, &[key], &mut replace_zero_with_null);
+                        each_value(object, &[At(key)], &mut replace_zero_with_null);
                     }
                 }),
             }

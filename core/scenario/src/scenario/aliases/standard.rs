@@ -3,24 +3,25 @@
 use serde_json::Value;
 
 use super::paths::fault_path_mut;
-use super::table::{KEYS, PATH_MAPS};
+use super::table::{KEYS, PATH_MAPS, TARGET_PATHS};
 use super::{AliasResolver, normalize_scenario};
-use crate::scenario::pattern::each_value;
+use crate::scenario::pattern::Segment::{Any, At};
+use crate::scenario::pattern::{Pattern, each_value};
 
 /// A canonical dotted path in standard terms: `faults.0.lasts` becomes `faults.0.duration`.
 ///
 /// No scenario is needed, because a renamed key means the same in every kind of node, fault or mode.
 pub fn standard_path(path: &str) -> String {
     preferred_path(path, &|owner, parent| {
-        let mut owner = owner.iter().filter(|part| !part.contains('='));
+        let mut owner = owner.iter().filter(|segment| segment.tag().is_none());
         let matches_next =
-            |part: &&str| owner.next().is_some_and(|segment| *segment == "*" || segment == part);
+            |part: &&str| owner.next().is_some_and(|segment| segment.matches_key(part));
         parent.iter().all(matches_next) && owner.next().is_none()
     })
 }
 
 /// Tests whether a pattern matches a canonical path.
-type PathMatcher<'a> = &'a dyn Fn(&'static [&'static str], &[&str]) -> bool;
+type PathMatcher<'a> = &'a dyn Fn(Pattern, &[&str]) -> bool;
 
 fn preferred_path(path: &str, matches: PathMatcher<'_>) -> String {
     let parts: Vec<_> = path.split('.').collect();
@@ -60,10 +61,10 @@ pub fn standardized(scenario: &Value) -> Value {
         });
     }
     for section in ["controls", "faults"] {
-        each_value(&mut standard_json, &[section, "*"], &mut |item| {
+        each_value(&mut standard_json, &[At(section), Any], &mut |item| {
             let overrides = &item["when"].clone();
             let context = AliasResolver { scenario, overrides };
-            for pattern in [&["path"][..], &["also", "*"]] {
+            for pattern in TARGET_PATHS {
                 each_value(item, pattern, &mut |path| {
                     if let Value::String(path) = path {
                         *path = context.standard_path(path);

@@ -8,23 +8,25 @@ use serde_json::{Value, json};
 
 use super::group::{Group, groups};
 use super::{field, owners, storage};
+use crate::scenario::pattern::CALLS;
+use crate::scenario::pattern::Segment::{Any, At, When};
 use crate::scenario::{Call, Failed, Scenario};
 
 groups! {
     /// The keys of a call that [`Call`] has no field for.
-    pub struct CallKeys in ["calls", "*"] {
+    pub struct CallKeys in [CALLS, Any] {
         /// The keys of `connections`.
-        connections: PoolOptions = ["connections"];
+        connections: PoolOptions = [At("connections")];
         /// The keys of `bulkhead`.
-        bulkhead: InstanceLimits = ["bulkhead"];
+        bulkhead: InstanceLimits = [At("bulkhead")];
         /// The keys of a token bucket `limit`.
-        limit: UserLimit = ["limit", "by=token-bucket"];
+        limit: UserLimit = [At("limit"), When("by", &["token-bucket"])];
         /// The keys of `retry`.
-        retry: RetryKeys = ["retry"];
+        retry: RetryKeys = [At("retry")];
         /// The keys of `health_check`.
-        health_check: HealthCheckKeys = ["health_check"];
+        health_check: HealthCheckKeys = [At("health_check")];
         /// The keys of `eject`.
-        eject: EjectKeys = ["eject"];
+        eject: EjectKeys = [At("eject")];
     }
 }
 

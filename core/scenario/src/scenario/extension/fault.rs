@@ -7,16 +7,18 @@ use serde_json::Value;
 
 use super::group::groups;
 use crate::scenario::Scenario;
+use crate::scenario::pattern::FAULTS;
+use crate::scenario::pattern::Segment::{Any, When};
 
 groups! {
     /// The keys of a fault that the struct of its kind has no field for.
-    pub struct FaultKeys in ["faults", "*"] {
+    pub struct FaultKeys in [FAULTS, Any] {
         /// The keys of a rollout.
-        rollout: RestartOrder = ["fault=rollout"];
+        rollout: RestartOrder = [When("fault", &["rollout"])];
         /// The keys of a crash or a restart.
-        crash: DiskLoss = ["fault=crash|restart"];
+        crash: DiskLoss = [When("fault", &["crash", "restart"])];
         /// The keys of a slowdown.
-        slow: SlowDisk = ["fault=slow"];
+        slow: SlowDisk = [When("fault", &["slow"])];
     }
 }
 

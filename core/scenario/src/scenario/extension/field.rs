@@ -10,6 +10,7 @@ use serde_json::{Map, Value, json};
 use super::storage::{self, Settings};
 use super::{GROUPS, Group, owners};
 use crate::scenario::document::value_at;
+use crate::scenario::pattern::Segment;
 use crate::scenario::{
     Scenario, VERSION, challenge, introduction, pattern, positions, question, recorded,
     unknown_keys,
@@ -133,13 +134,15 @@ impl Field for Scenario {
 /// Adds extension keys to the schema of a handler step. This is separate because the scenario schema only references the step schema.
 pub(in crate::scenario) fn extend_step_schema(step: &mut Value) {
     for group in GROUPS.iter() {
-        if let Some(wildcard) = group.owner_pattern.iter().position(|part| *part == "**") {
+        if let Some(wildcard) =
+            group.owner_pattern.iter().position(|part| matches!(part, Segment::AnyDepth))
+        {
             add_group_to_schema(group, &group.owner_pattern[wildcard + 1..], step);
         }
     }
 }
 
-fn add_group_to_schema(group: &Group, owner: &[&str], schema: &mut Value) {
+fn add_group_to_schema(group: &Group, owner: &[Segment], schema: &mut Value) {
     let group_schema = (group.schema)();
     pattern::each_schema(schema, owner, &mut |owner| {
         for (key, key_schema) in group_schema["properties"].as_object().into_iter().flatten() {

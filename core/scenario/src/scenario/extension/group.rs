@@ -9,11 +9,12 @@ use serde_json::{Map, Value};
 use super::owners;
 use super::storage::Settings;
 use crate::scenario::defaults;
+use crate::scenario::pattern::Pattern;
 
 /// A declared struct whose keys appear in other objects, called its *owners*. Each key's default must leave behaviour unchanged.
 pub struct Group {
-    /// The [pattern](crate::scenario::pattern) of the owners' paths.
-    pub(super) owner_pattern: &'static [&'static str],
+    /// The pattern of the owners' paths.
+    pub(super) owner_pattern: Pattern,
     /// True if the keys duplicate optional count fields of the owner, and this group stores a value only when it is a percentage.
     pub(super) is_percentages: bool,
     pub(super) schema: fn() -> Value,
@@ -26,7 +27,7 @@ pub struct Group {
 impl Group {
     /// The group of the keys that `T` declares.
     pub const fn new<T: Field + 'static>(
-        owner: &'static [&'static str],
+        owner: Pattern,
         is_percentages: bool,
         defaults: &'static OnceLock<Map<String, Value>>,
     ) -> Self {
@@ -89,7 +90,7 @@ impl Group {
 /// Declares a struct with one field per extension group of a call, node, fault or step. The struct's pattern matches the call, node, fault or step,
 /// and each field's pattern is relative to it.
 macro_rules! groups {
-    ($(#[doc = $about:literal])+ pub struct $name:ident in [$($root:literal),+] $fields:tt) => {
+    ($(#[doc = $about:literal])+ pub struct $name:ident in [$($root:expr),+] $fields:tt) => {
         groups! { @expand $(#[doc = $about])+ $name [$($root),+] $fields }
     };
     (
@@ -142,7 +143,7 @@ macro_rules! groups {
             }
         }
     };
-    (@join [$($root:literal),*] [$($rest:literal),*]) => { &[$($root,)* $($rest),*] };
+    (@join [$($root:expr),*] [$($rest:expr),*]) => { &[$($root,)* $($rest),*] };
     (@marked) => { false };
     (@marked percentages) => { true };
 }

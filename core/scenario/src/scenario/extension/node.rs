@@ -5,32 +5,34 @@ use netsplit_base::time::Span;
 use netsplit_engine::plan::LifecycleSettings;
 
 use super::group::groups;
+use crate::scenario::pattern::NODES;
+use crate::scenario::pattern::Segment::{Any, At, When};
 
 groups! {
     /// The keys of a node that the struct of its kind has no field for. The groups of other kinds have their defaults.
-    pub struct NodeKeys in ["nodes", "*"] {
+    pub struct NodeKeys in [NODES, Any] {
         /// The keys of leader-follower `replication`.
-        followers: FollowerOptions = ["kind=store|database", "replication", "mode=leader-follower"];
+        followers: FollowerOptions = [When("kind", &["store", "database"]), At("replication"), When("mode", &["leader-follower"])];
         /// The keys of Raft `replication`.
-        raft: RaftVariants = ["kind=store|database", "replication", "mode=raft"];
+        raft: RaftVariants = [When("kind", &["store", "database"]), At("replication"), When("mode", &["raft"])];
         /// The keys of a key-value store's Raft `replication`.
-        forwarding: RaftForwarding = ["kind=store", "replication", "mode=raft"];
+        forwarding: RaftForwarding = [When("kind", &["store"]), At("replication"), When("mode", &["raft"])];
         /// The keys of an orchestrator.
-        undo: UndoRules = ["kind=orchestrator"];
+        undo: UndoRules = [When("kind", &["orchestrator"])];
         /// The keys of leaderless `replication`.
-        leaderless: LeaderlessVariants = ["kind=store", "replication", "mode=quorum"];
+        leaderless: LeaderlessVariants = [When("kind", &["store"]), At("replication"), When("mode", &["quorum"])];
         /// The keys of a cache.
-        cache: StatedHitRatio = ["kind=cache"];
+        cache: StatedHitRatio = [When("kind", &["cache"])];
         /// The keys of a service.
-        endpoints: EndpointRemoval = ["kind=service"];
+        endpoints: EndpointRemoval = [When("kind", &["service"])];
         /// The keys of `autoscale`.
-        autoscale: LagTarget = ["kind=service", "autoscale"];
+        autoscale: LagTarget = [When("kind", &["service"]), At("autoscale")];
         /// The keys of `startup`.
-        startup: StartupProbeSwitch = ["kind=service", "startup"];
+        startup: StartupProbeSwitch = [When("kind", &["service"]), At("startup")];
         /// The counts of `rollout` that are percentages.
-        percentages: RolloutPercentages = ["kind=service", "rollout"], @percentages;
+        percentages: RolloutPercentages = [When("kind", &["service"]), At("rollout")], @percentages;
         /// The keys of `rollout`.
-        rollout: ReplacementPolicy = ["kind=service", "rollout"];
+        rollout: ReplacementPolicy = [When("kind", &["service"]), At("rollout")];
     }
 }
 

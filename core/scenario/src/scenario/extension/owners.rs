@@ -1,12 +1,12 @@
 //! Finds the objects that a group adds keys to.
 //!
-//! An owner's [pattern](crate::scenario::pattern) has one wildcard. `*` is an entry of a map or a list, such as a call or a fault.
-//! `**` is any object at any depth, such as a step.
+//! An owner's [pattern](crate::scenario::pattern) has one wildcard. `Any` is an entry of a map or a list, such as a call or a fault.
+//! `AnyDepth` is any object at any depth, such as a step.
 
 use serde_json::{Map, Value};
 
 use super::Group;
-use crate::scenario::pattern::for_each_path;
+use crate::scenario::pattern::{Segment, for_each_path};
 
 /// Appends `key` to the dotted path `owner`.
 pub(super) fn join_path(owner: &str, key: &str) -> String {
@@ -14,9 +14,12 @@ pub(super) fn join_path(owner: &str, key: &str) -> String {
 }
 
 /// Builds a path from `pattern` by replacing its wildcard with `name`.
-pub(super) fn fill_wildcard(pattern: &[&str], name: &str) -> String {
-    let parts = pattern.iter().filter(|part| !part.contains('='));
-    let parts = parts.map(|part| if part.starts_with('*') { name } else { part });
+pub(super) fn fill_wildcard(pattern: &[Segment], name: &str) -> String {
+    let parts = pattern.iter().filter_map(|segment| match *segment {
+        Segment::At(key) => Some(key),
+        Segment::Any | Segment::AnyDepth => Some(name),
+        Segment::When(..) | Segment::Unless(..) => None,
+    });
     parts.collect::<Vec<_>>().join(".")
 }
 

@@ -14,14 +14,15 @@ use super::document::value_at;
 use super::pattern::{each_schema, for_each_path};
 use super::typed::input_text;
 use super::{Document, FaultKind, Scenario, challenge, parameter};
-use table::{NEEDS, Prerequisite};
+use table::Condition::{self, Has, Is, IsNot, Lacks};
+use table::{NEEDS, Prerequisite, Scope};
 
 /// Appends each prerequisite to the schema descriptions of the keys that depend on it.
 pub(super) fn add_to_schema(schema: &mut Value) {
     for (owner, needs) in NEEDS {
         each_schema(schema, owner, &mut |object| {
             for (keys, _, reason) in *needs {
-                for key in keys.split(' ') {
+                for key in *keys {
                     if let Some(Value::String(help)) =
                         object.pointer_mut(&format!("/properties/{key}/description"))
                     {
@@ -39,11 +40,11 @@ fn for_each_prerequisite(scenario: &Value, visit: &mut dyn FnMut(&str, &str, &Pr
         for_each_path(scenario, pattern, &mut String::new(), &mut |owner| {
             let object = value_at(scenario, owner).unwrap_or(&Value::Null);
             // Controls and the inspector refer to a fault by its name.
-            let name = item_name(object).filter(|_| pattern[0] == "faults");
+            let name = item_name(object).filter(|_| pattern[0].matches_key("faults"));
             let named_path = name.map(|name| format!("faults.{name}"));
             let owner = named_path.as_deref().unwrap_or(owner);
             for need in *needs {
-                for key in need.0.split(' ').filter(|key| object.get(key).is_some()) {
+                for key in need.0.iter().filter(|key| object.get(key).is_some()) {
                     visit(owner, key, need);
                 }
             }
@@ -64,8 +65,8 @@ pub fn inactive_parameters(document: &Document, part: &str) -> Vec<(String, Stri
 pub fn inactive_parameters_in(scenario: &Scenario, json: &Value) -> Vec<(String, String)> {
     let mutable_paths = paths_set_by_faults(scenario);
     let mut inactive = Vec::new();
-    for_each_prerequisite(json, &mut |owner, key, (_, condition, reason)| {
-        if !condition_may_hold(condition, owner, json, &mutable_paths) {
+    for_each_prerequisite(json, &mut |owner, key, (_, conditions, reason)| {
+        if !any_may_hold(conditions, owner, json, &mutable_paths) {
             inactive.push((format!("{owner}.{key}"), format!("No effect {reason}.")));
         }
     });
@@ -78,8 +79,8 @@ pub(crate) fn no_effect_notices(document: &Document, scenario: &Scenario) -> Vec
     let json = LazyCell::new(|| scenario.write());
     let mutable_paths = LazyCell::new(|| variable_paths(scenario));
     let mut notices: Vec<Notice> = Vec::new();
-    for_each_prerequisite(document.value(), &mut |owner, key, (_, condition, reason)| {
-        if condition_may_hold(condition, owner, &json, &mutable_paths)
+    for_each_prerequisite(document.value(), &mut |owner, key, (_, conditions, reason)| {
+        if any_may_hold(conditions, owner, &json, &mutable_paths)
             || !is_set_deliberately(document, scenario, &json, owner, key)
         {
             return;
@@ -157,41 +158,48 @@ pub(crate) fn is_variable(scenario: &Scenario, patterns: &[&str]) -> bool {
     let paths = variable_paths(scenario);
     patterns
         .iter()
-        .any(|pattern| overlaps_any_path(&pattern.split('.').collect::<Vec<_>>(), "", &paths))
+        .any(|pattern| overlaps_any_path(&pattern.split('.').collect::<Vec<_>>(), None, &paths))
 }
 
-/// Returns true if `condition` holds for the object at `owner`, or could hold because it depends on one of `mutable_paths`.
-fn condition_may_hold(condition: &str, owner: &str, json: &Value, mutable_paths: &[&str]) -> bool {
+/// Returns true if one of `conditions` holds for the object at `owner`, or could hold because it depends on one of `mutable_paths`.
+fn any_may_hold(
+    conditions: &[Condition],
+    owner: &str,
+    json: &Value,
+    mutable_paths: &[&str],
+) -> bool {
     let name = owner.split('.').nth(1).unwrap_or_default();
-    condition.split(" | ").any(|term| {
-        let predicate = term.trim_start_matches('!');
-        let (path, allowed_values) = predicate.split_once('=').unwrap_or((predicate, ""));
-        let mut parts: Vec<_> = owner.split('.').filter(|_| !path.starts_with('/')).collect();
-        for part in path.trim_start_matches('/').split('.') {
-            match part {
-                "^" => drop(parts.pop()),
-                "$" => parts.push(name),
-                _ => parts.push(part),
-            }
+    conditions.iter().any(|condition| {
+        let (Has(scope, path) | Lacks(scope, path) | Is(scope, path, _) | IsNot(scope, path, _)) =
+            condition;
+        let mut parts: Vec<_> = owner.split('.').collect();
+        match scope {
+            Scope::Own => {}
+            Scope::Parent => drop(parts.pop()),
+            Scope::Root => parts.clear(),
+            Scope::Link => parts = vec!["network", "links", name],
+            Scope::IncomingCall => parts = vec!["calls", "*"],
         }
-        let is_met = |value: &Value| match allowed_values {
-            "" => is_truthy(value),
-            _ => allowed_values.split('|').any(|word| word == input_text(value)),
+        parts.extend(path.split('.'));
+        let callee = matches!(scope, Scope::IncomingCall).then_some(name);
+        let is_met = |value: &Value| match condition {
+            Has(..) | Lacks(..) => is_truthy(value),
+            Is(.., words) | IsNot(.., words) => words.contains(&&*input_text(value)),
         };
-        any_match_at(json, &parts, name, &is_met) != term.starts_with('!')
-            || overlaps_any_path(&parts, name, mutable_paths)
+        any_match_at(json, &parts, callee, &is_met) == matches!(condition, Has(..) | Is(..))
+            || overlaps_any_path(&parts, callee, mutable_paths)
     })
 }
 
-fn segment_matches(part: &str, name: &str, key: &str) -> bool {
-    part == "*"
-        || part == key
-        || part == "*->$" && key.split_once("->").is_some_and(|(_, callee)| callee == name)
+/// With a `callee`, `*` matches only the calls to it.
+fn segment_matches(part: &str, callee: Option<&str>, key: &str) -> bool {
+    part == key
+        || part == "*" && (callee.is_none() || key.split_once("->").map(|(_, to)| to) == callee)
 }
 
-fn overlaps_any_path(parts: &[&str], name: &str, paths: &[&str]) -> bool {
+fn overlaps_any_path(parts: &[&str], callee: Option<&str>, paths: &[&str]) -> bool {
     let overlaps = |path: &&str| {
-        parts.iter().zip(path.split('.')).all(|(part, key)| segment_matches(part, name, key))
+        parts.iter().zip(path.split('.')).all(|(part, key)| segment_matches(part, callee, key))
     };
     paths.iter().any(overlaps)
 }
@@ -199,17 +207,17 @@ fn overlaps_any_path(parts: &[&str], name: &str, paths: &[&str]) -> bool {
 fn any_match_at(
     value: &Value,
     parts: &[&str],
-    name: &str,
+    callee: Option<&str>,
     is_met: &dyn Fn(&Value) -> bool,
 ) -> bool {
     let Some((part, rest)) = parts.split_first() else {
         return is_met(value);
     };
-    let child_matches = |inner: &Value| any_match_at(inner, rest, name, is_met);
+    let child_matches = |inner: &Value| any_match_at(inner, rest, callee, is_met);
     match value {
-        Value::Object(map) if part.starts_with('*') => {
-            map.iter().any(|(key, inner)| segment_matches(part, name, key) && child_matches(inner))
-        }
+        Value::Object(map) if *part == "*" => map
+            .iter()
+            .any(|(key, inner)| segment_matches(part, callee, key) && child_matches(inner)),
         Value::Array(items) if *part == "*" => items.iter().any(child_matches),
         _ => value_at(value, part).is_some_and(child_matches),
     }

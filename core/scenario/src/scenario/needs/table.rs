@@ -1,107 +1,138 @@
 //! The declaration of every key that has no effect without another setting.
 
-use crate::scenario::pattern::Pattern;
+use crate::scenario::pattern::Segment::{Any, At, When};
+use crate::scenario::pattern::{CALLS, FAULTS, NODES, Pattern};
+use Condition::{Has, Is, IsNot, Lacks};
+use Scope::{IncomingCall, Link, Own, Parent, Root};
 
-/// A prerequisite, as `(space-separated keys, condition under which they take effect, text that follows "has no effect")`.
-///
-/// A condition is a list of alternatives separated by ` | `. An alternative is either `path`, which requires a value that is not null, false, zero or
-/// empty, or `path=a|b`, which requires one of the listed values. A leading `!` negates an alternative. Paths are relative to the object that holds
-/// the keys; the prefix `^.` starts at its parent, and `/` at the root. In a path, `*` matches any entry, `$` is the name of the node or call, and
-/// `*->$` matches any call to the node.
-pub(super) type Prerequisite = (&'static str, &'static str, &'static str);
+/// A prerequisite, as `(keys, conditions of which one must hold for the keys to take effect, text that follows "has no effect")`.
+pub(super) type Prerequisite = (&'static [&'static str], &'static [Condition], &'static str);
+
+/// A test of the setting at a dotted path, in which `*` matches any entry.
+pub(super) enum Condition {
+    /// Its value is not null, false, zero or empty.
+    Has(Scope, &'static str),
+    Lacks(Scope, &'static str),
+    /// It has one of these values.
+    Is(Scope, &'static str, &'static [&'static str]),
+    IsNot(Scope, &'static str, &'static [&'static str]),
+}
+
+/// The object where the path of a condition starts.
+pub(super) enum Scope {
+    /// The object that holds the keys.
+    Own,
+    Parent,
+    Root,
+    /// The call's entry in `network.links`.
+    Link,
+    /// Any call to the node.
+    IncomingCall,
+}
+
+const RETRIES: Condition = IsNot(Own, "attempts", &["1"]);
+const HEDGES: Condition = Has(Parent, "hedge");
+const SEVERAL_REPLICAS: Condition = IsNot(Own, "replicas", &["1"]);
+const SET_FAULT: Condition = Is(Root, "faults.*.fault", &["set"]);
 
 const NEEDS_RETRIES: &str = "unless `attempts` is above 1";
 
 /// The prerequisites, grouped by object. Only the first unmet prerequisite of a key is reported.
 #[rustfmt::skip]
 pub(super) static NEEDS: &[(Pattern, &[Prerequisite])] = &[
-    (&["calls", "*"], &[
-        ("weights", "balance=weighted", "without `balance: weighted`"),
-        ("request_size response_size", "/network.bandwidth | /network.links.$.bandwidth", "without a `bandwidth` in `network`"),
+    (&[CALLS, Any], &[
+        (&["weights"], &[Is(Own, "balance", &["weighted"])], "without `balance: weighted`"),
+        (&["request_size", "response_size"], &[Has(Root, "network.bandwidth"), Has(Link, "bandwidth")], "without a `bandwidth` in `network`"),
     ]),
-    (&["calls", "*", "retry"], &[
-        ("backoff backoff_on base cap factor jitter budget active after_reset redispatch retry_after wait_for_deadline", "!attempts=1", NEEDS_RETRIES),
-        ("tokens", "!attempts=1 | ^.hedge", NEEDS_RETRIES),
-        ("on idempotent_only", "!attempts=1 | ^.hedge | ^.eject.retried_only", NEEDS_RETRIES),
-        ("host", "!attempts=1 | ^.hedge | ^.connections", NEEDS_RETRIES),
-        ("reselect", "!attempts=1 | ^.hedge | ^.connections", NEEDS_RETRIES),
-        ("reselect", "host=other", "unless `host` is other"),
-        ("base cap factor jitter backoff_on", "backoff=exponential", "without `backoff: exponential`"),
-        ("wait_for_deadline", "^.deadline | /calls.*.propagate | /calls.*.discovery", "without a `deadline`"),
-        ("wait_for_deadline", "backoff=exponential | retry_after", "without `backoff: exponential` or `retry_after`"),
+    (&[CALLS, Any, At("retry")], &[
+        (&["backoff", "backoff_on", "base", "cap", "factor", "jitter", "budget", "active", "after_reset", "redispatch", "retry_after", "wait_for_deadline"],
+            &[RETRIES], NEEDS_RETRIES),
+        (&["tokens"], &[RETRIES, HEDGES], NEEDS_RETRIES),
+        (&["on", "idempotent_only"], &[RETRIES, HEDGES, Has(Parent, "eject.retried_only")], NEEDS_RETRIES),
+        (&["host"], &[RETRIES, HEDGES, Has(Parent, "connections")], NEEDS_RETRIES),
+        (&["reselect"], &[RETRIES, HEDGES, Has(Parent, "connections")], NEEDS_RETRIES),
+        (&["reselect"], &[Is(Own, "host", &["other"])], "unless `host` is other"),
+        (&["base", "cap", "factor", "jitter", "backoff_on"], &[Is(Own, "backoff", &["exponential"])], "without `backoff: exponential`"),
+        (&["wait_for_deadline"], &[Has(Parent, "deadline"), Has(Root, "calls.*.propagate"), Has(Root, "calls.*.discovery")], "without a `deadline`"),
+        (&["wait_for_deadline"], &[Is(Own, "backoff", &["exponential"]), Has(Own, "retry_after")], "without `backoff: exponential` or `retry_after`"),
     ]),
-    (&["calls", "*", "breaker"], &[
-        ("failures", "!rate", "beside `rate`, which replaces it"),
-        ("longest", "!growth=1.0", "unless `growth` is above 1"),
+    (&[CALLS, Any, At("breaker")], &[
+        (&["failures"], &[Lacks(Own, "rate")], "beside `rate`, which replaces it"),
+        (&["longest"], &[IsNot(Own, "growth", &["1.0"])], "unless `growth` is above 1"),
     ]),
-    (&["calls", "*", "breaker", "rate"], &[
-        ("window", "!calls", "beside `calls`, which replaces it"),
-        ("slow", "^.slow", "without the breaker's `slow` threshold"),
+    (&[CALLS, Any, At("breaker"), At("rate")], &[
+        (&["window"], &[Lacks(Own, "calls")], "beside `calls`, which replaces it"),
+        (&["slow"], &[Has(Parent, "slow")], "without the breaker's `slow` threshold"),
     ]),
-    (&["calls", "*", "bulkhead"], &[("wait", "queue", "without a `queue`")]),
-    (&["calls", "*", "connections"], &[("idle", "reuse", "without `reuse`")]),
-    (&["network"], &[("reorder_by", "reorder", "without `reorder`")]),
-    (&["requests", "*"], &[
-        ("priority", "/nodes.*.queueing.order=priority|shares", "unless a node has `queueing: { order: priority }`"),
+    (&[CALLS, Any, At("bulkhead")], &[(&["wait"], &[Has(Own, "queue")], "without a `queue`")]),
+    (&[CALLS, Any, At("connections")], &[(&["idle"], &[Has(Own, "reuse")], "without `reuse`")]),
+    (&[At("network")], &[(&["reorder_by"], &[Has(Own, "reorder")], "without `reorder`")]),
+    (&[At("requests"), Any], &[
+        (&["priority"], &[Is(Root, "nodes.*.queueing.order", &["priority", "shares"])], "unless a node has `queueing: { order: priority }`"),
     ]),
-    (&["workload", "*"], &[("tokens", "/nodes.*.kind=projection", "without a projection")]),
-    (&["workload", "*", "mix"], &[
-        ("reads", "!requests", "beside `requests`, whose `weight` and `operation` decide the read ratio"),
-        ("reads", "!^.journey", "beside a `journey`"),
+    (&[At("workload"), Any], &[(&["tokens"], &[Is(Root, "nodes.*.kind", &["projection"])], "without a projection")]),
+    (&[At("workload"), Any, At("mix")], &[
+        (&["reads"], &[Lacks(Own, "requests")], "beside `requests`, whose `weight` and `operation` decide the read ratio"),
+        (&["reads"], &[Lacks(Parent, "journey")], "beside a `journey`"),
     ]),
-    (&["nodes", "*"], &[
-        ("connections", "/calls.*->$.connections | /calls.*->$.reconnect", "unless a call to this node has a connection pool (`connections`)"),
+    (&[NODES, Any], &[
+        (&["connections"], &[Has(IncomingCall, "connections"), Has(IncomingCall, "reconnect")],
+            "unless a call to this node has a connection pool (`connections`)"),
     ]),
-    (&["nodes", "*", "kind=cache"], &[
-        ("capacity ttl jitter coalesce lease eagerness warm", "!hit_ratio", "beside `hit_ratio`, which decides every lookup"),
-        ("sharded", "!replicas=1", "with one replica"),
-        ("write delay", "store", "without a backing `store`"),
-        ("delay", "write=behind", "without `write: behind`"),
-        ("jitter eagerness", "ttl", "without a `ttl`"),
-        ("lease", "coalesce | eagerness", "without `coalesce`"),
+    (&[NODES, Any, When("kind", &["cache"])], &[
+        (&["capacity", "ttl", "jitter", "coalesce", "lease", "eagerness", "warm"], &[Lacks(Own, "hit_ratio")],
+            "beside `hit_ratio`, which decides every lookup"),
+        (&["sharded"], &[SEVERAL_REPLICAS], "with one replica"),
+        (&["write", "delay"], &[Has(Own, "store")], "without a backing `store`"),
+        (&["delay"], &[Is(Own, "write", &["behind"])], "without `write: behind`"),
+        (&["jitter", "eagerness"], &[Has(Own, "ttl")], "without a `ttl`"),
+        (&["lease"], &[Has(Own, "coalesce"), Has(Own, "eagerness")], "without `coalesce`"),
     ]),
-    (&["nodes", "*", "kind=database"], &[
-        ("values rows isolation deadlock_timeout rules at_rest fencing statement", "transactions", "without `transactions`"),
+    (&[NODES, Any, When("kind", &["database"])], &[
+        (&["values", "rows", "isolation", "deadlock_timeout", "rules", "at_rest", "fencing", "statement"],
+            &[Has(Own, "transactions")], "without `transactions`"),
     ]),
-    (&["nodes", "*", "kind=router"], &[
-        ("points bound", "by=ring", "without consistent hashing"),
-        ("borders", "by=range", "without range partitioning"),
-        ("distance", "pairs", "without `cross_shard_transactions`"),
-        ("pace bandwidth", "/faults.*.fault=set", "unless a `set` fault makes keys move"),
-        ("key_size", "bandwidth", "without `bandwidth`"),
+    (&[NODES, Any, When("kind", &["router"])], &[
+        (&["points", "bound"], &[Is(Own, "by", &["ring"])], "without consistent hashing"),
+        (&["borders"], &[Is(Own, "by", &["range"])], "without range partitioning"),
+        (&["distance"], &[Has(Own, "pairs")], "without `cross_shard_transactions`"),
+        (&["pace", "bandwidth"], &[SET_FAULT], "unless a `set` fault makes keys move"),
+        (&["key_size"], &[Has(Own, "bandwidth")], "without `bandwidth`"),
     ]),
-    (&["nodes", "*", "kind=broker"], &[("fsync", "keeps=disk", "with `storage: memory`")]),
-    (&["nodes", "*", "replicated"], &[("minimum", "acknowledge=all", "without `acknowledge: all`")]),
-    (&["nodes", "*", "kind=locks"], &[("fsync", "!replicas=1", "with one replica, which keeps its locks in memory")]),
-    (&["nodes", "*", "kind=orchestrator"], &[
-        ("wait_for_running_steps compensate_unknown", "protocol=saga", "unless `protocol` is saga"),
-        ("wait_for_running_steps", "at_once | limit", "without `parallel_steps` or a saga deadline"),
+    (&[NODES, Any, When("kind", &["broker"])], &[(&["fsync"], &[Is(Own, "keeps", &["disk"])], "with `storage: memory`")]),
+    (&[NODES, Any, At("replicated")], &[(&["minimum"], &[Is(Own, "acknowledge", &["all"])], "without `acknowledge: all`")]),
+    (&[NODES, Any, When("kind", &["locks"])], &[(&["fsync"], &[SEVERAL_REPLICAS], "with one replica, which keeps its locks in memory")]),
+    (&[NODES, Any, When("kind", &["orchestrator"])], &[
+        (&["wait_for_running_steps", "compensate_unknown"], &[Is(Own, "protocol", &["saga"])], "unless `protocol` is saga"),
+        (&["wait_for_running_steps"], &[Has(Own, "at_once"), Has(Own, "limit")], "without `parallel_steps` or a saga deadline"),
     ]),
-    (&["nodes", "*", "kind=participant"], &[("fsync", "!store", "beside a remote `store`")]),
-    (&["nodes", "*", "kind=event-store"], &[("save trusts", "snapshots", "without `snapshot_interval`")]),
-    (&["nodes", "*", "cpu"], &[("period", "limit", "without `limit`")]),
-    (&["nodes", "*", "autoscale"], &[("target", "!lag", "beside `lag`, which replaces it")]),
-    (&["nodes", "*", "autoscale", "behavior", "down"], &[("period", "pods | percent", "without `pods` or `percent`")]),
-    (&["nodes", "*", "startup"], &[("delay period failures", "probe", "without the startup `probe`")]),
-    (&["nodes", "*", "replication", "mode=leader-follower"], &[
-        ("bound versions", "reads=bounded", "without `reads: bounded`"),
-        ("wait", "reads=own-writes|causal", "unless `reads` is read-your-writes or causal"),
-        ("leader_reads", "!reads=leader", "with `reads: leader`"),
+    (&[NODES, Any, When("kind", &["participant"])], &[(&["fsync"], &[Lacks(Own, "store")], "beside a remote `store`")]),
+    (&[NODES, Any, When("kind", &["event-store"])], &[(&["save", "trusts"], &[Has(Own, "snapshots")], "without `snapshot_interval`")]),
+    (&[NODES, Any, At("cpu")], &[(&["period"], &[Has(Own, "limit")], "without `limit`")]),
+    (&[NODES, Any, At("autoscale")], &[(&["target"], &[Lacks(Own, "lag")], "beside `lag`, which replaces it")]),
+    (&[NODES, Any, At("autoscale"), At("behavior"), At("down")], &[(&["period"], &[Has(Own, "pods"), Has(Own, "percent")], "without `pods` or `percent`")]),
+    (&[NODES, Any, At("startup")], &[(&["delay", "period", "failures"], &[Has(Own, "probe")], "without the startup `probe`")]),
+    (&[NODES, Any, At("replication"), When("mode", &["leader-follower"])], &[
+        (&["bound", "versions"], &[Is(Own, "reads", &["bounded"])], "without `reads: bounded`"),
+        (&["wait"], &[Is(Own, "reads", &["own-writes", "causal"])], "unless `reads` is read-your-writes or causal"),
+        (&["leader_reads"], &[IsNot(Own, "reads", &["leader"])], "with `reads: leader`"),
     ]),
-    (&["nodes", "*", "replication", "mode=quorum"], &[
-        ("patience", "spares", "without `spares`"),
-        ("handoff", "spares | coordinator_hints", "without `spares` or `coordinator_hints`"),
-        ("speculate_after", "!read_all_replicas", "without `read_all_replicas: false`"),
-        ("down_after", "!read_all_replicas | fail_fast", "without `read_all_replicas: false` or `fail_fast`"),
+    (&[NODES, Any, At("replication"), When("mode", &["quorum"])], &[
+        (&["patience"], &[Has(Own, "spares")], "without `spares`"),
+        (&["handoff"], &[Has(Own, "spares"), Has(Own, "coordinator_hints")], "without `spares` or `coordinator_hints`"),
+        (&["speculate_after"], &[Lacks(Own, "read_all_replicas")], "without `read_all_replicas: false`"),
+        (&["down_after"], &[Lacks(Own, "read_all_replicas"), Has(Own, "fail_fast")], "without `read_all_replicas: false` or `fail_fast`"),
     ]),
-    (&["nodes", "*", "replication", "mode=multi-leader"], &[("wait", "sessions | dependencies", "without `sessions` or `dependencies`")]),
-    (&["nodes", "*", "replication", "mode=raft"], &[
-        ("drift_bound", "reads=lease", "without lease reads"),
-        ("sticky_followers announce_commits ignore_candidates follower_requests", "!replicas=1", "with one replica"),
-        ("transition learners", "/faults.*.fault=set", "unless a `set` fault changes `members`"),
+    (&[NODES, Any, At("replication"), When("mode", &["multi-leader"])], &[
+        (&["wait"], &[Has(Own, "sessions"), Has(Own, "dependencies")], "without `sessions` or `dependencies`"),
     ]),
-    (&["faults", "*", "fault=clock"], &[
-        ("at lasts", "offset | !rate=1.0", "without an `offset` or a `rate`"),
-        ("behind", "offset", "without an `offset`"),
+    (&[NODES, Any, At("replication"), When("mode", &["raft"])], &[
+        (&["drift_bound"], &[Is(Own, "reads", &["lease"])], "without lease reads"),
+        (&["sticky_followers", "announce_commits", "ignore_candidates", "follower_requests"], &[SEVERAL_REPLICAS], "with one replica"),
+        (&["transition", "learners"], &[SET_FAULT], "unless a `set` fault changes `members`"),
+    ]),
+    (&[FAULTS, Any, When("fault", &["clock"])], &[
+        (&["at", "lasts"], &[Has(Own, "offset"), IsNot(Own, "rate", &["1.0"])], "without an `offset` or a `rate`"),
+        (&["behind"], &[Has(Own, "offset")], "without an `offset`"),
     ]),
 ];

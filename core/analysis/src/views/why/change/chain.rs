@@ -1,6 +1,6 @@
 //! Explains one result of one run: its main cause, and the links that most of that cause's occurrences share.
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::internal::{SortedMap, split_metric_id};
 use netsplit_base::params::capital;
 use netsplit_base::unit::Unit;
 use netsplit_engine::internal::QuorumStore;
@@ -15,7 +15,6 @@ use super::super::groups::stratified_sample;
 use super::super::links::{has_traced_root, is_ordinary};
 use super::super::{Place, words};
 use super::Attribution;
-use super::evidence::split_metric_id;
 use super::harms::{DOMINANT_RATIO, main_growth, victims_phrase};
 use super::latency::{self, LatencyBand};
 use super::profile::Profile;

@@ -1,8 +1,9 @@
 //! The words for one effect, with or without its cause.
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_model::internal::cause::Harm;
 
-use super::evidence::{Effect, Subject, split_metric_id};
+use super::evidence::{Effect, Subject};
 use super::latency::{self, LatencyBand};
 use super::study::{AFTER, BEFORE, ChangeStudy, RequiredRun};
 use super::{CauseTotals, Clause, MAX_TRACED_SEEDS, RunPair, harms};

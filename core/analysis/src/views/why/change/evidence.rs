@@ -1,5 +1,6 @@
 //! Ranks the differences between paired runs, and separates real effects from noise.
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Metric};
 use netsplit_base::unit::Unit;
@@ -57,11 +58,6 @@ pub(super) struct Effect<'a> {
     pub(super) is_confirmed: bool,
     /// True if the metric is displayed to the user.
     pub(super) is_seen: bool,
-}
-
-/// Splits the id of a metric into its base and its request type.
-pub(super) fn split_metric_id(id: &str) -> (&str, Option<&str>) {
-    id.split_once(" of ").map_or((id, None), |(base, kind)| (base, Some(kind)))
 }
 
 impl<'a> Subject<'a> {

@@ -4,7 +4,7 @@ mod focus;
 
 use std::sync::Arc;
 
-use netsplit_base::internal::SortedMap;
+use netsplit_base::internal::{SortedMap, split_metric_id};
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::Instant;
@@ -23,7 +23,6 @@ use super::super::groups::stratified_sample;
 use super::super::journey::Outage;
 use super::super::links::has_traced_root;
 use super::chain::Links;
-use super::evidence::split_metric_id;
 use super::mix::MeasuredRequest;
 use super::tally::CauseTotals;
 use crate::experiment::traced_rerun;

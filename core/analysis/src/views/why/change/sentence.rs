@@ -1,10 +1,11 @@
 //! Selects the effects to report.
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_model::internal::cause::{Family, Harm, is_latency};
 
 use super::clauses::{cause_clause, describe_effect, representative_runs};
 use super::draft::{Connective, Draft, Statement};
-use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject, split_metric_id};
+use super::evidence::{self, Effect, MAX_SEEDS, MIN_TRADE_OFF_SIZE, Subject};
 use super::latency::LatencyBand;
 use super::settings::SettingInfluence;
 use super::study::{AFTER, BEFORE, ChangeStudy, DesignId, RequiredRun};

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use netsplit_base::internal::split_metric_id;
 use netsplit_base::sort;
 use netsplit_base::summary::Summary;
 use netsplit_base::time::{Instant, Span};
@@ -13,8 +14,8 @@ use netsplit_model::internal::cause::Harm;
 
 use super::super::latency::{LatencyBand, TRACES_PER_PERCENTILE};
 use super::{
-    MAX_WITNESSES, Profile, Profiler, sample_parts, split_metric_id, stalled_request,
-    stratified_sample, untraced_witnesses,
+    MAX_WITNESSES, Profile, Profiler, sample_parts, stalled_request, stratified_sample,
+    untraced_witnesses,
 };
 use crate::experiment::{Run, traced_rerun};
 
