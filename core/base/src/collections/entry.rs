@@ -46,14 +46,6 @@ impl<'a, K, V> Entry<'a, K, V> {
     {
         self.or_insert_with(V::default)
     }
-
-    #[expect(clippy::return_self_not_must_use, reason = "the change is the result")]
-    pub fn and_modify(mut self, modify: impl FnOnce(&mut V)) -> Self {
-        if let Self::Occupied(entry) = &mut self {
-            modify(entry.get_mut());
-        }
-        self
-    }
 }
 
 impl<'a, K, V> VacantEntry<'a, K, V> {

@@ -104,10 +104,6 @@ impl<T: Ord> SortedSet<T> {
         smaller_set.iter().filter(|item| larger_set.contains(item))
     }
 
-    pub fn is_subset(&self, other: &Self) -> bool {
-        self.difference(other).next().is_none()
-    }
-
     pub fn is_disjoint(&self, other: &Self) -> bool {
         self.intersection(other).next().is_none()
     }
