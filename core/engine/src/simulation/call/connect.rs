@@ -13,11 +13,10 @@ use netsplit_base::luck::{DrawKey, Fortune, Purpose};
 
 use crate::gate::{Connection, GATES};
 use crate::packet::{Body, CallId, Packet, Request};
-use crate::payload::{PayloadTag, SessionVersions};
 use crate::simulation::event::Event;
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, CallContext, Caller, Tickets};
-use crate::vocabulary::{MessageKind, NO_REQUEST, Outcome, Verb};
+use crate::vocabulary::{MessageKind, NO_REQUEST, Outcome};
 
 impl Simulation {
     /// Starts opening a pool connection on a route, to `instance` or to any instance. Returns the connection's id.
@@ -85,19 +84,7 @@ impl Simulation {
             let avoid = excluded.as_deref().unwrap_or_default();
             self.settings.routes[route as usize].pick_instance(load_balancer, 0, draw, avoid)
         };
-        let context = CallContext {
-            stream_key,
-            lineage: stream_key,
-            request: NO_REQUEST,
-            key: 0,
-            value: 0,
-            tag: PayloadTag::VALUE,
-            versions: SessionVersions::NONE,
-            endpoint: 0,
-            verb: Verb::Read,
-            is_original: false,
-            traced: self.is_traced(entity, key),
-        };
+        let context = CallContext::without_request(stream_key, self.is_traced(entity, key));
         let mut call = Call::new(Caller::Gate(gate), process, route, callee, context);
         call.start_attempt(callee, Tickets::default(), self.now);
         (self.calls.insert(call), call, instance.is_some() || excluded.is_some())

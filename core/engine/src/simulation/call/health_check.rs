@@ -13,14 +13,13 @@ use std::sync::Arc;
 use netsplit_base::luck::{DrawKey, Fortune, Purpose};
 
 use crate::packet::{Body, CONNECTION_RESET, CallId, Packet, Request};
-use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::CheckSettings;
 use crate::plan::options::PlanOptions;
 use crate::simulation::event::{Event, HealthCheck};
 use crate::simulation::run::Simulation;
 use crate::simulation::state::call::{Call, CallContext, Caller, Tickets};
 use crate::simulation::state::listings::Unlisted;
-use crate::vocabulary::{HealthChange, MessageKind, NO_REQUEST, Observed, Outcome, Verb};
+use crate::vocabulary::{HealthChange, MessageKind, Observed, Outcome};
 
 impl Simulation {
     fn health_check_settings(&self, route: u16) -> Option<CheckSettings> {
@@ -73,19 +72,8 @@ impl Simulation {
         }
         let stream_key = self.health_check_stream_key(check, sequence);
         let traced = self.is_traced(route_plan.entity, DrawKey::leg(stream_key, 0, 0));
-        let context = CallContext {
-            stream_key,
-            lineage: stream_key,
-            request: NO_REQUEST,
-            key: 0,
-            value: 0,
-            tag: PayloadTag::VALUE,
-            versions: SessionVersions::NONE,
-            endpoint: 0,
-            verb: Verb::Read,
-            is_original: true,
-            traced,
-        };
+        let context =
+            CallContext { is_original: true, ..CallContext::without_request(stream_key, traced) };
         let mut call = Call::new(Caller::HealthCheck(sequence), process, route, callee, context);
         call.start_attempt(callee, Tickets::default(), self.now);
         let id = self.calls.insert(call);

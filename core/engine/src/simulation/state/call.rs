@@ -13,7 +13,7 @@ use crate::packet::CONNECTION_RESET;
 use crate::payload::{PayloadTag, SessionVersions};
 use crate::plan::{RetryHost, RouteSettings};
 use crate::recording::accesses::AccessId;
-use crate::vocabulary::{Outcome, Verb};
+use crate::vocabulary::{NO_REQUEST, Outcome, Verb};
 
 /// A call in flight.
 #[derive(Clone, Copy, Debug)]
@@ -222,6 +222,25 @@ pub(crate) struct CallContext {
     /// True if the call is not a retry and no upstream retry caused it.
     pub(crate) is_original: bool,
     pub(crate) traced: bool,
+}
+
+impl CallContext {
+    /// The context of a connection attempt or a health check, which serves no request and carries no data.
+    pub(crate) fn without_request(stream_key: Fortune, traced: bool) -> Self {
+        Self {
+            stream_key,
+            lineage: stream_key,
+            request: NO_REQUEST,
+            key: 0,
+            value: 0,
+            tag: PayloadTag::VALUE,
+            versions: SessionVersions::NONE,
+            endpoint: 0,
+            verb: Verb::Read,
+            is_original: false,
+            traced,
+        }
+    }
 }
 
 impl Call {
