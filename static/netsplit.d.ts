@@ -1546,7 +1546,7 @@ export type ScenarioFields<Short> = {
   };
   /** The lab's id, if this scenario is a lab. */
   id?: string | null;
-  /** Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below each. */
+  /** Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below the slider in use, if its curve is flat. */
   immune_to?: string[];
   /** Follows one request of a built-in lab's default run, before the lab asks its question. */
   introduction?: {
@@ -3940,7 +3940,7 @@ export type ScenarioFields<Short> = {
       says?: string;
       /** The settings that this experiment applies, keyed by control name or parameter path. */
       set?: Record<string, unknown>;
-      /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the value of every metric listed in `shows`. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it. */
+      /** The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change each listed metric, or quote it in its answer. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it. */
       shows?: ({
         /** The metric whose tile is shown. */
         metric: string;

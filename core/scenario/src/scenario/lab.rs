@@ -214,8 +214,8 @@ declare! {
         set: BTreeMap<String, Value> = BTreeMap::new();
         /// The simulated time at which playback of this experiment starts. By default, it starts just before an example of the experiment's effect.
         at: Option<Span> = None, in 0.0..=86400.0;
-        /// The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change the
-        /// value of every metric listed in `shows`. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it.
+        /// The parts of the page, such as metrics or tabs, that this experiment opens or highlights. The experiment must change
+        /// each listed metric, or quote it in its answer. If `shows` lists a correctness check (verdict), the experiment must change that check's result or produce evidence for it.
         shows: Vec<Shown> = Vec::new();
     }
 }

@@ -21,7 +21,7 @@ declare! {
         question: String = String::new(), @fixed;
         /// Names of up to two sliders that the page shows beside the control of each step. By default, they are latency and packet loss.
         default_sliders: Vec<String> = Vec::new(), @fixed;
-        /// Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below each.
+        /// Names of sliders that hardly change the first two `story.tiles`, if that is the lesson. The page says so below the slider in use, if its curve is flat.
         immune_to: Vec<String> = Vec::new(), @fixed;
     }
 }

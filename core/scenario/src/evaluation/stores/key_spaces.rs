@@ -280,7 +280,7 @@ impl<'a> Walk<'a> {
         reach
     }
 
-    /// Relates the steps that fail over to those after the jump at `jump`: a cache to its load, or a `try` to its complete `else`.
+    /// Records that the steps after `jump` are the fallback of earlier steps: the load after a cache miss, or the complete `else` of a `try`.
     fn relate(
         &mut self,
         program: &Program,
