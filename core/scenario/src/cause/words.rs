@@ -21,8 +21,22 @@ pub enum Extent {
     Process,
     /// Several replicas, or an unknown replica.
     SomeReplicas,
+    /// This many replicas at once: more than one, but not all. They are counted where `*` is the subject.
+    Replicas(usize),
     /// Every replica at once.
     WholeNode,
+}
+
+impl Extent {
+    /// The extent of a state that `count` of `total` replicas are in. `is_exact` is false if a process stands for its whole node.
+    pub fn of([count, total]: [usize; 2], is_exact: bool) -> Self {
+        match count {
+            _ if count == total => Self::WholeNode,
+            2.. => Self::Replicas(count),
+            _ if is_exact => Self::Process,
+            _ => Self::SomeReplicas,
+        }
+    }
 }
 
 /// Inserts the labels of a place into a phrase. `is_exact` is false if a process stands for its whole node.
@@ -48,7 +62,10 @@ pub fn locate_extent(phrase: &str, place: Place, extent: Extent, shape: &Shape) 
     };
     let mut text = String::new();
     // "Orders' queue", not "Orders's queue".
-    let phrase = phrase.replace("@'s", if label(node).ends_with('s') { "@'" } else { "@'s" });
+    let mut phrase = phrase.replace("@'s", if label(node).ends_with('s') { "@'" } else { "@'s" });
+    if let Extent::Replicas(count) = extent {
+        phrase = phrase.replace("* is ", &format!("{count} replicas of @ are "));
+    }
     for letter in phrase.chars() {
         match (letter, place, caller) {
             ('#' | '*', Place::Process(process), _) if matches!(extent, Extent::Process) => {
