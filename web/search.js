@@ -6,7 +6,10 @@ import { stemmer } from "stemmer";
 /** @typedef {{ url: string, title: string, keywords: string[], text: string, picture?: string }} Entry */
 /** @typedef {import("minisearch").SearchResult} Result */
 
-const STOP_WORDS = new Set("a an and are at by can do does for from how i if in is it my of on or the to vs what when why with".split(" "));
+const STOP_WORDS = new Set([
+  "a", "an", "and", "are", "at", "by", "can", "do", "does", "for", "from", "how", "i", "if", "in", "is", "it", "my", "of", "on", "or", "the", "to",
+  "vs", "what", "when", "why", "with",
+]);
 const WORD = /([\p{L}\p{N}]+)/gu;
 const MAX_RESULTS = 30;
 const KEYWORD_BOOST = 8;

@@ -6,7 +6,11 @@ const OPEN_TAG: &str = "<netsplit-lab";
 const CLOSE_TAG: &str = "</netsplit-lab>";
 
 /// Attributes that do not override the block's simulation settings.
-const NEUTRAL_ATTRIBUTES: &str = "source src id class className style title height max-height hide theme autoplay controls tiles view chart figure t from to";
+#[rustfmt::skip]
+const NEUTRAL_ATTRIBUTES: &[&str] = &[
+    "source", "src", "id", "class", "className", "style", "title", "height", "max-height", "hide", "theme", "autoplay", "controls", "tiles", "view",
+    "chart", "figure", "t", "from", "to",
+];
 
 /// Reads the elements that contain or refer to a block, and replaces them with spaces in `rest`.
 pub(super) fn extract_embeds(rest: &mut String) -> Vec<Embed> {
@@ -22,7 +26,7 @@ pub(super) fn extract_embeds(rest: &mut String) -> Vec<Embed> {
         let attribute =
             |name: &str| attributes.iter().find(|&&(key, _)| key == name).map(|&(_, value)| value);
         let is_neutral = |name: &str| {
-            NEUTRAL_ATTRIBUTES.split(' ').any(|neutral| neutral == name)
+            NEUTRAL_ATTRIBUTES.contains(&name)
                 || name.starts_with("data-")
                 || name.starts_with("aria-")
         };

@@ -1,7 +1,4 @@
 //! Represents directives (the statements of nginx and HAProxy files) and reports import notes about them.
-//!
-//! A list of names is one string with spaces between the names. A `*` at the start or end of a name matches any text, and a `+`
-//! matches a space.
 
 use std::borrow::Cow;
 use std::cell::RefCell;
@@ -102,7 +99,7 @@ impl LocatedDirective<'_> {
     }
 
     /// Reports a directive that was not applied.
-    pub(super) fn report_unapplied(self, unrelated: &str, not_modelled: &str) {
+    pub(super) fn report_unapplied(self, unrelated: &[&str], not_modelled: &[&str]) {
         let name = &self.directive.name;
         if matches_any_pattern(name, not_modelled) {
             self.add_note(NOT_MODELLED);
@@ -134,10 +131,9 @@ pub(super) fn child_path(parent: &str, child: &str) -> String {
     if parent.is_empty() { child.to_owned() } else { format!("{parent}.{child}") }
 }
 
-/// Whether `name` matches any pattern in the space-separated list `names`.
-pub(super) fn matches_any_pattern(name: &str, names: &str) -> bool {
-    let name = name.replace(' ', "+");
-    names.split_whitespace().any(|pattern| {
+/// Whether `name` matches any of `patterns`. A `*` at the start or end of a pattern matches any text.
+pub(super) fn matches_any_pattern(name: &str, patterns: &[&str]) -> bool {
+    patterns.iter().any(|&pattern| {
         (pattern.strip_suffix('*')).is_some_and(|prefix| name.starts_with(prefix))
             || (pattern.strip_prefix('*')).is_some_and(|suffix| name.ends_with(suffix))
             || name == pattern

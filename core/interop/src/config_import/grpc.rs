@@ -16,10 +16,11 @@ use super::names::check_policy_count;
 use crate::input::Refusal;
 
 /// The keys that only a service config has.
-const CONFIG_KEYS: &str = "methodConfig loadBalancingConfig retryThrottling hedgingPolicy";
+const CONFIG_KEYS: &[&str] =
+    &["methodConfig", "loadBalancingConfig", "retryThrottling", "hedgingPolicy"];
 
 /// The keys of a `MethodConfig` that hold call policies.
-const METHOD_KEYS: &str = "timeout retryPolicy hedgingPolicy";
+const METHOD_KEYS: &[&str] = &["timeout", "retryPolicy", "hedgingPolicy"];
 
 /// Clients treat a higher `maxAttempts` as this value.
 const MAX_ATTEMPTS: u32 = 5;
@@ -28,8 +29,11 @@ const MAX_ATTEMPTS: u32 = 5;
 const ANY_METHOD: &str = "/*";
 
 /// The gRPC status code names, in numeric order.
-const STATUS_CODES: &str = "OK CANCELLED UNKNOWN INVALID_ARGUMENT DEADLINE_EXCEEDED NOT_FOUND ALREADY_EXISTS PERMISSION_DENIED \
-    RESOURCE_EXHAUSTED FAILED_PRECONDITION ABORTED OUT_OF_RANGE UNIMPLEMENTED INTERNAL UNAVAILABLE DATA_LOSS UNAUTHENTICATED";
+#[rustfmt::skip]
+const STATUS_CODES: &[&str] = &[
+    "OK", "CANCELLED", "UNKNOWN", "INVALID_ARGUMENT", "DEADLINE_EXCEEDED", "NOT_FOUND", "ALREADY_EXISTS", "PERMISSION_DENIED", "RESOURCE_EXHAUSTED",
+    "FAILED_PRECONDITION", "ABORTED", "OUT_OF_RANGE", "UNIMPLEMENTED", "INTERNAL", "UNAVAILABLE", "DATA_LOSS", "UNAUTHENTICATED",
+];
 
 /// Whether the text is a gRPC service config.
 pub(super) fn is_grpc_config(text: &str) -> bool {
@@ -46,7 +50,7 @@ fn is_service_config(value: &Value) -> bool {
     has_any_key(value, CONFIG_KEYS)
         || get_field(value, "loadBalancingPolicy").is_some_and(Value::is_string)
         || retry_policy
-            .is_some_and(|policy| has_any_key(policy, "maxAttempts retryableStatusCodes"))
+            .is_some_and(|policy| has_any_key(policy, &["maxAttempts", "retryableStatusCodes"]))
 }
 
 /// Reads the call policies, keyed by channel and method.
@@ -171,12 +175,12 @@ struct Channel {
 
 impl Channel {
     fn add_service_config(&mut self, mut config: Fields<'_>) -> Result<(), Refusal> {
-        self.is_whole |= config.has_any_key("methodConfig");
+        self.is_whole |= config.has_any_key(&["methodConfig"]);
         self.read_balancer(&mut config);
         if let Some(mut throttling) = config.take_message("retryThrottling") {
             self.max_tokens = throttling.take_uint("maxTokens");
             self.token_ratio = throttling.take_number("tokenRatio");
-            throttling.report_unread("", "");
+            throttling.report_unread(&[], &[]);
         }
         for entry in config.take_messages("methodConfig") {
             self.add_methods(entry)?;
@@ -184,13 +188,13 @@ impl Channel {
         if config.has_any_key(METHOD_KEYS) && !self.is_whole {
             return self.add_methods(config);
         }
-        config.report_unread("", "healthCheckConfig");
+        config.report_unread(&[], &["healthCheckConfig"]);
         Ok(())
     }
 
     /// Reads a `MethodConfig`.
     fn add_methods(&mut self, mut entry: Fields<'_>) -> Result<(), Refusal> {
-        let is_named = entry.has_any_key("name");
+        let is_named = entry.has_any_key(&["name"]);
         let mut names: Vec<_> = entry.take_messages("name").into_iter().map(method_name).collect();
         if !is_named && !self.is_whole {
             names.push(ANY_METHOD.to_owned());
@@ -213,7 +217,10 @@ impl Channel {
             }
             check_policy_count(self.policy_by_method.len())?;
         }
-        entry.report_unread("maxRequestMessageBytes maxResponseMessageBytes", "waitForReady");
+        entry.report_unread(
+            &["maxRequestMessageBytes", "maxResponseMessageBytes"],
+            &["waitForReady"],
+        );
         Ok(())
     }
 
@@ -286,7 +293,7 @@ fn method_name(mut name: Fields<'_>) -> String {
             format!("//{method}")
         }
     };
-    name.report_unread("", "");
+    name.report_unread(&[], &[]);
     path
 }
 
@@ -295,7 +302,7 @@ fn read_method_policy(entry: &mut Fields<'_>) -> CallJson {
     let retry_policy = entry.take_message("retryPolicy");
     let is_retried = retry_policy.is_some();
     let key = if is_retried { "deadline" } else { "timeout" };
-    let has_timeout = entry.has_any_key("timeout");
+    let has_timeout = entry.has_any_key(&["timeout"]);
     call.set(key, entry.take_duration("timeout"));
     if let Some(policy) = retry_policy {
         read_retries(policy, &mut call);
@@ -337,13 +344,13 @@ fn read_hedging(mut policy: Fields<'_>, call: &mut CallJson) {
     }
     call.set("hedge.after", Some(delay.max(MIN_DELAY)));
     call.set("hedge.budget", Some(Share(1.0)));
-    policy.report_unread("", "nonFatalStatusCodes");
+    policy.report_unread(&[], &["nonFatalStatusCodes"]);
 }
 
 fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
     const STATUS_CODES_KEY: &str = "retryableStatusCodes";
     for key in ["initialBackoff", "maxBackoff", "backoffMultiplier", STATUS_CODES_KEY] {
-        if !policy.has_any_key(key) {
+        if !policy.has_any_key(&[key]) {
             policy.add_note(key, "missing, although gRPC requires it");
         }
     }
@@ -376,13 +383,13 @@ fn read_retries(mut policy: Fields<'_>, call: &mut CallJson) {
         }
     }
     call.set_retry_on(&failures);
-    policy.report_unread("", "perAttemptRecvTimeout");
+    policy.report_unread(&[], &["perAttemptRecvTimeout"]);
 }
 
 /// Parses a status code given by number or by case-insensitive name.
 fn parse_status_code(value: &Value) -> Option<&'static str> {
     let text = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-    let mut codes = STATUS_CODES.split(' ');
+    let mut codes = STATUS_CODES.iter().copied();
     match text.parse() {
         Ok(number) => codes.nth(number),
         Err(_) => codes.find(|code| code.eq_ignore_ascii_case(&text)),

@@ -65,12 +65,12 @@ pub(super) fn get_field<'a>(value: &'a Value, name: &str) -> Option<&'a Value> {
 }
 
 /// Whether an object has one of the keys.
-pub(super) fn has_any_key(value: &Value, names: &str) -> bool {
-    names.split(' ').any(|name| get_field(value, name).is_some())
+pub(super) fn has_any_key(value: &Value, names: &[&str]) -> bool {
+    names.iter().any(|name| get_field(value, name).is_some())
 }
 
-pub(super) fn is_listed(key: &str, names: &str) -> bool {
-    names.split(' ').any(|name| is_same_key(key, name))
+pub(super) fn is_listed(key: &str, names: &[&str]) -> bool {
+    names.iter().any(|name| is_same_key(key, name))
 }
 
 impl<'a> Fields<'a> {
@@ -91,7 +91,7 @@ impl<'a> Fields<'a> {
         entry.map(|(_, value)| *value)
     }
 
-    pub(super) fn has_any_key(&self, names: &str) -> bool {
+    pub(super) fn has_any_key(&self, names: &[&str]) -> bool {
         self.unread.iter().any(|(key, _)| is_listed(key, names))
     }
 
@@ -167,7 +167,7 @@ impl<'a> Fields<'a> {
     }
 
     /// Reports the remaining fields, except for the `unrelated` ones, which do not affect call policies.
-    pub(super) fn report_unread(self, unrelated: &str, not_modelled: &str) {
+    pub(super) fn report_unread(self, unrelated: &[&str], not_modelled: &[&str]) {
         for (key, value) in &self.unread {
             if is_listed(key, not_modelled) {
                 if !is_off(value) {

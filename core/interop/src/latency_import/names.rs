@@ -7,20 +7,25 @@ use netsplit_base::time::Span;
 use super::values;
 
 /// Words that name a latency.
-const LATENCY_WORDS: &str = "latency latencies lat duration durations elapsed rtt rt took responsetime roundtrip latenz dauer antwortzeit \
-    latence durée latencia duración latência duração";
+#[rustfmt::skip]
+const LATENCY_WORDS: &[&str] = &[
+    "latency", "latencies", "lat", "duration", "durations", "elapsed", "rtt", "rt", "took", "responsetime", "roundtrip", "latenz", "dauer",
+    "antwortzeit", "latence", "durée", "latencia", "duración", "latência", "duração",
+];
 
 /// Words that name another quantity, or a statistic of several latencies.
-const NON_LATENCY_WORDS: &str = "timestamp ts epoch unix date start started end ended at offset id index seq count requests bytes size kb mb \
-    status code rate rps qps throughput per percent timeout limit threshold budget avg average mean std stddev stdev sum jitter";
+#[rustfmt::skip]
+const NON_LATENCY_WORDS: &[&str] = &[
+    "timestamp", "ts", "epoch", "unix", "date", "start", "started", "end", "ended", "at", "offset", "id", "index", "seq", "count", "requests",
+    "bytes", "size", "kb", "mb", "status", "code", "rate", "rps", "qps", "throughput", "per", "percent", "timeout", "limit", "threshold", "budget",
+    "avg", "average", "mean", "std", "stddev", "stdev", "sum", "jitter",
+];
 
 /// Words that are ignored when grouping percentile columns by subject.
-const FILLER_WORDS: &str =
-    "line percentile percentiles pct perc response res resp time times total in";
-
-fn contains_word(list: &str, word: &str) -> bool {
-    list.split(' ').any(|candidate| candidate == word)
-}
+#[rustfmt::skip]
+const FILLER_WORDS: &[&str] = &[
+    "line", "percentile", "percentiles", "pct", "perc", "response", "res", "resp", "time", "times", "total", "in",
+];
 
 /// A name, split into lower-case words.
 pub(super) struct TokenizedName {
@@ -53,23 +58,24 @@ impl TokenizedName {
         let words: Vec<String> = spaced_text.split_whitespace().map(str::to_owned).collect();
         let divisor = text.rsplit_once('/').map(|(_, rest)| rest.trim_end_matches([')', ']']));
         let is_rate = matches!(divisor, Some("s" | "sec" | "second"))
-            && !words.iter().any(|word| contains_word(LATENCY_WORDS, word) || word == "time");
+            && !words.iter().any(|word| LATENCY_WORDS.contains(&word.as_str()) || word == "time");
         Self { words, is_rate }
     }
 
-    /// Whether the name contains any word of the space-separated `list`.
-    pub(super) fn has_any_word(&self, list: &str) -> bool {
-        self.words.iter().any(|word| contains_word(list, word))
+    /// Whether the name contains any word of `list`.
+    pub(super) fn has_any_word(&self, list: &[&str]) -> bool {
+        self.words.iter().any(|word| list.contains(&word.as_str()))
     }
 
     /// The time unit in the name. `us` and `s` count only as the last word, since `us_east` is a region.
     pub(super) fn unit(&self) -> Option<Span> {
         let mut words = self.words.iter().rev().enumerate();
         let unit = words.find_map(|(from_end, word)| {
-            values::parse_unit(word)
-                .filter(|_| from_end == 0 || !contains_word("us s second ns h с", word))
+            values::parse_unit(word).filter(|_| {
+                from_end == 0 || !["us", "s", "second", "ns", "h", "с"].contains(&word.as_str())
+            })
         });
-        unit.filter(|_| !self.is_rate && !self.has_any_word("per"))
+        unit.filter(|_| !self.is_rate && !self.has_any_word(&["per"]))
     }
 
     /// The percentile that the name denotes, as a probability.
@@ -78,15 +84,15 @@ impl TokenizedName {
         from_single_word.or_else(|| {
             let number = self.words.iter().find_map(|word| word.parse().ok())?;
             values::percent_to_probability(number)
-                .filter(|_| self.has_any_word("percentile pct perc"))
+                .filter(|_| self.has_any_word(&["percentile", "pct", "perc"]))
         })
     }
 
     /// Whether the name denotes a latency, as `duration` and `Response Time` do.
     pub(super) fn is_latency(&self) -> bool {
         self.has_any_word(LATENCY_WORDS)
-            || (self.has_any_word("response resp res request service")
-                && self.has_any_word("time times"))
+            || (self.has_any_word(&["response", "resp", "res", "request", "service"])
+                && self.has_any_word(&["time", "times"]))
     }
 
     /// Whether the name denotes something other than latency samples, such as a rate, a count or a percentile.
@@ -97,8 +103,9 @@ impl TokenizedName {
     /// Whether the name denotes a report's row for all requests, such as `Total`.
     pub(super) fn is_total(&self) -> bool {
         let mut words = self.words.iter().filter(|word| *word != "none");
-        let is_total =
-            |word: &String| contains_word("aggregated total totals all overall gesamt", word);
+        let is_total = |word: &String| {
+            ["aggregated", "total", "totals", "all", "overall", "gesamt"].contains(&word.as_str())
+        };
         words.next().is_some_and(is_total) && words.next().is_none()
     }
 
@@ -115,8 +122,8 @@ impl TokenizedName {
     /// The quantity that a percentile's name refers to: `ttfb` in `ttfb_p99_ms`, and none in `p99 latency`.
     pub(super) fn measured_quantity(&self) -> String {
         let is_subject = |word: &&str| {
-            !contains_word(FILLER_WORDS, word)
-                && !contains_word(LATENCY_WORDS, word)
+            !FILLER_WORDS.contains(word)
+                && !LATENCY_WORDS.contains(word)
                 && values::parse_percentile(word).is_none()
                 && word.parse::<f64>().is_err()
                 && values::parse_unit(word).is_none()
@@ -130,9 +137,10 @@ impl TokenizedName {
 pub(super) fn is_unit_field(title: &str) -> bool {
     let name = TokenizedName::new(title);
     let is_unit_word = |word: &String| {
-        contains_word("unit units time base", word) || contains_word(LATENCY_WORDS, word)
+        ["unit", "units", "time", "base"].contains(&word.as_str())
+            || LATENCY_WORDS.contains(&word.as_str())
     };
-    name.has_any_word("unit units") && name.words.iter().all(is_unit_word)
+    name.has_any_word(&["unit", "units"]) && name.words.iter().all(is_unit_word)
 }
 
 /// Returns the bracketed word at the end of a title if it looks like an unrecognised unit. Words for a statistic or a latency do not count.
@@ -147,7 +155,7 @@ pub(super) fn unknown_unit(title: &str) -> Option<&str> {
     let name = TokenizedName::new(word);
     let is_known = name.has_any_word(FILLER_WORDS)
         || name.has_any_word(LATENCY_WORDS)
-        || name.has_any_word("avg average mean median max");
+        || name.has_any_word(&["avg", "average", "mean", "median", "max"]);
     (is_word && !is_known && TokenizedName::new(title).unit().is_none()).then_some(word)
 }
 

@@ -1,14 +1,17 @@
 //! The tracking parameters that newsletters, social sites and analytics tools append to a link.
 
-const PREFIXES: &str = "utm_ mtm_ pk_ hsa_ gad_ vero_ oly_ _hs __hs";
+const PREFIXES: &[&str] = &["utm_", "mtm_", "pk_", "hsa_", "gad_", "vero_", "oly_", "_hs", "__hs"];
 
-const NAMES: &str = "fbclid gclid gclsrc dclid gbraid wbraid msclkid twclid ttclid yclid srsltid igshid igsh mibextid li_fat_id trk rdt_cid epik \
-    mc_cid mc_eid mkt_tok hsCtaTracking ck_subscriber_id ml_subscriber ml_subscriber_hash _bhlid _kx __s s_cid xtor _ga _gl ref ref_src ref_url";
+#[rustfmt::skip]
+const NAMES: &[&str] = &[
+    "fbclid", "gclid", "gclsrc", "dclid", "gbraid", "wbraid", "msclkid", "twclid", "ttclid", "yclid", "srsltid", "igshid", "igsh", "mibextid",
+    "li_fat_id", "trk", "rdt_cid", "epik", "mc_cid", "mc_eid", "mkt_tok", "hsCtaTracking", "ck_subscriber_id", "ml_subscriber", "ml_subscriber_hash",
+    "_bhlid", "_kx", "__s", "s_cid", "xtor", "_ga", "_gl", "ref", "ref_src", "ref_url",
+];
 
 /// True if `name` is a common tracking parameter.
 pub fn is_tracking_name(name: &str) -> bool {
-    PREFIXES.split(' ').any(|prefix| name.starts_with(prefix))
-        || NAMES.split(' ').any(|known| known == name)
+    PREFIXES.iter().any(|prefix| name.starts_with(prefix)) || NAMES.contains(&name)
 }
 
 /// Removes the tracking parameters from a URL, a query or a fragment, except those named in `controls`.

@@ -22,28 +22,31 @@ pub const QUESTIONS: [(&str, &str); 12] = [
     ("Do I need more than one machine yet?", "start-simple"),
 ];
 
-/// Common words that the search ignores. Each word has a space on both sides.
-const STOP_WORDS: &str = " a an and are at by can do does for from get has have how i if in is it me my not of on one or the three to two \
-                       vs was what when where which who why with ";
+/// Common words that the search ignores.
+#[rustfmt::skip]
+const STOP_WORDS: &[&str] = &[
+    "a", "an", "and", "are", "at", "by", "can", "do", "does", "for", "from", "get", "has", "have", "how", "i", "if", "in", "is", "it", "me", "my",
+    "not", "of", "on", "one", "or", "the", "three", "to", "two", "vs", "was", "what", "when", "where", "which", "who", "why", "with",
+];
 
 /// Groups of synonyms.
-const SYNONYMS: [&str; 16] = [
-    "slow straggler tail p99 latency",
-    "replica copy server node machine instance leaf",
-    "retry attempt again",
-    "split partition cut network",
-    "brain leader majority election",
-    "crash fail outage down dead",
-    "queue broker message event kafka",
-    "consistent strong stale linearizable",
-    "transaction atomic commit rollback",
-    "overload backpressure shed spike traffic",
-    "cache redis ttl",
-    "shard partition resharding",
-    "duplicate twice idempotent",
-    "cost money dollar price",
-    "deploy release version rollout",
-    "timeout deadline wait",
+const SYNONYMS: [&[&str]; 16] = [
+    &["slow", "straggler", "tail", "p99", "latency"],
+    &["replica", "copy", "server", "node", "machine", "instance", "leaf"],
+    &["retry", "attempt", "again"],
+    &["split", "partition", "cut", "network"],
+    &["brain", "leader", "majority", "election"],
+    &["crash", "fail", "outage", "down", "dead"],
+    &["queue", "broker", "message", "event", "kafka"],
+    &["consistent", "strong", "stale", "linearizable"],
+    &["transaction", "atomic", "commit", "rollback"],
+    &["overload", "backpressure", "shed", "spike", "traffic"],
+    &["cache", "redis", "ttl"],
+    &["shard", "partition", "resharding"],
+    &["duplicate", "twice", "idempotent"],
+    &["cost", "money", "dollar", "price"],
+    &["deploy", "release", "version", "rollout"],
+    &["timeout", "deadline", "wait"],
 ];
 
 /// The score of an exact match.
@@ -80,7 +83,7 @@ pub fn search_with_keywords<'a>(
 fn significant_words(text: &str) -> Vec<&str> {
     let tokens: Vec<&str> = tokenize(text).filter(|word| !word.is_empty()).collect();
     let mut significant = tokens.clone();
-    significant.retain(|word| !STOP_WORDS.contains(&format!(" {word} ")));
+    significant.retain(|word| !STOP_WORDS.contains(word));
     if significant.is_empty() { tokens } else { significant }
 }
 
@@ -167,13 +170,13 @@ fn match_score(query: &str, word: &str) -> u32 {
 }
 
 /// True if a word in the synonym group starts with `stem`.
-fn has_prefix(group: &str, stem: &str) -> bool {
-    stem.len() > 2 && group.split(' ').any(|word| word.starts_with(stem))
+fn has_prefix(group: &[&str], stem: &str) -> bool {
+    stem.len() > 2 && group.iter().any(|word| word.starts_with(stem))
 }
 
 /// True if the synonym group contains `word`, ignoring suffixes. A prefix is not enough: "SLO" is not a synonym of "slow".
-fn has_whole_word(group: &str, word: &str) -> bool {
-    group.split(' ').any(|synonym| stem(synonym) == stem(word))
+fn has_whole_word(group: &[&str], word: &str) -> bool {
+    group.iter().any(|synonym| stem(synonym) == stem(word))
 }
 
 /// Strips a word's suffix, so that "hedging", "hedged" and "hedges" match.

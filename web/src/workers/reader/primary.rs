@@ -3,8 +3,10 @@
 use netsplit_model::scenario::{ControlState, Document, Editor, parameters};
 
 /// The client, node, call and fault keys that the inspector shows first, in display order.
-const PRIMARY_KEYS: &str =
-    "at lasts rate users reads mode replicas hit_ratio work read write timeout";
+#[rustfmt::skip]
+const PRIMARY_KEYS: &[&str] = &[
+    "at", "lasts", "rate", "users", "reads", "mode", "replicas", "hit_ratio", "work", "read", "write", "timeout",
+];
 
 /// The maximum number of primary parameters per key. Additional service times and timeouts stay with their handler or call.
 const MAX_PER_KEY: usize = 2;
@@ -17,7 +19,7 @@ pub(super) fn extract_primary(
     original: &Document,
 ) -> Vec<ControlState> {
     let mut primary = Vec::new();
-    for key in PRIMARY_KEYS.split(' ') {
+    for key in PRIMARY_KEYS {
         for group in &mut *groups {
             let matching_states = group.extract_if(.., |state| primary_label(state, key).is_some());
             primary.extend(matching_states.take(MAX_PER_KEY).map(|state| ControlState {

@@ -8,11 +8,11 @@ use super::schema::{child_value, entries};
 type DescribedNames = Vec<(String, String)>;
 
 /// The keys whose values are the names of callee nodes.
-const CALLEE_KEYS: &str = "call to parallel async read compare_and_set cached fan_out locked at store shards follows debit credit action";
-
-fn is_callee_key(key: &str) -> bool {
-    CALLEE_KEYS.split(' ').any(|callee_key| callee_key == key)
-}
+#[rustfmt::skip]
+const CALLEE_KEYS: &[&str] = &[
+    "call", "to", "parallel", "async", "read", "compare_and_set", "cached", "fan_out", "locked", "at", "store", "shards", "follows", "debit",
+    "credit", "action",
+];
 
 /// The names that may be keys of the map at a canonical path.
 pub(super) fn key_names(document: &Value, path: &[String]) -> DescribedNames {
@@ -68,7 +68,7 @@ pub(super) fn value_names(document: &Value, path: &[String]) -> DescribedNames {
         [.., "at_most" | "embed_controls"] | ["default_sliders" | "immune_to"] => {
             control_names(document)
         }
-        ["nodes" | "workload", owner, .., key] if is_callee_key(key) => {
+        ["nodes" | "workload", owner, .., key] if CALLEE_KEYS.contains(&key) => {
             let mut callees = node_names(document, |kind| kind != "client");
             callees.retain(|(name, _)| name != owner);
             callees
@@ -141,7 +141,7 @@ fn call_names(document: &Value) -> DescribedNames {
 
 fn for_each_callee(key: &str, value: &Value, visit: &mut dyn FnMut(&str)) {
     match value {
-        Value::String(name) if is_callee_key(key) => visit(name),
+        Value::String(name) if CALLEE_KEYS.contains(&key) => visit(name),
         Value::Array(items) => items.iter().for_each(|item| for_each_callee(key, item, visit)),
         Value::Object(weights) if key == "to" => weights.keys().for_each(|name| visit(name)),
         _ => entries(value).for_each(|(key, value)| for_each_callee(key, value, visit)),

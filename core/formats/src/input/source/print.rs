@@ -9,11 +9,18 @@ use super::style::Style;
 const MAX_WIDTH: usize = 100;
 
 /// The top-level keys in reading order. Unlisted keys are printed last.
-const SECTION_ORDER: &str = "$schema v id family title description duration warm_up cool_down nodes calls network requests \
-    workload global faults objectives slos controls claims story provenance";
+#[rustfmt::skip]
+const SECTION_ORDER: &[&str] = &[
+    "$schema", "v", "id", "family", "title", "description", "duration", "warm_up", "cool_down", "nodes", "calls", "network", "requests", "workload",
+    "global", "faults", "objectives", "slos", "controls", "claims", "story", "provenance",
+];
 
 /// The keys that identify a map, and therefore come first.
-const LEADING_KEYS: &str = "text kind fault mode loop name label want work call target at for from to rate replicas timeout min least";
+#[rustfmt::skip]
+const LEADING_KEYS: &[&str] = &[
+    "text", "kind", "fault", "mode", "loop", "name", "label", "want", "work", "call", "target", "at", "for", "from", "to", "rate", "replicas",
+    "timeout", "min", "least",
+];
 
 /// The position of a new value.
 pub(super) struct PrintContext {
@@ -34,8 +41,8 @@ pub(super) enum Layout {
     Expanded,
 }
 
-fn key_rank(keys: &str, key: &str) -> usize {
-    keys.split(' ').position(|known| known == key).unwrap_or(usize::MAX)
+fn key_rank(keys: &[&str], key: &str) -> usize {
+    keys.iter().position(|known| *known == key).unwrap_or(usize::MAX)
 }
 
 pub(super) fn section_rank(key: &str) -> usize {

@@ -11,22 +11,34 @@ use crate::config_import::message::{NOT_MODELLED, get_field};
 use crate::config_import::proxy::{Policy, PoolLimits};
 
 /// The keys of a cluster that hold call policies.
-pub(super) const POLICY_KEYS: &str =
-    "lb_policy load_balancing_policy circuit_breakers outlier_detection health_checks";
+pub(super) const POLICY_KEYS: &[&str] = &[
+    "lb_policy",
+    "load_balancing_policy",
+    "circuit_breakers",
+    "outlier_detection",
+    "health_checks",
+];
 
-const UNRELATED_KEYS: &str = "type cluster_type eds_cluster_config load_assignment hosts alt_stat_name metadata filters \
-    transport_socket transport_socket_matches transport_socket_matcher tls_context per_connection_buffer_limit_bytes \
-    upstream_http_protocol_options common_http_protocol_options http_protocol_options http2_protocol_options \
-    typed_extension_protocol_options protocol_selection dns_refresh_rate dns_jitter dns_failure_refresh_rate \
-    respect_dns_ttl dns_lookup_family dns_resolvers use_tcp_for_dns_lookups dns_resolution_config \
-    typed_dns_resolver_config wait_for_warm_on_init cleanup_interval upstream_bind_config upstream_config \
-    upstream_connection_options close_connections_on_host_health_failure ignore_health_on_host_removal lrs_server \
-    lrs_report_endpoint_metrics track_timeout_budgets track_cluster_stats ring_hash_lb_config maglev_lb_config \
-    original_dst_lb_config";
+#[rustfmt::skip]
+const UNRELATED_KEYS: &[&str] = &[
+    "type", "cluster_type", "eds_cluster_config", "load_assignment", "hosts", "alt_stat_name", "metadata", "filters", "transport_socket",
+    "transport_socket_matches", "transport_socket_matcher", "tls_context", "per_connection_buffer_limit_bytes", "upstream_http_protocol_options",
+    "common_http_protocol_options", "http_protocol_options", "http2_protocol_options", "typed_extension_protocol_options", "protocol_selection",
+    "dns_refresh_rate", "dns_jitter", "dns_failure_refresh_rate", "respect_dns_ttl", "dns_lookup_family", "dns_resolvers", "use_tcp_for_dns_lookups",
+    "dns_resolution_config", "typed_dns_resolver_config", "wait_for_warm_on_init", "cleanup_interval", "upstream_bind_config", "upstream_config",
+    "upstream_connection_options", "close_connections_on_host_health_failure", "ignore_health_on_host_removal", "lrs_server",
+    "lrs_report_endpoint_metrics", "track_timeout_budgets", "track_cluster_stats", "ring_hash_lb_config", "maglev_lb_config",
+    "original_dst_lb_config",
+];
 
 /// The messages of a cluster that hold further timeouts, limits and balancing settings.
-const NESTED_MESSAGES: &str = "common_http_protocol_options http2_protocol_options typed_extension_protocol_options \
-    load_assignment load_balancing_policy";
+const NESTED_MESSAGES: &[&str] = &[
+    "common_http_protocol_options",
+    "http2_protocol_options",
+    "typed_extension_protocol_options",
+    "load_assignment",
+    "load_balancing_policy",
+];
 
 /// A cluster's call policies.
 pub(super) struct Cluster {
@@ -78,7 +90,7 @@ impl Cluster {
 pub(super) fn is_cluster(fields: &Fields<'_>) -> bool {
     let type_url = fields.peek("@type").and_then(Value::as_str);
     fields.has_any_key(POLICY_KEYS)
-        || fields.has_any_key("load_assignment eds_cluster_config connect_timeout")
+        || fields.has_any_key(&["load_assignment", "eds_cluster_config", "connect_timeout"])
         || type_url.is_some_and(|url| url.ends_with(".Cluster"))
 }
 
@@ -111,9 +123,9 @@ pub(super) fn read_cluster(mut fields: Fields<'_>, is_complete: bool) -> Cluster
                 continue;
             }
             *priority_thresholds = Some(read_thresholds(&mut limits, is_http2, true));
-            limits.report_unread("track_remaining", "max_connection_pools");
+            limits.report_unread(&["track_remaining"], &["max_connection_pools"]);
         }
-        breakers.report_unread("", "per_host_thresholds");
+        breakers.report_unread(&[], &["per_host_thresholds"]);
     }
     let empty = serde_json::Map::new();
     let thresholds = by_priority.map(|thresholds| match thresholds {
@@ -126,8 +138,13 @@ pub(super) fn read_cluster(mut fields: Fields<'_>, is_complete: bool) -> Cluster
     });
     fields.report_unread(
         UNRELATED_KEYS,
-        "lb_subset_config round_robin_lb_config max_requests_per_connection preconnect_policy \
-         connection_pool_per_downstream_connection",
+        &[
+            "lb_subset_config",
+            "round_robin_lb_config",
+            "max_requests_per_connection",
+            "preconnect_policy",
+            "connection_pool_per_downstream_connection",
+        ],
     );
     Cluster { shared_policy, thresholds, is_configured }
 }
@@ -137,7 +154,7 @@ fn is_http2(cluster: &Fields<'_>) -> bool {
     let options = options.and_then(Value::as_object).into_iter().flatten();
     let mut explicit_configs =
         options.filter_map(|(_, options)| get_field(options, "explicit_http_config"));
-    cluster.has_any_key("http2_protocol_options")
+    cluster.has_any_key(&["http2_protocol_options"])
         || explicit_configs.any(|config| {
             let mut keys = config.as_object().into_iter().flatten();
             keys.any(|(key, _)| is_same_key(key, "http2_protocol_options"))
@@ -167,7 +184,7 @@ fn read_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complete: bool
                 "not modelled; the simulated load balancer always compares two instances",
             );
         }
-        config.report_unread("", "active_request_bias slow_start_config");
+        config.report_unread(&[], &["active_request_bias", "slow_start_config"]);
     }
 }
 
@@ -201,9 +218,14 @@ fn read_common_balance(cluster: &mut Fields<'_>, policy: &mut Policy, is_complet
             );
         }
         config.report_unread(
-            "update_merge_window ignore_new_hosts_until_first_hc close_connections_on_host_set_change \
-             consistent_hashing_lb_config override_host_status",
-            "zone_aware_lb_config locality_weighted_lb_config",
+            &[
+                "update_merge_window",
+                "ignore_new_hosts_until_first_hc",
+                "close_connections_on_host_set_change",
+                "consistent_hashing_lb_config",
+                "override_host_status",
+            ],
+            &["zone_aware_lb_config", "locality_weighted_lb_config"],
         );
     }
 }
@@ -225,10 +247,29 @@ fn read_health_checks(cluster: &mut Fields<'_>, policy: &mut Policy) {
     call.set("health_check.rise", check.take_uint("healthy_threshold"));
     call.set("health_check.fall", check.take_uint("unhealthy_threshold"));
     check.report_unread(
-        "http_health_check tcp_health_check grpc_health_check custom_health_check reuse_connection event_log_path event_logger \
-         always_log_health_check_failures always_log_health_check_success tls_options transport_socket_match_criteria \
-         no_traffic_interval no_traffic_healthy_interval",
-        "initial_jitter interval_jitter interval_jitter_percent unhealthy_interval unhealthy_edge_interval healthy_edge_interval",
+        &[
+            "http_health_check",
+            "tcp_health_check",
+            "grpc_health_check",
+            "custom_health_check",
+            "reuse_connection",
+            "event_log_path",
+            "event_logger",
+            "always_log_health_check_failures",
+            "always_log_health_check_success",
+            "tls_options",
+            "transport_socket_match_criteria",
+            "no_traffic_interval",
+            "no_traffic_healthy_interval",
+        ],
+        &[
+            "initial_jitter",
+            "interval_jitter",
+            "interval_jitter_percent",
+            "unhealthy_interval",
+            "unhealthy_edge_interval",
+            "healthy_edge_interval",
+        ],
     );
 }
 
@@ -256,7 +297,7 @@ fn read_thresholds(limits: &mut Fields<'_>, is_http2: bool, is_configured: bool)
     if let Some(mut budget) = budget {
         let budget_ratio = budget.take_percent("budget_percent");
         policy.set_retry_budget(budget_ratio, budget.take_uint("min_retry_concurrency"));
-        budget.report_unread("", "budget_interval");
+        budget.report_unread(&[], &["budget_interval"]);
         if max_retries.is_some() {
             limits.add_note("max_retries", "has no effect, because retry_budget overrides it");
         }
@@ -314,11 +355,27 @@ fn read_outliers(mut outliers: Fields<'_>, policy: &mut Policy) {
         Some(_) => outliers.add_note("enforcing_success_rate", NOT_MODELLED),
     }
     outliers.report_unread(
-        "interval base_ejection_time success_rate_minimum_hosts success_rate_request_volume success_rate_stdev_factor \
-         failure_percentage_minimum_hosts failure_percentage_request_volume successful_active_health_check_uneject_host",
-        "enforcing_failure_percentage failure_percentage_threshold enforcing_failure_percentage_local_origin \
-         split_external_local_origin_errors consecutive_local_origin_failure enforcing_consecutive_local_origin_failure \
-         enforcing_local_origin_success_rate max_ejection_time_jitter monitors",
+        &[
+            "interval",
+            "base_ejection_time",
+            "success_rate_minimum_hosts",
+            "success_rate_request_volume",
+            "success_rate_stdev_factor",
+            "failure_percentage_minimum_hosts",
+            "failure_percentage_request_volume",
+            "successful_active_health_check_uneject_host",
+        ],
+        &[
+            "enforcing_failure_percentage",
+            "failure_percentage_threshold",
+            "enforcing_failure_percentage_local_origin",
+            "split_external_local_origin_errors",
+            "consecutive_local_origin_failure",
+            "enforcing_consecutive_local_origin_failure",
+            "enforcing_local_origin_success_rate",
+            "max_ejection_time_jitter",
+            "monitors",
+        ],
     );
 }
 

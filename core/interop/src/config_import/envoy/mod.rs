@@ -24,19 +24,27 @@ use route::{InheritedSettings, Route};
 
 /// Keys under which listeners, route configurations and clusters are nested in a bootstrap file, an xDS response, a config dump, a listener or an
 /// Istio `EnvoyFilter`.
-const CONTAINER_KEYS: &str = "static_resources listeners resources resource configs bootstrap \
-    static_listeners dynamic_listeners active_state listener static_clusters dynamic_active_clusters \
-    static_route_configs dynamic_route_configs filter_chains default_filter_chain api_listener \
-    typed_config config spec configPatches patch value";
+#[rustfmt::skip]
+const CONTAINER_KEYS: &[&str] = &[
+    "static_resources", "listeners", "resources", "resource", "configs", "bootstrap", "static_listeners", "dynamic_listeners", "active_state",
+    "listener", "static_clusters", "dynamic_active_clusters", "static_route_configs", "dynamic_route_configs", "filter_chains",
+    "default_filter_chain", "api_listener", "typed_config", "config", "spec", "configPatches", "patch", "value",
+];
 
 /// Keys that only Envoy configuration has at its top level.
-const MARKER_KEYS: &str = "static_resources filter_chains virtual_hosts route_config http_filters typed_config \
-    lb_policy circuit_breakers load_assignment connect_timeout token_bucket hedge_policy weighted_clusters \
-    num_retries typed_per_filter_config dynamic_active_clusters dynamic_route_configs dynamic_listeners";
+#[rustfmt::skip]
+const MARKER_KEYS: &[&str] = &[
+    "static_resources", "filter_chains", "virtual_hosts", "route_config", "http_filters", "typed_config", "lb_policy", "circuit_breakers",
+    "load_assignment", "connect_timeout", "token_bucket", "hedge_policy", "weighted_clusters", "num_retries", "typed_per_filter_config",
+    "dynamic_active_clusters", "dynamic_route_configs", "dynamic_listeners",
+];
 
 /// Substrings that identify, by name, the filters that limit, delay or retry calls.
-const POLICY_FILTERS: &str = "ratelimit rate_limit adaptive_concurrency admission_control fault \
-    bandwidth_limit connection_limit redis_proxy thrift_proxy";
+#[rustfmt::skip]
+const POLICY_FILTERS: &[&str] = &[
+    "ratelimit", "rate_limit", "adaptive_concurrency", "admission_control", "fault", "bandwidth_limit", "connection_limit", "redis_proxy",
+    "thrift_proxy",
+];
 
 /// Whether the text is Envoy configuration.
 pub(super) fn is_envoy_config(text: &str) -> bool {
@@ -56,9 +64,10 @@ fn is_envoy_document(value: &Value) -> bool {
         || (value["@type"].as_str()).is_some_and(|url| url.contains("/envoy."))
         || value["route"].is_object()
         || value["outlier_detection"].is_object()
-        || has_any_key(value, "name") && has_any_key(value, "outlier_detection")
-        || retry_policy
-            .is_some_and(|policy| has_any_key(policy, "retry_on num_retries per_try_timeout"))
+        || has_any_key(value, &["name"]) && has_any_key(value, &["outlier_detection"])
+        || retry_policy.is_some_and(|policy| {
+            has_any_key(policy, &["retry_on", "num_retries", "per_try_timeout"])
+        })
         || items.any(is_envoy_document)
 }
 
@@ -94,21 +103,21 @@ impl Config {
         }
         let type_url = fields.peek("type_url").or_else(|| fields.peek("@type"));
         let type_url = type_url.and_then(Value::as_str).unwrap_or_default();
-        let is_filter = type_url.contains(".filter") && !fields.has_any_key("value");
+        let is_filter = type_url.contains(".filter") && !fields.has_any_key(&["value"]);
         let is_object = |key| fields.peek(key).is_some_and(Value::is_object);
         let is_cluster_dump = is_object("cluster");
-        if fields.has_any_key("route_config http_filters rds") {
+        if fields.has_any_key(&["route_config", "http_filters", "rds"]) {
             self.add_connection_manager(fields);
-        } else if fields.has_any_key("virtual_hosts") {
+        } else if fields.has_any_key(&["virtual_hosts"]) {
             route::read_configuration(fields, &InheritedSettings::default(), &mut self.routes);
-        } else if fields.has_any_key("routes") {
+        } else if fields.has_any_key(&["routes"]) {
             route::read_virtual_host(fields, &InheritedSettings::default(), &mut self.routes);
-        } else if is_object("route") || fields.has_any_key("typed_per_filter_config") {
+        } else if is_object("route") || fields.has_any_key(&["typed_per_filter_config"]) {
             route::read_route(fields, &InheritedSettings::default(), &mut self.routes);
-        } else if fields.has_any_key("token_bucket") {
+        } else if fields.has_any_key(&["token_bucket"]) {
             let limit = rate_limit::read_rate_limit(fields);
             self.detached_limits.insert(String::new(), limit);
-        } else if is_filter || fields.has_any_key("stat_prefix domain") {
+        } else if is_filter || fields.has_any_key(&["stat_prefix", "domain"]) {
             // Other filters also have timeout and cluster fields, which must not be read as an HTTP route.
             if is_policy_filter(type_url) {
                 fields.add_note("@type", "this filter is not modelled");
@@ -145,7 +154,7 @@ impl Config {
             return;
         }
         unmodelled::report_top_level(&fields);
-        for key in CONTAINER_KEYS.split(' ') {
+        for key in CONTAINER_KEYS {
             if (fields.peek(key)).is_some_and(|value| value.is_object() || value.is_array()) {
                 for child in fields.take_messages(key) {
                     self.add_message(child);
@@ -182,7 +191,7 @@ impl Config {
         unmodelled::report_top_level(&manager);
         unmodelled::report_nested(
             &manager,
-            "common_http_protocol_options http2_protocol_options http3_protocol_options",
+            &["common_http_protocol_options", "http2_protocol_options", "http3_protocol_options"],
         );
         if let Some(routes) = manager.take_message("route_config") {
             inherited.section_paths.push(manager.register_section());
@@ -274,7 +283,7 @@ fn unrouted_entry(cluster: &str, label: &str, policy: Policy) -> PolicyEntry {
 
 /// Whether a filter affects calls in a way that is not imported.
 fn is_policy_filter(name: &str) -> bool {
-    POLICY_FILTERS.split(' ').any(|word| name.contains(word)) && !name.contains("default")
+    POLICY_FILTERS.iter().any(|word| name.contains(word)) && !name.contains("default")
 }
 
 /// Adds a note if the filter affects calls. Returns whether a note was added.

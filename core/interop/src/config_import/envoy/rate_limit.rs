@@ -26,7 +26,7 @@ pub(super) fn is_rate_limit_filter(filter: &Fields<'_>) -> bool {
 }
 
 fn is_local_rate_limit(name: &str, config: &Value) -> bool {
-    name.contains("local_ratelimit") || has_any_key(config, "token_bucket")
+    name.contains("local_ratelimit") || has_any_key(config, &["token_bucket"])
 }
 
 /// Reads an item of `http_filters`.
@@ -56,7 +56,8 @@ pub(super) fn read_rate_limit(mut config: Fields<'_>) -> RateLimit {
     }
     let path = config.path_of("token_bucket");
     // A token bucket without filter settings is a fragment. A complete filter is off unless both `filter_enabled` and `filter_enforced` are set.
-    let is_fragment = !config.has_any_key("@type stat_prefix filter_enabled filter_enforced");
+    let is_fragment =
+        !config.has_any_key(&["@type", "stat_prefix", "filter_enabled", "filter_enforced"]);
     let mut policy = config.take_message("token_bucket").and_then(read_token_bucket);
     for key in ["filter_enabled", "filter_enforced"] {
         let ratio = config.take(key).and_then(parse_fractional_percent).unwrap_or(0.0);
@@ -66,10 +67,25 @@ pub(super) fn read_rate_limit(mut config: Fields<'_>) -> RateLimit {
         }
     }
     config.report_unread(
-        "stat_prefix status stage disabled response_headers_to_add request_headers_to_add_when_not_enforced \
-         enable_x_ratelimit_headers vh_rate_limits always_consume_default_token_bucket \
-         rate_limited_as_resource_exhausted max_dynamic_descriptors",
-        "descriptors rate_limits local_rate_limit_per_downstream_connection local_cluster_rate_limit",
+        &[
+            "stat_prefix",
+            "status",
+            "stage",
+            "disabled",
+            "response_headers_to_add",
+            "request_headers_to_add_when_not_enforced",
+            "enable_x_ratelimit_headers",
+            "vh_rate_limits",
+            "always_consume_default_token_bucket",
+            "rate_limited_as_resource_exhausted",
+            "max_dynamic_descriptors",
+        ],
+        &[
+            "descriptors",
+            "rate_limits",
+            "local_rate_limit_per_downstream_connection",
+            "local_cluster_rate_limit",
+        ],
     );
     RateLimit { policy, bucket_path: path }
 }
@@ -94,7 +110,7 @@ fn read_token_bucket(mut bucket: Fields<'_>) -> Option<Value> {
         let problem = "the rate limit is not imported, because it needs max_tokens and a fill_interval above 0";
         bucket.notes.add(&bucket.path, problem);
     }
-    bucket.report_unread("", "");
+    bucket.report_unread(&[], &[]);
     let (burst, interval) = required_fields?;
     let rate = Rate(f64::from(tokens_per_fill) / interval.as_secs());
     Some(json!({ "by": "token-bucket", "rate": rate.to_string(), "burst": burst }))

@@ -10,17 +10,19 @@ use crate::config_import::message::{NOT_MODELLED, get_field};
 use crate::config_import::proxy::{Policy, Retries, split_at_commas};
 
 /// Keys that identify a standalone route action or retry policy.
-pub(super) const FRAGMENT_KEYS: &str =
-    "timeout retry_policy hedge_policy weighted_clusters retry_on num_retries";
+pub(super) const FRAGMENT_KEYS: &[&str] =
+    &["timeout", "retry_policy", "hedge_policy", "weighted_clusters", "retry_on", "num_retries"];
 
 /// Keys of route configurations, virtual hosts and routes that do not affect call policies.
-const UNRELATED_KEYS: &str = "name domains metadata cors decorator tracing stat_prefix require_tls virtual_clusters \
-    request_headers_to_add request_headers_to_remove response_headers_to_add response_headers_to_remove \
-    include_request_attempt_count include_attempt_count_in_response include_is_timeout_retry_header \
-    per_request_buffer_limit_bytes request_body_buffer_limit per_filter_config validate_clusters \
-    internal_only_headers most_specific_header_mutations_wins max_direct_response_body_size_bytes \
-    ignore_port_in_host_matching ignore_path_parameters_in_path_matching cluster_specifier_plugins \
-    redirect direct_response non_forwarding_action filter_action";
+#[rustfmt::skip]
+const UNRELATED_KEYS: &[&str] = &[
+    "name", "domains", "metadata", "cors", "decorator", "tracing", "stat_prefix", "require_tls", "virtual_clusters", "request_headers_to_add",
+    "request_headers_to_remove", "response_headers_to_add", "response_headers_to_remove", "include_request_attempt_count",
+    "include_attempt_count_in_response", "include_is_timeout_retry_header", "per_request_buffer_limit_bytes", "request_body_buffer_limit",
+    "per_filter_config", "validate_clusters", "internal_only_headers", "most_specific_header_mutations_wins", "max_direct_response_body_size_bytes",
+    "ignore_port_in_host_matching", "ignore_path_parameters_in_path_matching", "cluster_specifier_plugins", "redirect", "direct_response",
+    "non_forwarding_action", "filter_action",
+];
 
 /// A route to one cluster.
 pub(super) struct Route {
@@ -68,12 +70,12 @@ impl InheritedSettings {
         if let Some(mut policy) = fields.take_message("retry_policy") {
             self.retry_section = Some(policy.register_section());
             self.retries = Some(read_retry_policy(&mut policy));
-            policy.report_unread("", "");
+            policy.report_unread(&[], &[]);
         }
         if let Some(mut hedge) = fields.take_message("hedge_policy") {
             self.is_hedged = hedge.take_bool("hedge_on_per_try_timeout") == Some(true);
             // Envoy does not implement these two hedging fields.
-            hedge.report_unread("initial_requests additional_request_chance", "");
+            hedge.report_unread(&["initial_requests", "additional_request_chance"], &[]);
         }
     }
 }
@@ -89,7 +91,7 @@ pub(super) fn read_configuration(
     for host in fields.take_messages("virtual_hosts") {
         read_virtual_host(host, &inherited, routes);
     }
-    fields.report_unread(UNRELATED_KEYS, "vhds request_mirror_policies");
+    fields.report_unread(UNRELATED_KEYS, &["vhds", "request_mirror_policies"]);
 }
 
 /// Reads a `VirtualHost`.
@@ -104,7 +106,8 @@ pub(super) fn read_virtual_host(
     for route in fields.take_messages("routes") {
         read_route(route, &inherited, routes);
     }
-    let not_modelled = "matcher rate_limits request_mirror_policies retry_policy_typed_config";
+    let not_modelled: &[&str] =
+        &["matcher", "rate_limits", "request_mirror_policies", "retry_policy_typed_config"];
     fields.report_unread(UNRELATED_KEYS, not_modelled);
 }
 
@@ -125,7 +128,7 @@ pub(super) fn read_route(
     } else if matcher.is_none() && inherited.rate_limit.is_some() {
         read_action(&mut fields, inherited, routes);
     }
-    fields.report_unread(UNRELATED_KEYS, "");
+    fields.report_unread(UNRELATED_KEYS, &[]);
 }
 
 fn matched_path(matcher: &Value) -> Option<&str> {
@@ -137,7 +140,8 @@ fn matched_path(matcher: &Value) -> Option<&str> {
 /// Reads a standalone route action or retry policy, and returns the name of its cluster.
 pub(super) fn read_fragment(fields: &mut Fields<'_>, routes: &mut Vec<Route>) -> Option<String> {
     let inherited = InheritedSettings {
-        retries: (fields.has_any_key("retry_on num_retries")).then(|| read_retry_policy(fields)),
+        retries: (fields.has_any_key(&["retry_on", "num_retries"]))
+            .then(|| read_retry_policy(fields)),
         ..InheritedSettings::default()
     };
     read_action(fields, inherited, routes);
@@ -165,7 +169,7 @@ fn read_action(action: &mut Fields<'_>, mut inherited: InheritedSettings, routes
     let mut defaults = Policy::default();
     let mut timeout = action.take_duration("timeout");
     // An action without a cluster is a fragment. It gets no default timeout, because its route may set one elsewhere.
-    if !targets.is_empty() || action.has_any_key("cluster_header cluster_specifier_plugin") {
+    if !targets.is_empty() || action.has_any_key(&["cluster_header", "cluster_specifier_plugin"]) {
         let default_note = "the route timeout is 15s";
         timeout =
             Some(defaults.value_or_noted_default(timeout, Span::from_millis(15_000), default_note));
@@ -199,13 +203,42 @@ fn read_action(action: &mut Fields<'_>, mut inherited: InheritedSettings, routes
 /// Reports the remaining fields of a `RouteAction`.
 pub(super) fn finish_action(action: Fields<'_>) {
     action.report_unread(
-        "cluster_header cluster_specifier_plugin inline_cluster_specifier_plugin cluster_not_found_response_code \
-         metadata_match prefix_rewrite regex_rewrite path_rewrite path_rewrite_policy host_rewrite host_rewrite_literal \
-         auto_host_rewrite host_rewrite_header host_rewrite_path_regex append_x_forwarded_host early_data_policy \
-         include_vh_rate_limits cors upgrade_configs internal_redirect_policy internal_redirect_action \
-         max_internal_redirects domains",
-        "idle_timeout flush_timeout max_stream_duration max_grpc_timeout grpc_timeout_offset rate_limits hash_policy \
-         request_mirror_policies retry_policy_typed_config",
+        &[
+            "cluster_header",
+            "cluster_specifier_plugin",
+            "inline_cluster_specifier_plugin",
+            "cluster_not_found_response_code",
+            "metadata_match",
+            "prefix_rewrite",
+            "regex_rewrite",
+            "path_rewrite",
+            "path_rewrite_policy",
+            "host_rewrite",
+            "host_rewrite_literal",
+            "auto_host_rewrite",
+            "host_rewrite_header",
+            "host_rewrite_path_regex",
+            "append_x_forwarded_host",
+            "early_data_policy",
+            "include_vh_rate_limits",
+            "cors",
+            "upgrade_configs",
+            "internal_redirect_policy",
+            "internal_redirect_action",
+            "max_internal_redirects",
+            "domains",
+        ],
+        &[
+            "idle_timeout",
+            "flush_timeout",
+            "max_stream_duration",
+            "max_grpc_timeout",
+            "grpc_timeout_offset",
+            "rate_limits",
+            "hash_policy",
+            "request_mirror_policies",
+            "retry_policy_typed_config",
+        ],
     );
 }
 
@@ -232,7 +265,7 @@ fn read_retry_policy(fields: &mut Fields<'_>) -> Retries {
     if let Some(mut backoff) = fields.take_message("retry_back_off") {
         base = backoff.take_duration("base_interval");
         cap = backoff.take_duration("max_interval");
-        backoff.report_unread("", "");
+        backoff.report_unread(&[], &[]);
     }
     policy.set_backoff(base, cap);
     let retry_after = fields.take("rate_limited_retry_back_off").is_some();

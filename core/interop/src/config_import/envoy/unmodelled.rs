@@ -6,13 +6,15 @@ use crate::config_import::fields::{Fields, is_same_key};
 use crate::config_import::message::{NOT_MODELLED, is_listed, is_off};
 
 /// The unmodelled keys of the bootstrap, listeners, filters, protocol options, endpoints and load balancer extensions.
-const UNMODELLED_KEYS: &str = "overload_manager listener_filters_timeout transport_socket_connect_timeout \
-    connection_balance_config tcp_backlog_size scoped_routes request_timeout request_headers_timeout \
-    stream_idle_timeout stream_flush_timeout drain_timeout delayed_close_timeout idle_timeout max_stream_duration \
-    max_connection_duration max_downstream_connection_duration max_requests_per_connection max_concurrent_streams \
-    connection_keepalive max_connect_attempts backoff_options respect_expected_rq_timeout hash_policy \
-    load_balancing_weight priority overprovisioning_factor drop_overloads choice_count selection_method \
-    active_request_bias slow_start_config locality_lb_config";
+#[rustfmt::skip]
+const UNMODELLED_KEYS: &[&str] = &[
+    "overload_manager", "listener_filters_timeout", "transport_socket_connect_timeout", "connection_balance_config", "tcp_backlog_size",
+    "scoped_routes", "request_timeout", "request_headers_timeout", "stream_idle_timeout", "stream_flush_timeout", "drain_timeout",
+    "delayed_close_timeout", "idle_timeout", "max_stream_duration", "max_connection_duration", "max_downstream_connection_duration",
+    "max_requests_per_connection", "max_concurrent_streams", "connection_keepalive", "max_connect_attempts", "backoff_options",
+    "respect_expected_rq_timeout", "hash_policy", "load_balancing_weight", "priority", "overprovisioning_factor", "drop_overloads", "choice_count",
+    "selection_method", "active_request_bias", "slow_start_config", "locality_lb_config",
+];
 
 /// Whether a field has one of [`UNMODELLED_KEYS`], with a value that differs from the simulation's behaviour.
 fn is_unmodelled(key: &str, value: &Value) -> bool {
@@ -34,14 +36,14 @@ pub(super) fn report_top_level(fields: &Fields<'_>) {
 pub(super) fn report_recursively(fields: &Fields<'_>) {
     report_top_level(fields);
     for (key, value) in &fields.unread {
-        if !is_listed(key, UNMODELLED_KEYS) && !is_listed(key, "metadata access_log") {
+        if !is_listed(key, UNMODELLED_KEYS) && !is_listed(key, &["metadata", "access_log"]) {
             report_value(fields, fields.path_of(key), value);
         }
     }
 }
 
 /// Reports the unmodelled fields of the nested messages at `keys`, at any depth.
-pub(super) fn report_nested(fields: &Fields<'_>, keys: &str) {
+pub(super) fn report_nested(fields: &Fields<'_>, keys: &[&str]) {
     for (key, value) in fields.unread.iter().filter(|(key, _)| is_listed(key, keys)) {
         report_value(fields, fields.path_of(key), value);
     }

@@ -21,24 +21,33 @@ use proxy::ProxySettings;
 use server::ServerOptions;
 
 /// Sections that hold proxy settings.
-const PROXY_SECTIONS: &str = "defaults frontend backend listen";
+const PROXY_SECTIONS: &[&str] = &["defaults", "frontend", "backend", "listen"];
 
 /// Sections that do not affect calls.
-const OTHER_SECTIONS: &str = "resolvers peers userlist mailers cache program http-errors ring log-forward log-profile \
-    crt-store fcgi-app traces acme";
+#[rustfmt::skip]
+const OTHER_SECTIONS: &[&str] = &[
+    "resolvers", "peers", "userlist", "mailers", "cache", "program", "http-errors", "ring", "log-forward", "log-profile", "crt-store", "fcgi-app",
+    "traces", "acme",
+];
 
 /// Maximum number of servers in one backend.
 const MAX_SERVERS: usize = 1000;
 
-const NOT_MODELLED: &str = "cookie stick* appsession use-server rate-limit fullconn http-reuse dispatch \
-    external-check option+external-check option+abortonclose option+persist option+prefer-last-server option+httpclose \
-    option+http-server-close option+forceclose timeout+tunnel *+deny *+reject *+tarpit *+silent-drop *+cache-use *+set-timeout \
-    *+disable-l7-retry *+set-retries *+set-priority-class http-request+track-* maxconnrate maxsessrate";
+#[rustfmt::skip]
+const NOT_MODELLED: &[&str] = &[
+    "cookie", "stick*", "appsession", "use-server", "rate-limit", "fullconn", "http-reuse", "dispatch", "external-check", "option external-check",
+    "option abortonclose", "option persist", "option prefer-last-server", "option httpclose", "option http-server-close", "option forceclose",
+    "timeout tunnel", "* deny", "* reject", "* tarpit", "* silent-drop", "* cache-use", "* set-timeout", "* disable-l7-retry", "* set-retries",
+    "* set-priority-class", "http-request track-*", "maxconnrate", "maxsessrate",
+];
 
-const UNRELATED_DIRECTIVES: &str = "option+* no+* timeout+* http-request+* http-response+* http-check+* tcp-check+* tcp-request+* \
-    tcp-response http-after-response http-error http-send-name-header bind* acl log* stats error* capture declare compression \
-    description id guid redirect monitor* unique-id-* filter hash-* source backlog enabled email-alert req* rsp* \
-    clitimeout clitcpka-* srvtcpka-* load-server-state-from-file server-state-* dynamic-cookie-key *-persist";
+#[rustfmt::skip]
+const UNRELATED_DIRECTIVES: &[&str] = &[
+    "option *", "no *", "timeout *", "http-request *", "http-response *", "http-check *", "tcp-check *", "tcp-request *", "tcp-response",
+    "http-after-response", "http-error", "http-send-name-header", "bind*", "acl", "log*", "stats", "error*", "capture", "declare", "compression",
+    "description", "id", "guid", "redirect", "monitor*", "unique-id-*", "filter", "hash-*", "source", "backlog", "enabled", "email-alert", "req*",
+    "rsp*", "clitimeout", "clitcpka-*", "srvtcpka-*", "load-server-state-from-file", "server-state-*", "dynamic-cookie-key", "*-persist",
+];
 
 /// Whether the text is HAProxy configuration, even if it has syntax errors.
 pub(super) fn is_haproxy_config(text: &str) -> bool {
@@ -121,7 +130,7 @@ impl ConfigFile {
         let statement =
             header.map(|directive| LocatedDirective { directive, section_path: "", report });
         if let Some(statement) = statement.filter(|_| !matches_any_pattern(kind, PROXY_SECTIONS)) {
-            return statement.report_unapplied(OTHER_SECTIONS, "");
+            return statement.report_unapplied(OTHER_SECTIONS, &[]);
         }
         let mut section =
             statement.map(|statement| self.open_section(statement)).unwrap_or_default();
@@ -181,7 +190,7 @@ impl ConfigFile {
                 self.max_connections =
                     statement.read_count(directive.arg(0)).filter(|max| *max > 0);
             } else {
-                statement.report_unapplied("*", NOT_MODELLED);
+                statement.report_unapplied(&["*"], NOT_MODELLED);
             }
         }
     }

@@ -14,8 +14,15 @@ use crate::config_import::servers::EnabledServers;
 const MAX_RETRY_DELAY: Span = Span::from_millis(1000);
 
 /// Options that make a health check wait for an application-level response.
-const RESPONSE_CHECKS: &str =
-    "httpchk mysql-check pgsql-check redis-check smtpchk ldap-check ssl-hello-chk";
+const RESPONSE_CHECKS: &[&str] = &[
+    "httpchk",
+    "mysql-check",
+    "pgsql-check",
+    "redis-check",
+    "smtpchk",
+    "ldap-check",
+    "ssl-hello-chk",
+];
 
 /// The settings that a section inherits from `defaults`.
 #[derive(Clone, Default)]
@@ -108,11 +115,12 @@ impl ProxySettings {
     }
 
     fn set_retry_on(&mut self, statement: LocatedDirective<'_>) {
-        let has_condition =
-            |names| statement.directive.args.iter().any(|word| matches_any_pattern(word, names));
+        let has_condition = |names: &[&str]| {
+            statement.directive.args.iter().any(|word| matches_any_pattern(word, names))
+        };
         self.retry_on = Some(read_retry_on(statement));
-        self.retries_resets = has_condition("empty-response all-retryable-errors");
-        if self.retries_resets && !has_condition("conn-failure all-retryable-errors") {
+        self.retries_resets = has_condition(&["empty-response", "all-retryable-errors"]);
+        if self.retries_resets && !has_condition(&["conn-failure", "all-retryable-errors"]) {
             statement.add_note("the simulation also retries connection failures, although conn-failure is not listed");
         }
     }

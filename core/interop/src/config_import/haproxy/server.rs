@@ -6,17 +6,26 @@ use crate::config_import::directive::{LocatedDirective, matches_any_pattern};
 use crate::config_import::servers::Server;
 
 /// Options without a value that do not affect calls.
-const UNRELATED_FLAGS: &str = "ssl no-* force-* send-proxy* check-ssl check-send-proxy check-via-socks4 ssl-reuse tls-tickets \
-    allow-0rtt tfo stick non-stick";
+#[rustfmt::skip]
+const UNRELATED_FLAGS: &[&str] = &[
+    "ssl", "no-*", "force-*", "send-proxy*", "check-ssl", "check-send-proxy", "check-via-socks4", "ssl-reuse", "tls-tickets", "allow-0rtt", "tfo",
+    "stick", "non-stick",
+];
 
 /// Options with one value that do not affect calls.
-const UNRELATED_OPTIONS: &str = "addr port id guid cookie verify verifyhost ca-file crl-file crt sni alpn npn proto check-sni check-alpn \
-    check-proto ciphers ciphersuites curves ssl-min-ver ssl-max-ver resolvers resolve-* init-addr source usesrc namespace \
-    proxy-v2-options socks4 ws tcp-ut log-proto";
+#[rustfmt::skip]
+const UNRELATED_OPTIONS: &[&str] = &[
+    "addr", "port", "id", "guid", "cookie", "verify", "verifyhost", "ca-file", "crl-file", "crt", "sni", "alpn", "npn", "proto", "check-sni",
+    "check-alpn", "check-proto", "ciphers", "ciphersuites", "curves", "ssl-min-ver", "ssl-max-ver", "resolvers", "resolve-*", "init-addr", "source",
+    "usesrc", "namespace", "proxy-v2-options", "socks4", "ws", "tcp-ut", "log-proto",
+];
 
 /// Options that take one value and that the simulation does not model.
-const NOT_MODELLED: &str = "fastinter downinter slowstart minconn observe error-limit on-error on-marked-up track agent-* \
-    pool-* max-reuse redir init-state hash-key";
+#[rustfmt::skip]
+const NOT_MODELLED: &[&str] = &[
+    "fastinter", "downinter", "slowstart", "minconn", "observe", "error-limit", "on-error", "on-marked-up", "track", "agent-*", "pool-*", "max-reuse",
+    "redir", "init-state", "hash-key",
+];
 
 #[derive(Clone, Copy, Default)]
 pub(super) struct ServerOptions {

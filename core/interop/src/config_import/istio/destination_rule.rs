@@ -11,7 +11,15 @@ use crate::config_import::message::get_field;
 use crate::config_import::proxy::{Policy, PoolLimits};
 
 /// Keys that identify a standalone rule or traffic policy.
-pub(super) const MARKER_KEYS: &str = "trafficPolicy subsets loadBalancer connectionPool outlierDetection retryBudget portLevelSettings";
+pub(super) const MARKER_KEYS: &[&str] = &[
+    "trafficPolicy",
+    "subsets",
+    "loadBalancer",
+    "connectionPool",
+    "outlierDetection",
+    "retryBudget",
+    "portLevelSettings",
+];
 
 pub(super) struct DestinationRule {
     pub(super) resource: ResourceId,
@@ -129,13 +137,13 @@ pub(super) fn read_rule(mut spec: Fields<'_>, resource: &ResourceId) -> Destinat
         if let Some(policy) = subset.take_message("trafficPolicy") {
             rule.subsets.insert(name, read_traffic_policy(policy));
         }
-        subset.report_unread("labels", "");
+        subset.report_unread(&["labels"], &[]);
     }
     spec.take("exportTo");
     if resource.name.is_empty() && rule.policy.is_none() && spec.has_any_key(MARKER_KEYS) {
         rule.policy = Some(read_traffic_policy(spec));
     } else {
-        spec.report_unread("", "");
+        spec.report_unread(&[], &[]);
     }
     rule
 }
@@ -169,7 +177,7 @@ fn read_sections(mut fields: Fields<'_>) -> PolicySections {
         read_section("outlierDetection", read_outlier_detection),
         read_section("retryBudget", read_retry_budget),
     ];
-    fields.report_unread("tls tunnel proxyProtocol", "");
+    fields.report_unread(&["tls", "tunnel", "proxyProtocol"], &[]);
     sections
 }
 
@@ -185,12 +193,18 @@ fn read_load_balancer(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
     match fields.take_string("simple").filter(|name| name != "UNSPECIFIED") {
         Some(name) => policy.set_balance(&fields, "simple", &name),
-        None if fields.has_any_key("consistentHash") => {}
+        None if fields.has_any_key(&["consistentHash"]) => {}
         None => policy = default_balance(),
     }
     fields.report_unread(
-        "",
-        "consistentHash localityLbSetting zoneAwareLbSetting warmup warmupDurationSecs",
+        &[],
+        &[
+            "consistentHash",
+            "localityLbSetting",
+            "zoneAwareLbSetting",
+            "warmup",
+            "warmupDurationSecs",
+        ],
     );
     policy
 }
@@ -209,7 +223,7 @@ fn read_connection_pool(mut fields: Fields<'_>) -> Policy {
     if let Some(mut tcp) = fields.take_message("tcp") {
         connections = take_positive_uint(&mut tcp, "maxConnections");
         policy.connect_timeout = tcp.take_duration("connectTimeout");
-        tcp.report_unread("tcpKeepalive idleTimeout maxConnectionDuration", "");
+        tcp.report_unread(&["tcpKeepalive", "idleTimeout", "maxConnectionDuration"], &[]);
     }
     if let Some(mut http) = fields.take_message("http") {
         requests = take_positive_uint(&mut http, "http2MaxRequests");
@@ -219,8 +233,8 @@ fn read_connection_pool(mut fields: Fields<'_>) -> Policy {
             policy.set_max_retries(max);
         }
         http.report_unread(
-            "idleTimeout useClientProtocol http2KeepAlive",
-            "maxRequestsPerConnection maxConcurrentStreams",
+            &["idleTimeout", "useClientProtocol", "http2KeepAlive"],
+            &["maxRequestsPerConnection", "maxConcurrentStreams"],
         );
     }
     let pool = PoolLimits {
@@ -239,7 +253,7 @@ fn read_connection_pool(mut fields: Fields<'_>) -> Policy {
     if pending.is_none() && policy.call.0["bulkhead"]["queue"].as_u64() > Some(0) {
         policy.default_notes.push("http1MaxPendingRequests is unlimited");
     }
-    fields.report_unread("", "");
+    fields.report_unread(&[], &[]);
     policy
 }
 
@@ -273,8 +287,12 @@ fn read_outlier_detection(mut fields: Fields<'_>) -> Policy {
         policy.set_panic_threshold(fields.take_percent("minHealthPercent").unwrap_or(Share(0.0)));
     }
     fields.report_unread(
-        "interval baseEjectionTime maxEjectionPercent minHealthPercent",
-        "splitExternalLocalOriginErrors consecutiveLocalOriginFailures outlierDetectionHttpErrorCodes",
+        &["interval", "baseEjectionTime", "maxEjectionPercent", "minHealthPercent"],
+        &[
+            "splitExternalLocalOriginErrors",
+            "consecutiveLocalOriginFailures",
+            "outlierDetectionHttpErrorCodes",
+        ],
     );
     policy
 }
@@ -283,6 +301,6 @@ fn read_retry_budget(mut fields: Fields<'_>) -> Policy {
     let mut policy = Policy::default();
     let budget_ratio = fields.take_percent("percent");
     policy.set_retry_budget(budget_ratio, take_positive_uint(&mut fields, "minRetryConcurrency"));
-    fields.report_unread("", "budgetInterval");
+    fields.report_unread(&[], &["budgetInterval"]);
     policy
 }

@@ -33,10 +33,10 @@ fn is_istio_document(document: &Value) -> bool {
     }
     let spec = document.get("spec").unwrap_or(document);
     let is_route = |route: &Value| route["route"].is_array() || route["retries"].is_object();
-    has_any_key(spec, "trafficPolicy connectionPool portLevelSettings")
+    has_any_key(spec, &["trafficPolicy", "connectionPool", "portLevelSettings"])
         || spec["host"].is_string() && spec["subsets"].is_array()
         || spec["loadBalancer"]["simple"].is_string()
-        || spec["outlierDetection"].is_object() && !has_any_key(spec, "name")
+        || spec["outlierDetection"].is_object() && !has_any_key(spec, &["name"])
         || is_route(spec)
         || (spec["http"].as_array()).is_some_and(|routes| routes.iter().any(is_route))
 }
@@ -102,7 +102,7 @@ pub(super) fn read(
                 virtual_service::read_fragment(&mut spec, &resource, &mut routes);
                 rules.push(destination_rule::read_rule(spec, &resource));
             }
-            "" if spec.has_any_key("http timeout retries route") => {
+            "" if spec.has_any_key(&["http", "timeout", "retries", "route"]) => {
                 virtual_service::read_routes(spec, &resource, &mut routes);
             }
             _ if is_networking(document) => notes.add(&spec.path, &unknown_kind_note(kind)),

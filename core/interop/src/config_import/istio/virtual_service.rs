@@ -38,7 +38,7 @@ impl Route {
 
 /// Reads the `spec` of a `VirtualService`, or a single route.
 pub(super) fn read_routes(mut spec: Fields<'_>, resource: &ResourceId, routes: &mut Vec<Route>) {
-    if spec.has_any_key("route timeout retries") && !spec.has_any_key("http hosts") {
+    if spec.has_any_key(&["route", "timeout", "retries"]) && !spec.has_any_key(&["http", "hosts"]) {
         read_route(&mut spec, 0, resource, routes);
         return finish_route(spec);
     }
@@ -51,20 +51,30 @@ pub(super) fn read_routes(mut spec: Fields<'_>, resource: &ResourceId, routes: &
         }
         finish_route(route);
     }
-    spec.report_unread("hosts gateways exportTo tcp tls", "");
+    spec.report_unread(&["hosts", "gateways", "exportTo", "tcp", "tls"], &[]);
 }
 
 /// Reads the route settings in a fragment that also has a traffic policy.
 pub(super) fn read_fragment(spec: &mut Fields<'_>, resource: &ResourceId, routes: &mut Vec<Route>) {
-    if spec.has_any_key("timeout retries") {
+    if spec.has_any_key(&["timeout", "retries"]) {
         read_route(spec, 0, resource, routes);
     }
 }
 
 fn finish_route(route: Fields<'_>) {
     route.report_unread(
-        "redirect directResponse rewrite corsPolicy headers mirrorPercent mirrorPercentage appendHeaders websocketUpgrade",
-        "fault mirror mirrors delegate",
+        &[
+            "redirect",
+            "directResponse",
+            "rewrite",
+            "corsPolicy",
+            "headers",
+            "mirrorPercent",
+            "mirrorPercentage",
+            "appendHeaders",
+            "websocketUpgrade",
+        ],
+        &["fault", "mirror", "mirrors", "delegate"],
     );
 }
 
@@ -82,7 +92,7 @@ fn read_route(
         Some(policy) => Some(read_retry_policy(policy)),
         None => (!destinations.is_empty()).then(|| default_retries(fields)),
     };
-    if fields.has_any_key("redirect directResponse delegate")
+    if fields.has_any_key(&["redirect", "directResponse", "delegate"])
         || timeout.is_none() && retries.is_none()
     {
         return;
@@ -122,9 +132,9 @@ fn read_route(
                 port: port.and_then(|mut port| port.take_uint("number")),
                 ..route.clone()
             });
-            destination.report_unread("", "");
+            destination.report_unread(&[], &[]);
         }
-        weighted_entry.report_unread("weight headers", "");
+        weighted_entry.report_unread(&["weight", "headers"], &[]);
     }
 }
 
@@ -145,13 +155,19 @@ fn default_retries(route: &Fields<'_>) -> Retries {
 fn read_retry_policy(mut fields: Fields<'_>) -> Retries {
     let retry_count = fields.take_uint("attempts");
     let Some(count) = retry_count.filter(|count| *count > 0) else {
-        if retry_count.is_none() || fields.has_any_key("perTryTimeout") {
+        if retry_count.is_none() || fields.has_any_key(&["perTryTimeout"]) {
             let problem = "zero or missing, so Istio disables retries and ignores the rest of the retry policy";
             fields.add_note("attempts", problem);
         }
         fields.report_unread(
-            "retryOn perTryTimeout backoff retryRemoteLocalities retryIgnorePreviousHosts",
-            "",
+            &[
+                "retryOn",
+                "perTryTimeout",
+                "backoff",
+                "retryRemoteLocalities",
+                "retryIgnorePreviousHosts",
+            ],
+            &[],
         );
         return Retries::default();
     };
@@ -161,7 +177,7 @@ fn read_retry_policy(mut fields: Fields<'_>) -> Retries {
     policy.set_backoff(fields.take_duration("backoff"), None);
     set_retry_host(&mut policy, fields.take_bool("retryIgnorePreviousHosts") != Some(false));
     let per_try_timeout = fields.take_duration("perTryTimeout");
-    fields.report_unread("", "retryRemoteLocalities");
+    fields.report_unread(&[], &["retryRemoteLocalities"]);
     Retries { policy, count, per_try_timeout }
 }
 

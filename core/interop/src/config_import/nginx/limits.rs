@@ -10,11 +10,15 @@ use super::variables::Maps;
 use crate::config_import::directive::{LocatedDirective, matches_any_pattern};
 
 /// Variables that have the same value for every request to a server.
-const CONSTANT_KEYS: &str = "$server_name $server_port $server_addr $host $hostname $http_host";
+const CONSTANT_KEYS: &[&str] =
+    &["$server_name", "$server_port", "$server_addr", "$host", "$hostname", "$http_host"];
 
 /// Variables that identify a client.
-const CLIENT_KEYS: &str = "binary_remote_addr remote_addr remote_user realip_remote_addr proxy_protocol_addr http_x_forwarded_for \
-    http_x_real_ip http_cf_connecting_ip http_authorization http_x_api_key cookie_* ssl_client_*";
+#[rustfmt::skip]
+const CLIENT_KEYS: &[&str] = &[
+    "binary_remote_addr", "remote_addr", "remote_user", "realip_remote_addr", "proxy_protocol_addr", "http_x_forwarded_for", "http_x_real_ip",
+    "http_cf_connecting_ip", "http_authorization", "http_x_api_key", "cookie_*", "ssl_client_*",
+];
 
 /// A shared memory zone.
 pub(super) struct Zone {

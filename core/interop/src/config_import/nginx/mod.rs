@@ -30,25 +30,35 @@ use upstream::Upstream;
 use variables::{Maps, Variables};
 
 /// Directives that identify an nginx file.
-const MARKER_DIRECTIVES: &str = "upstream proxy_pass grpc_pass fastcgi_pass uwsgi_pass scgi_pass proxy_read_timeout \
-    proxy_next_upstream* limit_req limit_req_zone worker_processes server_name location";
+#[rustfmt::skip]
+const MARKER_DIRECTIVES: &[&str] = &[
+    "upstream", "proxy_pass", "grpc_pass", "fastcgi_pass", "uwsgi_pass", "scgi_pass", "proxy_read_timeout", "proxy_next_upstream*", "limit_req",
+    "limit_req_zone", "worker_processes", "server_name", "location",
+];
 
 /// Blocks that inherit settings.
-const NESTED_BLOCKS: &str = "http stream server location if limit_except";
+const NESTED_BLOCKS: &[&str] = &["http", "stream", "server", "location", "if", "limit_except"];
 
 /// The maximum number of internal redirects that nginx allows for one request.
 const MAX_REDIRECTS: usize = 10;
 
-const NOT_MODELLED: &str = "proxy_cache fastcgi_cache uwsgi_cache scgi_cache *_cache_use_stale *_limit_rate limit_rate* mirror \
-    auth_request health_check error_page *_intercept_errors *_ignore_client_abort *_by_lua *_by_lua_block *_by_lua_file js_*";
+#[rustfmt::skip]
+const NOT_MODELLED: &[&str] = &[
+    "proxy_cache", "fastcgi_cache", "uwsgi_cache", "scgi_cache", "*_cache_use_stale", "*_limit_rate", "limit_rate*", "mirror", "auth_request",
+    "health_check", "error_page", "*_intercept_errors", "*_ignore_client_abort", "*_by_lua", "*_by_lua_block", "*_by_lua_file", "js_*",
+];
 
-const UNRELATED_DIRECTIVES: &str = "proxy_* grpc_* fastcgi_* uwsgi_* scgi_* memcached_* ssl* gzip* brotli* worker_* client_* server_* types* \
-    open_* log_* lua_* auth_* real_ip_* sub_filter* more_* http2* http3* quic_* keepalive_* lingering_* variables_* map* geo* \
-    limit_req_* limit_conn_* resolver* autoindex* charset* tcp_* sendfile* send_timeout user pid daemon env events mail \
-    load_module master_process pcre_jit error_log access_log listen root alias index try_files return rewrite* set break \
-    set_real_ip_from add_* expires etag allow deny satisfy internal default_type large_client_header_buffers stub_status \
-    underscores_in_headers ignore_invalid_headers reset_timedout_connection chunked_transfer_encoding split_clients \
-    *_redirect merge_slashes aio* directio output_buffers postpone_output valid_referers match status* api gunzip if_modified_since";
+#[rustfmt::skip]
+const UNRELATED_DIRECTIVES: &[&str] = &[
+    "proxy_*", "grpc_*", "fastcgi_*", "uwsgi_*", "scgi_*", "memcached_*", "ssl*", "gzip*", "brotli*", "worker_*", "client_*", "server_*", "types*",
+    "open_*", "log_*", "lua_*", "auth_*", "real_ip_*", "sub_filter*", "more_*", "http2*", "http3*", "quic_*", "keepalive_*", "lingering_*",
+    "variables_*", "map*", "geo*", "limit_req_*", "limit_conn_*", "resolver*", "autoindex*", "charset*", "tcp_*", "sendfile*", "send_timeout", "user",
+    "pid", "daemon", "env", "events", "mail", "load_module", "master_process", "pcre_jit", "error_log", "access_log", "listen", "root", "alias",
+    "index", "try_files", "return", "rewrite*", "set", "break", "set_real_ip_from", "add_*", "expires", "etag", "allow", "deny", "satisfy",
+    "internal", "default_type", "large_client_header_buffers", "stub_status", "underscores_in_headers", "ignore_invalid_headers",
+    "reset_timedout_connection", "chunked_transfer_encoding", "split_clients", "*_redirect", "merge_slashes", "aio*", "directio", "output_buffers",
+    "postpone_output", "valid_referers", "match", "status*", "api", "gunzip", "if_modified_since",
+];
 
 /// Whether the text is nginx configuration, even if it has syntax errors.
 pub(super) fn is_nginx_config(text: &str) -> bool {
@@ -218,7 +228,10 @@ impl ConfigFile {
                     "the included file {file} is not read; to include it, import the output of `nginx -T`"
                 ));
             } else if !matches_any_pattern(name, NESTED_BLOCKS)
-                && !matches_any_pattern(name, "upstream include limit_req_zone limit_conn_zone")
+                && !matches_any_pattern(
+                    name,
+                    &["upstream", "include", "limit_req_zone", "limit_conn_zone"],
+                )
             {
                 statement.report_unapplied(UNRELATED_DIRECTIVES, NOT_MODELLED);
             }
@@ -279,11 +292,12 @@ impl ConfigFile {
             self.fallback_referrers.remove(&context.location);
             return self.fallback_referrers.entry(shorten(target)).or_default().extend(routes);
         }
-        let find_any =
-            |names| block.iter().find(|directive| matches_any_pattern(&directive.name, names));
-        if let Some(directive) = find_any("limit_req limit_conn")
+        let find_any = |names: &[&str]| {
+            block.iter().find(|directive| matches_any_pattern(&directive.name, names))
+        };
+        if let Some(directive) = find_any(&["limit_req", "limit_conn"])
             && !context.location.is_empty()
-            && find_any("try_files rewrite error_page index").is_some()
+            && find_any(&["try_files", "rewrite", "error_page", "index"]).is_some()
         {
             // The note has no section, because any other location may be the target.
             let statement = LocatedDirective { directive, section_path: "", report };

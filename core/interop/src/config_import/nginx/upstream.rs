@@ -51,8 +51,8 @@ pub(super) fn read_upstream(
                 "not modelled as a limit on idle connections; an imported connection pool reuses all its connections",
             ),
             _ => statement.report_unapplied(
-                "zone resolver resolver_timeout state ntlm",
-                "keepalive_* least_time queue sticky include fair check check_* balancer_by_lua*",
+                &["zone", "resolver", "resolver_timeout", "state", "ntlm"],
+                &["keepalive_*", "least_time", "queue", "sticky", "include", "fair", "check", "check_*", "balancer_by_lua*"],
             ),
         }
     }

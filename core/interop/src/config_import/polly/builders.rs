@@ -441,9 +441,12 @@ impl<'a> Interpreter<'a> {
 
 /// Whether a method adds strategies to its receiver.
 pub(super) fn is_builder_method(name: &str) -> bool {
-    const METHODS: &str = "Retry Timeout CircuitBreaker Hedging Fallback RateLimiter ConcurrencyLimiter Pipeline ResilienceHandler \
-        StandardResilienceHandler StandardHedgingHandler PolicyHandler TransientHttpErrorPolicy";
-    name.strip_prefix("Add").is_some_and(|name| METHODS.split(' ').any(|method| method == name))
+    #[rustfmt::skip]
+    const METHODS: &[&str] = &[
+        "Retry", "Timeout", "CircuitBreaker", "Hedging", "Fallback", "RateLimiter", "ConcurrencyLimiter", "Pipeline", "ResilienceHandler",
+        "StandardResilienceHandler", "StandardHedgingHandler", "PolicyHandler", "TransientHttpErrorPolicy",
+    ];
+    name.strip_prefix("Add").is_some_and(|name| METHODS.contains(&name))
 }
 
 fn key_text<'a>(key: &Value<'a>) -> &'a str {

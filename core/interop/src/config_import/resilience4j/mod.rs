@@ -25,8 +25,16 @@ const MAX_INSTANCES: usize = 1000;
 const MAX_INHERITANCE_DEPTH: usize = 16;
 
 /// Keys for monitoring and housekeeping, which do not change the outcome of a call.
-const HOUSEKEEPING_KEYS: &str = "registerHealthIndicator allowHealthIndicatorToFail eventConsumerBufferSize subscribeForEvents \
-    writableStackTraceEnabled automaticTransitionFromOpenToHalfOpenEnabled failAfterMaxAttempts keepAliveDuration";
+const HOUSEKEEPING_KEYS: &[&str] = &[
+    "registerHealthIndicator",
+    "allowHealthIndicatorToFail",
+    "eventConsumerBufferSize",
+    "subscribeForEvents",
+    "writableStackTraceEnabled",
+    "automaticTransitionFromOpenToHalfOpenEnabled",
+    "failAfterMaxAttempts",
+    "keepAliveDuration",
+];
 
 /// The normalised names and the defaults of the circuit breaker's and the retry's aspect orders.
 const ASPECT_ORDERS: [(&str, i32); 2] = [
@@ -241,7 +249,7 @@ fn check_keys<'a>(module: &Module, section: &Section<'a>, notes: &Notes) -> Vec<
     let mut housekeeping_names = Vec::new();
     for (key, (name, _)) in section {
         let is_listed_in =
-            |keys: &str| keys.split(' ').any(|listed_key| listed_key.eq_ignore_ascii_case(key));
+            |keys: &[&str]| keys.iter().any(|listed_key| listed_key.eq_ignore_ascii_case(key));
         if is_listed_in(HOUSEKEEPING_KEYS) {
             housekeeping_names.push(*name);
         } else if key != "baseconfig" && !is_listed_in(module.keys) {

@@ -14,41 +14,73 @@ pub(super) struct Module {
     /// The module's name in Spring's relaxed-binding form.
     pub(super) name: &'static str,
     /// The keys that `read` applies or reports, separated by spaces.
-    pub(super) keys: &'static str,
+    pub(super) keys: &'static [&'static str],
     pub(super) read: fn(&InstanceSettings<'_>, &mut CallJson),
 }
 
 pub(super) const MODULES: [Module; 6] = [
     Module {
         name: "circuitbreaker",
-        keys: "slidingWindowType slidingWindowSize minimumNumberOfCalls failureRateThreshold slowCallRateThreshold \
-               slowCallDurationThreshold waitDurationInOpenState permittedNumberOfCallsInHalfOpenState \
-               ringBufferSizeInClosedState ringBufferSizeInHalfOpenState enableExponentialBackoff exponentialBackoffMultiplier \
-               exponentialMaxWaitDurationInOpenState recordExceptions ignoreExceptions recordFailurePredicate \
-               recordResultPredicate ignoreExceptionPredicate maxWaitDurationInHalfOpenState",
+        keys: &[
+            "slidingWindowType",
+            "slidingWindowSize",
+            "minimumNumberOfCalls",
+            "failureRateThreshold",
+            "slowCallRateThreshold",
+            "slowCallDurationThreshold",
+            "waitDurationInOpenState",
+            "permittedNumberOfCallsInHalfOpenState",
+            "ringBufferSizeInClosedState",
+            "ringBufferSizeInHalfOpenState",
+            "enableExponentialBackoff",
+            "exponentialBackoffMultiplier",
+            "exponentialMaxWaitDurationInOpenState",
+            "recordExceptions",
+            "ignoreExceptions",
+            "recordFailurePredicate",
+            "recordResultPredicate",
+            "ignoreExceptionPredicate",
+            "maxWaitDurationInHalfOpenState",
+        ],
         read: read_breaker,
     },
     Module {
         name: "retry",
-        keys: "maxAttempts maxRetryAttempts waitDuration enableExponentialBackoff exponentialBackoffMultiplier \
-               exponentialMaxWaitDuration enableRandomizedWait randomizedWaitFactor retryExceptions ignoreExceptions \
-               retryExceptionPredicate resultPredicate intervalBiFunction",
+        keys: &[
+            "maxAttempts",
+            "maxRetryAttempts",
+            "waitDuration",
+            "enableExponentialBackoff",
+            "exponentialBackoffMultiplier",
+            "exponentialMaxWaitDuration",
+            "enableRandomizedWait",
+            "randomizedWaitFactor",
+            "retryExceptions",
+            "ignoreExceptions",
+            "retryExceptionPredicate",
+            "resultPredicate",
+            "intervalBiFunction",
+        ],
         read: read_retry,
     },
     Module {
         name: "ratelimiter",
-        keys: "limitForPeriod limitRefreshPeriod timeoutDuration",
+        keys: &["limitForPeriod", "limitRefreshPeriod", "timeoutDuration"],
         read: read_rate_limiter,
     },
     Module {
         name: "timelimiter",
-        keys: "timeoutDuration cancelRunningFuture",
+        keys: &["timeoutDuration", "cancelRunningFuture"],
         read: read_time_limiter,
     },
-    Module { name: "bulkhead", keys: "maxConcurrentCalls maxWaitDuration", read: read_bulkhead },
+    Module {
+        name: "bulkhead",
+        keys: &["maxConcurrentCalls", "maxWaitDuration"],
+        read: read_bulkhead,
+    },
     Module {
         name: "threadpoolbulkhead",
-        keys: "maxThreadPoolSize coreThreadPoolSize queueCapacity",
+        keys: &["maxThreadPoolSize", "coreThreadPoolSize", "queueCapacity"],
         read: read_thread_pool,
     },
 ];

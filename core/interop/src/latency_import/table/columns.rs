@@ -45,7 +45,7 @@ impl Column {
             && self
                 .preview_values
                 .is_sorted_by_key(|value| value.span_with_default_unit(MILLISECOND));
-        (has_units || self.name.unit().is_some() || self.name.has_any_word("time delay"))
+        (has_units || self.name.unit().is_some() || self.name.has_any_word(&["time", "delay"]))
             && !is_timestamp
     }
 }
@@ -90,7 +90,7 @@ pub(super) fn choose_among(
         [&|column| column.name.is_latency(), &Column::may_hold_durations, &|column| {
             has_one_candidate
                 && (columns.len() == 1
-                    || column.name.has_any_word("value")
+                    || column.name.has_any_word(&["value"])
                     || !column.title.contains(char::is_alphabetic))
         }];
     for heuristic in heuristics {

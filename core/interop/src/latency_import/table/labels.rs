@@ -13,8 +13,10 @@ use crate::latency_import::values::{MILLISECOND, Notation};
 const USUAL_PERCENTS: [f64; 5] = [50.0, 75.0, 90.0, 95.0, 99.0];
 
 /// Words in the header of another quantity that often has round values up to 100.
-const LOAD_WORDS: &str =
-    "cpu utilisation utilization usage load users threads connections concurrency";
+#[rustfmt::skip]
+const LOAD_WORDS: &[&str] = &[
+    "cpu", "utilisation", "utilization", "usage", "load", "users", "threads", "connections", "concurrency",
+];
 
 /// A number with a decimal point or a decimal comma.
 pub(super) fn parse_number(cell: &str) -> Option<f64> {

@@ -104,7 +104,7 @@ fn is_known_header(cells: &[String], request: &ImportRequest<'_>) -> bool {
         name.is_latency()
             || name.unit().is_some()
             || name.percentile().is_some()
-            || name.has_any_word("percentile quantile")
+            || name.has_any_word(&["percentile", "quantile"])
             || request.column == Some(cell)
     })
 }

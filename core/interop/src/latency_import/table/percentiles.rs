@@ -37,7 +37,7 @@ pub(super) fn choose_columns(
     let mut groups = percentile_groups(&names);
     for members in groups.values_mut() {
         // Locust has both a median and a 50% column, which it computes differently.
-        let is_median = |index: usize| names[index].has_any_word("median med");
+        let is_median = |index: usize| names[index].has_any_word(&["median", "med"]);
         if members.iter().any(|(index, quantile)| *quantile == 0.5 && !is_median(*index)) {
             members.retain(|(index, _)| !is_median(*index));
         }
@@ -236,7 +236,7 @@ pub(super) fn label_column(layout: &Layout) -> Option<usize> {
         let has_stem =
             ["%ile", "centil", "zentil", "quantil"].iter().any(|stem| title.contains(stem));
         let has_percentile_title =
-            column.name.has_any_word("percentile percentiles quantile pct served")
+            column.name.has_any_word(&["percentile", "percentiles", "quantile", "pct", "served"])
                 || has_stem && !title.contains(|c: char| c.is_ascii_digit())
                 || ["percent", "percentage", "%", "p"].contains(&title.as_str());
         // Without a percentile title, cells such as `50%` are more likely utilisation figures, and `p1` or `p2` are more likely names.

@@ -3,12 +3,19 @@
 use super::system::{DeclaredSystem, Workload};
 
 /// Words in the names of variables and options that hold an address.
-const ADDRESS_KEYS: &str = "host hosts hostname addr address addresses url urls uri endpoint endpoints server servers \
-    broker brokers upstream backend target";
+#[rustfmt::skip]
+const ADDRESS_KEYS: &[&str] = &[
+    "host", "hosts", "hostname", "addr", "address", "addresses", "url", "urls", "uri", "endpoint", "endpoints", "server", "servers", "broker",
+    "brokers", "upstream", "backend", "target",
+];
 
 /// A variable whose name ends with one of these words does not hold an address, even if its value matches a Service's name.
-const NON_ADDRESS_KEYS: &str = "user username password pass passwd pwd secret token key name database db schema type driver dialect \
-    engine profile profiles active namespace exporter topic queue group id mode env client connection provider";
+#[rustfmt::skip]
+const NON_ADDRESS_KEYS: &[&str] = &[
+    "user", "username", "password", "pass", "passwd", "pwd", "secret", "token", "key", "name", "database", "db", "schema", "type", "driver",
+    "dialect", "engine", "profile", "profiles", "active", "namespace", "exporter", "topic", "queue", "group", "id", "mode", "env", "client",
+    "connection", "provider",
+];
 
 /// Variables that tell a tracer the name of its service.
 const SERVICE_NAME_VARIABLES: [&str; 5] = [
@@ -60,10 +67,10 @@ impl Workload {
     }
 }
 
-fn ends_with_any(key: &str, words: &str) -> bool {
+fn ends_with_any(key: &str, words: &[&str]) -> bool {
     let mut parts = key.rsplit(|letter: char| !letter.is_ascii_alphabetic());
     let last_word = parts.find(|part| !part.is_empty()).unwrap_or_default();
-    (words.split_whitespace()).any(|word| last_word.eq_ignore_ascii_case(word))
+    words.iter().any(|word| last_word.eq_ignore_ascii_case(word))
 }
 
 /// Parses `scheme://user:password@name.namespace.svc.cluster.local:port/path`, of which only the name is required.

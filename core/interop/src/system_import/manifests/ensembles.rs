@@ -80,8 +80,8 @@ impl Workload {
             |words: &[&str]| self.launch_words.iter().any(|word| words.contains(&word.as_str()));
         let name_contains = |part| self.id.name.contains(part);
         let is_stateful = self.kind == "StatefulSet";
-        let is_tool =
-            !is_stateful && (has_any(&TOOLS) || contains_keyword(&self.id.name, "init setup"));
+        let is_tool = !is_stateful
+            && (has_any(&TOOLS) || contains_keyword(&self.id.name, &["init", "setup"]));
         match product {
             Product::Cassandra | Product::MongoDb => Some(!is_tool),
             Product::Kafka => {

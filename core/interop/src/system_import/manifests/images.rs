@@ -52,9 +52,9 @@ impl Product {
     /// Recognises the product in a name such as `cp-zookeeper` or `etcd2`. Related tools such as `consul-template` do not match.
     fn from_name(name: &str) -> Option<Self> {
         let name = name.to_ascii_lowercase();
-        let mut words = name.split(|letter: char| !letter.is_ascii_alphabetic()).filter(|word| {
-            !word.is_empty() && !EDITION_WORDS.split(' ').any(|edition| edition == *word)
-        });
+        let mut words = name
+            .split(|letter: char| !letter.is_ascii_alphabetic())
+            .filter(|word| !word.is_empty() && !EDITION_WORDS.contains(word));
         let word = words.next().filter(|_| words.next().is_none())?;
         let is_named = |names: &[&str]| names.iter().any(|name| name.eq_ignore_ascii_case(word));
         PRODUCTS.iter().find(|(.., names)| is_named(names)).map(|(product, ..)| *product)
@@ -62,39 +62,45 @@ impl Product {
 }
 
 /// Words that may accompany the name of a [`Product`].
-const EDITION_WORDS: &str = "cp docker kubernetes mirrored coreos bitnami apache enterprise fips server cluster node alpine amd arm \
-    community percona native stack sentinel";
+#[rustfmt::skip]
+const EDITION_WORDS: &[&str] = &[
+    "cp", "docker", "kubernetes", "mirrored", "coreos", "bitnami", "apache", "enterprise", "fips", "server", "cluster", "node", "alpine", "amd",
+    "arm", "community", "percona", "native", "stack", "sentinel",
+];
 
 /// Keywords that identify a role. The first match wins: `redis-exporter` is telemetry, and `mongo-express` is a service.
-const ROLE_KEYWORDS: [(Role, &str); 6] = [
-    (
-        Role::Telemetry,
-        "jaeger zipkin prometheus grafana tempo loki promtail alloy otelcol opentelemetry-collector exporter fluentd fluent-bit \
-        otel-collector otel-agent otel-lgtm filebeat logstash kibana kiali alertmanager cadvisor datadog telegraf",
-    ),
-    (
-        Role::LoadGenerator,
-        "loadgenerator loadgen load-generator load-gen load-test loadtest loadtester locust k6 jmeter gatling fortio wrk wrk2 vegeta",
-    ),
-    (
-        Role::Service,
-        "express ui admin commander console connect rest proxy operator service api client consumer producer worker",
-    ),
-    (Role::Cache, "redis valkey memcached keydb dragonfly"),
-    (Role::Broker, "kafka redpanda rabbitmq nats activemq pulsar mosquitto"),
-    (
-        Role::Database,
-        "postgres postgresql postgis timescaledb mysql mariadb mongo mongodb cassandra scylla cockroach couchdb couchbase mssql \
-        clickhouse elasticsearch opensearch neo4j dynamodb db database",
-    ),
+#[rustfmt::skip]
+const ROLE_KEYWORDS: [(Role, &[&str]); 6] = [
+    (Role::Telemetry, &[
+        "jaeger", "zipkin", "prometheus", "grafana", "tempo", "loki", "promtail", "alloy", "otelcol", "opentelemetry-collector", "exporter",
+        "fluentd", "fluent-bit", "otel-collector", "otel-agent", "otel-lgtm", "filebeat", "logstash", "kibana", "kiali", "alertmanager", "cadvisor",
+        "datadog", "telegraf",
+    ]),
+    (Role::LoadGenerator, &[
+        "loadgenerator", "loadgen", "load-generator", "load-gen", "load-test", "loadtest", "loadtester", "locust", "k6", "jmeter", "gatling",
+        "fortio", "wrk", "wrk2", "vegeta",
+    ]),
+    (Role::Service, &[
+        "express", "ui", "admin", "commander", "console", "connect", "rest", "proxy", "operator", "service", "api", "client", "consumer", "producer",
+        "worker",
+    ]),
+    (Role::Cache, &["redis", "valkey", "memcached", "keydb", "dragonfly"]),
+    (Role::Broker, &["kafka", "redpanda", "rabbitmq", "nats", "activemq", "pulsar", "mosquitto"]),
+    (Role::Database, &[
+        "postgres", "postgresql", "postgis", "timescaledb", "mysql", "mariadb", "mongo", "mongodb", "cassandra", "scylla", "cockroach", "couchdb",
+        "couchbase", "mssql", "clickhouse", "elasticsearch", "opensearch", "neo4j", "dynamodb", "db", "database",
+    ]),
 ];
 
 /// Keywords that identify a sidecar container by its name or image.
-const SIDECAR_KEYWORDS: &str = "istio-proxy proxyv2 linkerd-proxy envoy sidecar cloud-sql-proxy cloudsql-proxy daprd vault-agent";
+#[rustfmt::skip]
+const SIDECAR_KEYWORDS: &[&str] = &[
+    "istio-proxy", "proxyv2", "linkerd-proxy", "envoy", "sidecar", "cloud-sql-proxy", "cloudsql-proxy", "daprd", "vault-agent",
+];
 
-pub(super) fn contains_keyword(name: &str, words: &str) -> bool {
+pub(super) fn contains_keyword(name: &str, words: &[&str]) -> bool {
     let name = format!("-{}-", slug(name));
-    (words.split_whitespace()).any(|word| name.contains(&format!("-{word}-")))
+    words.iter().any(|word| name.contains(&format!("-{word}-")))
 }
 
 fn role_by_keyword(name: &str) -> Option<Role> {
@@ -128,7 +134,7 @@ impl Workload {
         self.role = infer_role(image, &self.id.name);
         self.product =
             named_product(image, &self.id.name).filter(|product| product.role() == self.role);
-        self.is_sentinel = contains_keyword(base_name(image), "sentinel")
+        self.is_sentinel = contains_keyword(base_name(image), &["sentinel"])
             || self.id.name.ends_with("sentinel")
             || command.iter().any(|words| words.to_string().contains("-sentinel"));
     }

@@ -10,11 +10,23 @@ use super::system::{
 };
 use super::{autoscaler, lag, pod};
 
-const WORKLOAD_KINDS: &str = "Deployment StatefulSet DaemonSet Rollout ReplicaSet ReplicationController DeploymentConfig Pod";
+const WORKLOAD_KINDS: &[&str] = &[
+    "Deployment",
+    "StatefulSet",
+    "DaemonSet",
+    "Rollout",
+    "ReplicaSet",
+    "ReplicationController",
+    "DeploymentConfig",
+    "Pod",
+];
 
 /// Kinds that do not affect requests, or that are read on demand.
-const PASSIVE_KINDS: &str = "Namespace ConfigMap Secret ServiceAccount Role RoleBinding ClusterRole ClusterRoleBinding PersistentVolume \
-    PersistentVolumeClaim StorageClass CustomResourceDefinition Gateway Ingress Endpoints EndpointSlice LimitRange";
+#[rustfmt::skip]
+const PASSIVE_KINDS: &[&str] = &[
+    "Namespace", "ConfigMap", "Secret", "ServiceAccount", "Role", "RoleBinding", "ClusterRole", "ClusterRoleBinding", "PersistentVolume",
+    "PersistentVolumeClaim", "StorageClass", "CustomResourceDefinition", "Gateway", "Ingress", "Endpoints", "EndpointSlice", "LimitRange",
+];
 
 const POD_NAME_LABEL: &str = "statefulset.kubernetes.io/pod-name";
 const POD_INDEX_LABEL: &str = "apps.kubernetes.io/pod-index";
@@ -23,8 +35,8 @@ pub(super) fn kind(resource: &Value) -> &str {
     resource["kind"].as_str().unwrap_or_default()
 }
 
-fn has_kind(resource: &Value, kinds: &str) -> bool {
-    kinds.split_whitespace().any(|candidate| candidate == kind(resource))
+fn has_kind(resource: &Value, kinds: &[&str]) -> bool {
+    kinds.contains(&kind(resource))
 }
 
 pub(super) fn resource_name(resource: &Value) -> NamespacedName {
@@ -67,7 +79,7 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
         let api_version = resource["apiVersion"].as_str().unwrap_or_default();
         if has_kind(resource, WORKLOAD_KINDS) {
             // `kubectl get` output also lists the ReplicaSets and Pods that each Deployment owns; skip those.
-            let is_owned = has_kind(resource, "Pod ReplicaSet ReplicationController")
+            let is_owned = has_kind(resource, &["Pod", "ReplicaSet", "ReplicationController"])
                 && !list_items(&resource["metadata"]["ownerReferences"]).is_empty();
             if !is_owned && !templates.contains(&resource) {
                 specs.extend(
@@ -85,7 +97,7 @@ pub(super) fn add_resources(resources: &[Value], system: &mut DeclaredSystem) {
             }
         } else if kind(resource) == "ScaledObject" {
             autoscalers.push(lag::scaled_object_to_hpa(resource, &mut system.notes));
-        } else if has_kind(resource, "VirtualService DestinationRule")
+        } else if has_kind(resource, &["VirtualService", "DestinationRule"])
             && api_version.contains("istio.io")
         {
             system.istio_resources.push(resource.clone());
@@ -208,7 +220,7 @@ fn add_service(resource: &Value, manifests: &[&Value], system: &mut DeclaredSyst
         system.notes.add_to_list(introduction, &id.name);
     }
     let is_gateway = |resource: &&&Value| {
-        has_kind(resource, "Ingress HTTPRoute") || resource["spec"]["gateways"].is_array()
+        has_kind(resource, &["Ingress", "HTTPRoute"]) || resource["spec"]["gateways"].is_array()
     };
     let is_routed =
         (manifests.iter().filter(is_gateway)).any(|gateway| mentions(&gateway["spec"], &id.name));

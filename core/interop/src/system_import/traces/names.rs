@@ -62,11 +62,14 @@ pub(super) fn name_template(name: &str) -> String {
 
 /// A raw path without the segments that name a person or a credential: `/users/ann/orders` becomes `/users/{id}/orders`.
 pub(super) fn without_user_segments(path: &str) -> String {
-    const OWNER_SEGMENTS: &str =
-        "u user account customer member profile session token key invite reset";
-    const ACTION_SEGMENTS: &str = "me login logout register signup search list new";
-    let is_among = |word: &str, list: &str| {
-        list.split(' ').any(|candidate| word.eq_ignore_ascii_case(candidate))
+    #[rustfmt::skip]
+    const OWNER_SEGMENTS: &[&str] = &[
+        "u", "user", "account", "customer", "member", "profile", "session", "token", "key", "invite", "reset",
+    ];
+    const ACTION_SEGMENTS: &[&str] =
+        &["me", "login", "logout", "register", "signup", "search", "list", "new"];
+    let is_among = |word: &str, list: &[&str]| {
+        list.iter().any(|candidate| word.eq_ignore_ascii_case(candidate))
     };
     let mut segments: Vec<_> = path.split('/').collect();
     for index in 2..segments.len() {

@@ -144,7 +144,10 @@ impl Role {
     /// The role that the name or address of a peer suggests. Its namespace, domain and Helm release do not count.
     pub(super) fn of_peer(address: &str) -> Self {
         const TELEMETRY_PORTS: [&str; 5] = [":4317", ":4318", ":9411", ":14250", ":14268"];
-        const COMPONENTS: &str = "collector agent distributor gateway pushgateway exporter server query contrib all http grpc";
+        #[rustfmt::skip]
+        const COMPONENTS: &[&str] = &[
+            "collector", "agent", "distributor", "gateway", "pushgateway", "exporter", "server", "query", "contrib", "all", "http", "grpc",
+        ];
         if TELEMETRY_PORTS.iter().any(|port| address.ends_with(port)) {
             return Self::Telemetry;
         }
@@ -157,9 +160,7 @@ impl Role {
         let words = label.rsplit(|letter: char| !letter.is_ascii_alphabetic());
         let trailing_words = words.take_while(|word| Self::of_product(word) != role);
         match trailing_words.filter(|word| !word.is_empty()).last() {
-            Some(next_word) if !COMPONENTS.split(' ').any(|component| component == next_word) => {
-                Self::Service
-            }
+            Some(next_word) if !COMPONENTS.contains(&next_word) => Self::Service,
             _ => role,
         }
     }
