@@ -26,8 +26,10 @@ use crate::source;
 pub(super) fn check(check: &Check) -> Result<Holds, Issues> {
     let result = check_history(check)?;
     match &result.judged {
-        Judged::Keys(judged) if check.json => output::print_json(&report::judged_json(judged)),
-        Judged::Keys(judged) => output::print(&report::judged_text(judged)),
+        Judged::Keys(judged) if check.json => {
+            output::print_json(&report::check_result_json(judged))
+        }
+        Judged::Keys(judged) => output::print(&report::format_check_result(judged)),
         Judged::Workload(judged) => print_workload(judged, &result, check.json),
     }?;
     Ok(result.judged.holds())

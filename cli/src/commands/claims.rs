@@ -4,7 +4,7 @@ mod caveats;
 mod documents;
 
 use netsplit_core::experiment::{ClaimGroup, ClaimResult, ClaimRun, claim_results};
-use netsplit_core::internal::run_claims;
+use netsplit_core::internal::{outcome_word, run_claims};
 use netsplit_core::params::{Issue, Issues};
 use netsplit_core::scenario::Document;
 use netsplit_core::summary::Holds;
@@ -147,14 +147,6 @@ fn claim_report(lab: &str, result: ClaimResult, caveats: ClaimCaveats) -> ClaimR
         seeds: result.seeds,
         undecided: result.undecided,
         default_seed_agrees: result.default_seed_agrees,
-    }
-}
-
-fn outcome_word(outcome: Holds) -> &'static str {
-    match outcome {
-        Holds::Yes => "passed",
-        Holds::No => "failed",
-        Holds::Undecided => "inconclusive",
     }
 }
 

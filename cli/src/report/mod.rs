@@ -9,9 +9,7 @@ mod tables;
 mod text;
 
 pub(crate) use json::run_json;
-pub(crate) use judged::{
-    check_result_json as judged_json, counted, format_check_result as judged_text,
-};
+pub(crate) use judged::{check_result_json, counted, format_check_result};
 pub(crate) use junit::junit_xml;
 pub(crate) use tables::format_tables;
 pub(crate) use text::{failed_slos_text, text_report};

@@ -1,13 +1,13 @@
 //! The tables that `--verbose` adds to the report of a run.
 
 use netsplit_core::experiment::Run;
+use netsplit_core::internal::outcome_word;
 use netsplit_core::summary::{Evidence, Holds, Metric, RouteSummary, Summary, Verdict};
 use netsplit_core::unit::Unit;
 use netsplit_core::vocabulary::{NO_REQUEST, Outcome};
 
 use super::censoring::censored_ids;
 use super::outcomes::format_legend;
-use super::text::outcome_word;
 use crate::output::sanitize_line;
 use crate::table::Table;
 

@@ -1,6 +1,6 @@
 //! The short report of a run: its key metrics, each SLO with its answer, and the result.
 
-use netsplit_core::internal::{Answer, Caveat, CaveatCode, names_verdict};
+use netsplit_core::internal::{Answer, Caveat, CaveatCode, names_verdict, outcome_word};
 use netsplit_core::params::counted;
 use netsplit_core::summary::{Holds, ObjectiveResult, Summary, Verdict};
 
@@ -187,13 +187,4 @@ fn verdict_result(summary: &Summary) -> String {
     });
     let counts: Vec<_> = counts.collect();
     if counts.is_empty() { String::new() } else { format!(" Other checks: {}.", counts.join(", ")) }
-}
-
-/// A result in one word.
-pub(super) fn outcome_word(holds: Holds) -> &'static str {
-    match holds {
-        Holds::Yes => "passed",
-        Holds::No => "failed",
-        Holds::Undecided => "inconclusive",
-    }
 }

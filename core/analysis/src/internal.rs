@@ -1,5 +1,6 @@
 //! Items that only other Netsplit crates need. They are not part of the public API and may change in any release.
 
+pub use crate::distinct::distinct;
 pub use crate::experiment::claims::run_claims;
 pub use crate::experiment::diagnosis::run_design_with_caveats;
 pub use crate::experiment::store::{
@@ -9,7 +10,7 @@ pub use crate::guidance::advisor::diagnosis::answer::{
     Answer, Diagnosis, EXPERIMENT_EVENT_BUDGET, Fix, MAX_EVENTS_TO_TRACE, MAX_EXPERIMENTS,
     default_caveats, unset_defaults,
 };
-pub use crate::guidance::advisor::diagnosis::triggers::{Rerun, Triggers, find_triggers};
+pub use crate::guidance::advisor::diagnosis::triggers::find_triggers;
 pub use crate::guidance::simulator::run_job_with_caveats;
 pub use crate::guidance::stress::experiments::without_incidents;
 pub use crate::guidance::stress::finding::finding_cause;

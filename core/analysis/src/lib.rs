@@ -34,6 +34,7 @@
 
 #[doc(hidden)]
 mod deprecated;
+mod distinct;
 
 pub mod experiment;
 pub mod guidance;

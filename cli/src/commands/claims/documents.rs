@@ -2,8 +2,8 @@
 
 use netsplit_core::block::{Case, Resolved};
 use netsplit_core::internal::{
-    Caveats, block_revisions, default_caveats, page_truncation, pinned_engine, run_case,
-    with_engine,
+    Caveats, block_revisions, default_caveats, outcome_word, page_truncation, pinned_engine,
+    run_case, with_engine,
 };
 use netsplit_core::params::{Issues, unknown};
 use netsplit_core::scenario::RunLimits;
@@ -11,7 +11,7 @@ use netsplit_core::summary::{Holds, ObjectiveResult, Summary};
 use rayon::prelude::*;
 use serde::Serialize;
 
-use super::{ClaimCaveats, outcome_word};
+use super::ClaimCaveats;
 use crate::arguments::{Claims, run_limits};
 use crate::markdown::LoadedBlock;
 use crate::progress::Progress;

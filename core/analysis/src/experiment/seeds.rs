@@ -17,6 +17,7 @@ use serde::{Deserialize, Serialize};
 use super::backlog::{self, Backlog};
 use super::plan;
 use super::violated::bounded_metric;
+use crate::distinct::distinct;
 
 /// A validated, compiled scenario that can run on many seeds. A run returns only its metrics and check outcomes.
 #[derive(Clone, Debug)]
@@ -185,13 +186,7 @@ impl Answers {
 /// The distinct names of the SLOs and verdicts that these runs checked.
 pub fn judged(answers: &[Answers]) -> Vec<&str> {
     let checks = answers.first().map_or(&[][..], |answers| &answers.holds);
-    let mut names: Vec<&str> = Vec::new();
-    for (name, _) in checks {
-        if name != COMPLETION_CHECK && !names.contains(&name.as_str()) {
-            names.push(name);
-        }
-    }
-    names
+    distinct(checks.iter().map(|(name, _)| name.as_str()).filter(|name| *name != COMPLETION_CHECK))
 }
 
 /// The number of runs in which the named SLO or verdict had this outcome.

@@ -254,8 +254,18 @@ impl RunStore {
 
     /// The parts of a run, if they include `detail`.
     pub fn peek(&self, key: &RunKey, detail: Detail) -> Option<&StoredRun> {
-        let (_, run) = self.runs.iter().rfind(|(other, _)| other == key)?;
-        run.has(detail).then_some(run)
+        self.find(key).filter(|run| run.has(detail))
+    }
+
+    /// The plan and the recording of a valid design. A run that is not stored is simulated in one call, but is neither evaluated nor kept, so it
+    /// displaces no other run and no work in progress.
+    pub fn recording(&self, document: &Document, seed: u32) -> Option<(Arc<Plan>, Arc<Recording>)> {
+        let PlannedRun { key, plan } = self.plan(document, seed).ok()?;
+        let recording = match self.find(&key).and_then(|run| run.recorded.as_ref()) {
+            Some(recorded) => Arc::clone(&recorded.recording),
+            None => Arc::new(super::simulation(&plan, seed, None).run()),
+        };
+        Some((plan, recording))
     }
 
     /// Like [`Self::peek`], and marks the run as recently used.
@@ -329,6 +339,10 @@ impl RunStore {
         self.simulation_count
     }
 
+    fn find(&self, key: &RunKey) -> Option<&StoredRun> {
+        self.runs.iter().rfind(|(other, _)| other == key).map(|(_, run)| run)
+    }
+
     /// Finds or adds a run, and marks it as recently used.
     fn entry(&mut self, key: &RunKey) -> &mut StoredRun {
         let entry = match self.runs.iter().rposition(|(other, _)| other == key) {
@@ -342,8 +356,7 @@ impl RunStore {
 
     fn start(&mut self, run: &PlannedRun, is_traced: bool) -> Task {
         let seed = run.key.seed;
-        let stored = self.runs.iter().rfind(|(key, _)| *key == run.key);
-        let stage = match stored.map(|(_, stored)| (&stored.recorded, &stored.summary)) {
+        let stage = match self.find(&run.key).map(|stored| (&stored.recorded, &stored.summary)) {
             Some((Some(recorded), None)) => Stage::Evaluate(Arc::clone(&recorded.recording)),
             Some((Some(RecordedRun { plan, recording, .. }), Some((summary, _)))) => {
                 Stage::Profile(Box::new(Profiler::new(plan, recording, summary.clone(), seed)))

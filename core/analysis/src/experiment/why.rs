@@ -65,15 +65,17 @@ pub fn why(run: &Run, seed: u32) -> Why {
 
 /// Repeats the run to break down the latency of slow requests, the causes of failures and the delays of events. `seed` must be the run's seed.
 pub fn explain(run: &Run, seed: u32) -> Explanation {
-    let mut analysis = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::Slowest);
-    while analysis.advance(u32::MAX) == Progress::Running {}
-    analysis.explain(&Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
+    explain_requests(run, seed, WantedRequests::Slowest)
 }
 
 /// Repeats a run to trace one request; `None` if the run has no request with that number.
 pub fn waterfall(run: &Run, seed: u32, request: u32) -> Option<Waterfall> {
     run.recording.operations.get(request as usize)?;
-    let mut analysis = Inquiry::new(&run.plan, &run.recording, seed, WantedRequests::One(request));
+    explain_requests(run, seed, WantedRequests::One(request)).latency.shown.pop()
+}
+
+fn explain_requests(run: &Run, seed: u32, wanted: WantedRequests) -> Explanation {
+    let mut analysis = Inquiry::new(&run.plan, &run.recording, seed, wanted);
     while analysis.advance(u32::MAX) == Progress::Running {}
-    analysis.finish(&Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording))).shown.pop()
+    analysis.explain(&Viewer::new(Arc::clone(&run.plan), Arc::clone(&run.recording)))
 }

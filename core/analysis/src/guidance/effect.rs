@@ -11,6 +11,7 @@ use netsplit_model::evaluation;
 use netsplit_model::internal::cause::{Family, Harm};
 
 use super::simulator::Sample;
+use crate::distinct::distinct;
 use crate::experiment::seeds::{Answers, Estimate};
 
 /// How a regression of a metric is treated.
@@ -209,7 +210,7 @@ impl MeasuredEffect {
         };
         let pairs = before.iter().zip(after);
         // Treat a verdict that does not apply to a design as passed.
-        let result = |run| check_outcome(run, name).unwrap_or(Holds::Yes);
+        let result = |run: &Answers| run.outcome(name).unwrap_or(Holds::Yes);
         let pairs: Vec<_> = pairs.map(|(old, new)| (result(old), result(new))).collect();
         let count = |predicate: fn(&(Holds, Holds)) -> bool| {
             pairs.iter().copied().filter(predicate).count()
@@ -289,23 +290,8 @@ fn slows_successes(id: &str, before: &[Answers], after: &[Answers]) -> bool {
     metric_change.is_none_or(|shift| shift.gain < 0.0 && shift.exceeds_tolerance())
 }
 
-fn distinct<'a>(names: impl Iterator<Item = &'a str>) -> Vec<&'a str> {
-    let mut distinct = Vec::new();
-    for name in names {
-        if !distinct.contains(&name) {
-            distinct.push(name);
-        }
-    }
-    distinct
-}
-
-fn check_outcome(run: &Answers, name: &str) -> Option<Holds> {
-    let check = run.holds.iter().find(|(check_name, _)| check_name == name);
-    check.map(|(_, holds)| *holds)
-}
-
 fn pass_count(runs: &[Answers], name: &str) -> usize {
-    let has_passed = |run: &&Answers| check_outcome(run, name) == Some(Holds::Yes);
+    let has_passed = |run: &&Answers| run.outcome(name) == Some(Holds::Yes);
     runs.iter().filter(has_passed).count()
 }
 

@@ -1,5 +1,6 @@
 //! The default controls and metrics of the simple view. A link can override them.
 
+use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_model::scenario::{ControlState, Editor, StandardSlider};
 
@@ -61,17 +62,15 @@ pub fn all_controls(design: &Design) -> Vec<&ControlState> {
 /// Looks up controls by name, without duplicates. A name such as `global.latency` resolves to the scenario's own slider if that replaces the standard
 /// slider.
 pub fn named_controls<'a>(design: &'a Design, names: &[String]) -> Vec<&'a ControlState> {
-    let mut controls = Vec::new();
-    for name in names {
+    let find_control = |name: &String| {
         let standard_name = name.strip_prefix("global.");
         let has_name = |control: &&ControlState| {
             control.name == *name
                 || control.standard.is_some_and(|slider| Some(slider.word()) == standard_name)
         };
-        let control = all_controls(design).into_iter().find(has_name);
-        controls.extend(control.filter(|control| !controls.contains(control)));
-    }
-    controls
+        all_controls(design).into_iter().find(has_name)
+    };
+    distinct(names.iter().filter_map(find_control))
 }
 
 /// The controls listed in `story.embed_controls`, or else the scenario's first `count` controls.
@@ -86,12 +85,8 @@ pub fn opening_controls(design: &Design, count: usize) -> Vec<&ControlState> {
 
 /// The paths of the parameters that a slider sets. A slider that the scenario does not declare is named after its path.
 pub fn slider_paths<'a>(design: &'a Design, name: &'a str) -> Vec<&'a str> {
-    let mut paths = Vec::new();
-    for (control, path) in &design.control_paths {
-        if control == name {
-            paths.push(path.as_str());
-        }
-    }
+    let entries = design.control_paths.iter().filter(|(control, _)| control == name);
+    let paths: Vec<_> = entries.map(|(_, path)| path.as_str()).collect();
     if paths.is_empty() { vec![name] } else { paths }
 }
 

@@ -1,6 +1,6 @@
 //! Splits a lab's story into lesson steps: the pages of its introduction, and the settings of its suggested experiments (tries).
 
-use netsplit_model::internal::Lesson;
+use netsplit_model::internal::{Lesson, input_text};
 use netsplit_model::scenario::{ControlState, Document, Editor, Try, parameters};
 use serde::{Deserialize, Serialize};
 
@@ -71,19 +71,15 @@ pub(super) fn step_settings(
             assignments.push(TrySetting {
                 index: index as u32,
                 name: name.clone(),
-                value: value_text(value),
+                value: input_text(value),
                 is_control,
-                from: lesson.from.as_ref().filter(|_| is_control).map(value_text),
+                from: lesson.from.as_ref().filter(|_| is_control).map(input_text),
                 is_kept: previous.is_some_and(|previous| previous.set.get(name) == Some(value)),
                 parameter,
             });
         }
     }
     assignments
-}
-
-fn value_text(value: &serde_json::Value) -> String {
-    value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
 
 /// The control for the parameter at `path`, if its value differs from the original. Building controls for unchanged parameters would slow down every
@@ -105,7 +101,7 @@ fn with_lesson_range(mut control: ControlState, tries: &[Try]) -> ControlState {
             kind.parse(&control.original).ok().filter(|_| control.original != control.text);
         let largest = tries
             .iter()
-            .filter_map(|step| kind.parse(&value_text(step.set.get(&control.name)?)).ok())
+            .filter_map(|step| kind.parse(&input_text(step.set.get(&control.name)?)).ok())
             .fold(original.unwrap_or(0.0), f64::max);
         if largest > *min {
             *max = max.min(largest * SLIDER_HEADROOM);

@@ -2,6 +2,7 @@
 
 use netsplit_base::topology::NodeShape;
 use netsplit_engine::plan::{Comparison, Goal, Load};
+use netsplit_model::internal::input_text;
 use netsplit_model::node_kinds::contract::{Promise, Weakness};
 use serde_json::{Value, json};
 
@@ -81,9 +82,7 @@ pub(super) fn with_full_paths(node: &NodeShape, fix: &[(String, Value)]) -> Vec<
 pub(super) fn describe_fix(fix: &[(String, Value)]) -> String {
     let describe_edit = |(path, value): &(String, Value)| {
         let name = path.rsplit('.').next().unwrap_or(path).replace('_', " ");
-        let value = value.get("mode").unwrap_or(value);
-        let value = value.as_str().map_or_else(|| value.to_string(), str::to_owned);
-        format!("{name} to {value}")
+        format!("{name} to {}", input_text(value.get("mode").unwrap_or(value)))
     };
     let mut settings: Vec<(String, Vec<&str>)> = Vec::new();
     for edit in fix {

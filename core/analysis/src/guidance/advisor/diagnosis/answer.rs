@@ -17,6 +17,7 @@ use super::check::Check;
 use super::cures::{CandidateFix, Leads};
 use super::search::FixSearch;
 use super::triggers::{TriggerSearch, Triggers};
+use crate::experiment::seeds::Design;
 use crate::experiment::{self, Run};
 use crate::guidance::effect::MeasuredEffect;
 use crate::guidance::simulator::{Job, Sample, Simulator};
@@ -100,7 +101,7 @@ impl Diagnosis {
         };
         let mut answers: Vec<_> = failed_slos(&run.summary).map(answer).collect();
         if answers.is_empty() {
-            let cause = profile.as_ref().and_then(|profile| profile.explain_worst(&symptoms));
+            let cause = symptoms.iter().find_map(|id| profile.as_ref()?.explain(id));
             answers.extend(cause.map(|cause| Answer { cause: Some(cause), ..Answer::default() }));
         }
         let caveats = if has_symptoms {
@@ -227,9 +228,7 @@ impl Fix {
         let fixed = simulator.run_all_seeds(&candidate.apply_to(&baseline.document)?).ok()?;
         let settings =
             set_arguments([&baseline.document, &fixed.document], &candidate.change.settings);
-        let mut document = baseline.document.clone();
-        change(&mut document, &settings).ok()?;
-        experiment::plan(&document).ok()?;
+        Design::with(&baseline.document, &settings).ok()?;
         let result = match check.goal {
             Goal::Metric { .. } => format!("{}, and the SLO", check.result_clause(&fixed.runs[0])),
             Goal::Verdict(_) => check.name.clone(),

@@ -72,9 +72,7 @@ impl Check {
     /// True if the check concerns data correctness rather than serving requests.
     pub(super) fn is_about_data(&self) -> bool {
         match &self.goal {
-            Goal::Metric { id, .. } => {
-                matches!(Family::of(id), Family::DataLoss | Family::WrongData)
-            }
+            Goal::Metric { id, .. } => Family::of(id).is_about_data(),
             Goal::Verdict(id) => Family::of(id) != Family::Resilience,
         }
     }

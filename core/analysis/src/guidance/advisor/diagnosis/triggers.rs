@@ -17,7 +17,7 @@ const MAX_UNGROUPED: usize = 3;
 const CONFIRMATION_SEEDS: u32 = 2;
 
 /// Simulates a design on a seed; `None` if that run is unavailable, as when a budget is spent.
-pub type Rerun<'a> = &'a dyn Fn(&Document, u32) -> Option<Summary>;
+type Rerun<'a> = &'a dyn Fn(&Document, u32) -> Option<Summary>;
 
 /// The faults and load changes without which a check is clearly better.
 #[derive(Clone, PartialEq, Debug, Default)]

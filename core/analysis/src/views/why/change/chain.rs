@@ -32,8 +32,6 @@ pub struct CauseChain {
     pub causes: Vec<Cause>,
     /// The causes and their effect, in whole sentences.
     pub text: String,
-    /// One occurrence of the main cause.
-    pub witness: Option<Witness>,
 }
 
 /// A cause, and whether all its occurrences are at the same process.
@@ -68,13 +66,7 @@ impl Profile {
             subject: id.to_owned(),
             causes: causes.iter().map(|(cause, _)| *cause).collect(),
             text: self.describe(id, &main, &links),
-            witness: main.witnesses.get(main.witnesses.len() / 2).copied(),
         })
-    }
-
-    /// The chain of causes of the first result that has one.
-    pub fn explain_worst(&self, ids: &[String]) -> Option<CauseChain> {
-        ids.iter().find_map(|id| self.explain(id))
     }
 
     /// The main cause of a metric's harm or of a verdict's violation, and the sentences that explain it.

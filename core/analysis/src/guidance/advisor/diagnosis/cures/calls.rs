@@ -6,10 +6,11 @@ use netsplit_base::time::Span;
 use netsplit_engine::vocabulary::Outcome;
 use serde_json::{Value, json};
 
-use super::CandidateFix;
+use super::{CandidateFix, bottleneck_fixes};
 use crate::guidance::advisor::calls::{allows_fallback, deduplication_fix, short_open_breaker_fix};
 use crate::guidance::advisor::deployment::health_check_fix;
 use crate::guidance::advisor::diagnosis::symptoms::FailedAttempts;
+use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::{Call, System, format_duration, parse_parameter};
 
 /// When a call's timeout is raised, so are the timeouts of up to this many upstream layers.
@@ -71,10 +72,10 @@ pub(super) fn failure_fixes(
             }));
         }
         Some(Outcome::BulkheadFull) => {
-            fixes = raise_limit_fixes(system, call, ["bulkhead", "permits"], "bulkhead");
+            fixes = bottleneck_fixes(system, Resource::Bulkhead(call.route));
         }
         Some(Outcome::NoConnection) => {
-            fixes = raise_limit_fixes(system, call, ["connections", "size"], "connection-stampede");
+            fixes = bottleneck_fixes(system, Resource::Connections(call.route));
         }
         Some(Outcome::BreakerOpen) => {
             let remedy =

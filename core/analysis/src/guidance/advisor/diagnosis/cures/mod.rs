@@ -12,6 +12,7 @@ use serde_json::Value;
 
 use super::check::Check;
 use super::symptoms::{FailedAttempts, Symptoms};
+use crate::distinct::distinct;
 use crate::guidance::advisor::resources::Resource;
 use crate::guidance::advisor::system::System;
 use crate::guidance::advisor::with_settings;
@@ -31,12 +32,15 @@ pub(super) struct CandidateFix {
 
 impl CandidateFix {
     fn new(lab: &'static str, remedy: String, fix: Vec<(String, Value)>) -> Self {
-        let change = Change::new(remedy, fix);
-        Self { change, lab }
+        Self { change: Change::new(remedy, fix), lab }
     }
 
     fn paths(&self) -> impl Iterator<Item = &str> {
         self.change.settings.iter().map(|(path, _)| path.as_str())
+    }
+
+    fn sets(&self, path: &str) -> bool {
+        self.paths().any(|own_path| own_path == path)
     }
 
     /// True if this fix changes only the design. Faults, load, SLOs, service times and error rates state the problem.
@@ -56,10 +60,7 @@ impl CandidateFix {
 
     /// Appends this fix to `steps`, dropping any earlier fix whose settings it overwrites completely.
     pub(super) fn appended_to(self, steps: &[Self]) -> Vec<Self> {
-        let overwrites =
-            |path: &String| self.change.settings.iter().any(|(own_path, _)| own_path == path);
-        let is_still_needed =
-            |step: &&Self| !step.change.settings.iter().all(|(path, _)| overwrites(path));
+        let is_still_needed = |step: &&Self| !step.paths().all(|path| self.sets(path));
         let mut steps: Vec<_> = steps.iter().filter(is_still_needed).cloned().collect();
         steps.push(self);
         steps
@@ -67,7 +68,7 @@ impl CandidateFix {
 
     /// True if this fix overwrites only some settings of `earlier`, so that their descriptions would conflict.
     pub(super) fn contradicts(&self, earlier: &Self) -> bool {
-        let is_overwritten = |path: &str| self.paths().any(|own_path| own_path == path);
+        let is_overwritten = |path| self.sets(path);
         earlier.paths().any(is_overwritten) && !earlier.paths().all(is_overwritten)
     }
 
@@ -75,12 +76,7 @@ impl CandidateFix {
     pub(super) fn merge_all(steps: &[Self]) -> Option<Self> {
         let lab = steps.first()?.lab;
         let changes = || steps.iter().map(|step| &step.change);
-        let mut remedies = Vec::new();
-        for change in changes() {
-            if !remedies.contains(&change.description.as_str()) {
-                remedies.push(change.description.as_str());
-            }
-        }
+        let remedies = distinct(changes().map(|change| change.description.as_str()));
         let fix = changes().flat_map(|change| change.settings.clone());
         Some(Self::new(lab, remedies.join(". "), fix.collect()))
     }

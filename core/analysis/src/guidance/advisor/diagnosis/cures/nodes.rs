@@ -3,6 +3,7 @@
 use netsplit_base::params::{Field, Kind};
 use netsplit_base::time::Span;
 use netsplit_base::topology::NodeShape;
+use netsplit_model::internal::input_text;
 use serde_json::{Value, json};
 
 use super::{CandidateFix, placement};
@@ -23,6 +24,15 @@ fn node_field_fix(
     value: Value,
 ) -> CandidateFix {
     CandidateFix::new(lab, remedy, vec![(parameter_path("nodes", &node.name, field), value)])
+}
+
+fn node_fix(
+    node: &NodeShape,
+    lab: &'static str,
+    remedy: String,
+    fields: &[(String, Value)],
+) -> CandidateFix {
+    CandidateFix::new(lab, remedy, with_full_paths(node, fields))
 }
 
 /// Candidate fixes that add capacity to a node, such as more replicas or threads, in increasing amounts.
@@ -99,11 +109,7 @@ fn autoscaling_fixes(node: &NodeShape, min: u64, max: u64) -> Vec<CandidateFix> 
     let min_fixes = [2 * min, 3 * min, 5 * min, 10 * min].map(|new| {
         let raised_bounds = if new > max { "minimum and maximum" } else { "minimum" };
         let remedy = format!("Raise the autoscaler's {raised_bounds} for {name} to {new} replicas");
-        CandidateFix::new(
-            "autoscaling",
-            remedy,
-            with_full_paths(node, &min_replica_fields(new, max)),
-        )
+        node_fix(node, "autoscaling", remedy, &min_replica_fields(new, max))
     });
     max_fixes.into_iter().chain(min_fixes).collect()
 }
@@ -122,11 +128,7 @@ pub(super) fn scale_in_fixes(system: &System<'_>) -> Vec<CandidateFix> {
             fixes.push(match autoscale_range(parameters) {
                 Some((_, max)) => {
                     let remedy = format!("{remedy}, and the autoscaler's minimum with it");
-                    CandidateFix::new(
-                        "autoscaling",
-                        remedy,
-                        with_full_paths(node, &min_replica_fields(new, max)),
-                    )
+                    node_fix(node, "autoscaling", remedy, &min_replica_fields(new, max))
                 }
                 None => node_field_fix(node, "scaling-cost", remedy, "replicas", json!(new)),
             });
@@ -208,8 +210,7 @@ pub(super) fn quorum_fixes(system: &System<'_>, index: u16) -> Vec<CandidateFix>
             .map(|(key, count)| (format!("replication.{key}"), json!(count)))
             .collect();
         let remedy = format!("{} at {}", describe_fix(&fields), node.name);
-        (!fields.is_empty())
-            .then(|| CandidateFix::new("two-is-not-enough", remedy, with_full_paths(node, &fields)))
+        (!fields.is_empty()).then(|| node_fix(node, "two-is-not-enough", remedy, &fields))
     };
     let counts = replication["replicas"].as_u64().into_iter().flat_map(|old| [old, (old + 1) | 1]);
     placement::redundancy_fix(system, &[index])
@@ -227,7 +228,7 @@ pub(super) fn guarantee_fixes(system: &System<'_>) -> Vec<CandidateFix> {
         let combined_fix = (node_cures.len() > 1).then(|| node_cures.concat());
         fixes.extend(node_cures.into_iter().chain(combined_fix).map(|fix| {
             let remedy = format!("{} at {}", describe_fix(&fix), node.name);
-            CandidateFix::new("consistency-spectrum", remedy, with_full_paths(node, &fix))
+            node_fix(node, "consistency-spectrum", remedy, &fix)
         }));
         fixes.extend(
             deduplication_fix(system, index)
@@ -245,13 +246,8 @@ pub(super) fn idempotent_step_fix(system: &System<'_>, call: &Call<'_>) -> Optio
         steps.map(|index| (format!("steps.{index}.idempotent"), json!(true))).collect();
     let remedy =
         format!("Make the saga step at {callee} idempotent, so that a retry has no second effect");
-    (!fields.is_empty()).then(|| {
-        CandidateFix::new(
-            "idempotency-keys",
-            remedy,
-            with_full_paths(system.node(call.from), &fields),
-        )
-    })
+    (!fields.is_empty())
+        .then(|| node_fix(system.node(call.from), "idempotency-keys", remedy, &fields))
 }
 
 /// Longer leases for lock services, to outlast a paused holder.
@@ -292,14 +288,8 @@ pub(super) fn toggle_fixes(system: &System<'_>, with_choices: bool) -> Vec<Candi
                 _ => continue,
             };
             fixes.extend(values.into_iter().filter(|new| new != current_value).map(|new| {
-                let value_text = new.as_str().map_or_else(|| new.to_string(), str::to_owned);
-                node_field_fix(
-                    node,
-                    "",
-                    format!("Set {field} of {} to {value_text}", node.name),
-                    field,
-                    new,
-                )
+                let remedy = format!("Set {field} of {} to {}", node.name, input_text(&new));
+                node_field_fix(node, "", remedy, field, new)
             }));
         }
         fixes.truncate(limit);
