@@ -4,7 +4,7 @@ use yew::prelude::*;
 
 use crate::browser::theme::Theme;
 use crate::browser::{self, address};
-use crate::store::{Action, Dialog, Dispatch};
+use crate::store::{Action, Dialog, Dispatch, DispatchExt};
 use crate::ui::icon::{Icon, icon_button};
 
 #[derive(Properties, PartialEq)]
@@ -39,13 +39,12 @@ pub(crate) fn prefers_explore() -> bool {
 
 /// The button that switches between the simple and Explore views, and stores the choice.
 fn view_switch(is_simple: bool, dispatch: &Dispatch) -> Html {
-    let dispatch = dispatch.clone();
-    let onclick = move |_: MouseEvent| {
+    let onclick = dispatch.callback(move |_| {
         if let Some(storage) = browser::storage() {
             let _ = storage.set_item(VIEW_KEY, if is_simple { "explore" } else { "simple" });
         }
-        dispatch.dispatch(Action::Explore(is_simple));
-    };
+        Action::Explore(is_simple)
+    });
     let (label, title) = if is_simple {
         ("Explore", "All controls, metrics and charts")
     } else {
@@ -56,18 +55,11 @@ fn view_switch(is_simple: bool, dispatch: &Dispatch) -> Html {
 
 #[component]
 pub(crate) fn Header(props: &HeaderProps) -> Html {
-    let dispatch_on_click = |action: fn() -> Action| {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
-    };
-    let cycle_theme = {
-        let dispatch = props.dispatch.clone();
-        let next_theme = props.theme.next();
-        Callback::from(move |_: MouseEvent| {
-            next_theme.store();
-            dispatch.dispatch(Action::Theme(next_theme));
-        })
-    };
+    let next_theme = props.theme.next();
+    let cycle_theme = props.dispatch.callback(move |_| {
+        next_theme.store();
+        Action::Theme(next_theme)
+    });
     let base = address::base();
     let menu = use_state_eq(|| false);
     let setter = menu.setter();
@@ -85,31 +77,31 @@ pub(crate) fn Header(props: &HeaderProps) -> Html {
         <header class={classes!("top", menu.then_some("open"))} onkeydown={close_on_escape}>
             <a class="logo" href={base.clone()}>{ logo() }<span>{ "Netsplit" }</span></a>
             <nav class="site" aria-label="Site">
-                <button type="button" class="quiet" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Labs)))}>{ "Labs" }</button>
-                <button type="button" class="quiet" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::NewDesign)))}>{ "New design" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={props.dispatch.callback(|_| Action::ShowDialog(Some(Dialog::Labs)))}>{ "Labs" }</button>
+                <button type="button" class="quiet" aria-haspopup="dialog" onclick={props.dispatch.callback(|_| Action::ShowDialog(Some(Dialog::NewDesign)))}>{ "New design" }</button>
                 <button type="button" class="quiet square menu" aria-label="Menu" aria-expanded={menu.to_string()} onclick={toggle}>{ Icon::Menu.draw() }</button>
                 <span class="pages" onclick={close}>
-                    <button type="button" class="quiet" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Designs)))}>{ "My designs" }</button>
+                    <button type="button" class="quiet" aria-haspopup="dialog" onclick={props.dispatch.callback(|_| Action::ShowDialog(Some(Dialog::Designs)))}>{ "My designs" }</button>
                     { for PAGES.iter().map(|(name, path)| html! { <a href={format!("{base}{path}")}>{ *name }</a> }) }
                 </span>
             </nav>
             <span class="crumb">{ &props.title }</span>
             <span class="gap" />
             { props.status.clone() }
-            { icon_button(Icon::Undo, "Undo", !props.steps.0, dispatch_on_click(|| Action::Undo)) }
-            { icon_button(Icon::Redo, "Redo", !props.steps.1, dispatch_on_click(|| Action::Redo)) }
+            { icon_button(Icon::Undo, "Undo", !props.steps.0, props.dispatch.callback(|_| Action::Undo)) }
+            { icon_button(Icon::Redo, "Redo", !props.steps.1, props.dispatch.callback(|_| Action::Redo)) }
             if let Some(changed) = props.changed {
-                <button type="button" class="quiet optional" disabled={!changed} onclick={dispatch_on_click(|| Action::Reset)}>{ "Reset" }</button>
+                <button type="button" class="quiet optional" disabled={!changed} onclick={props.dispatch.callback(|_| Action::Reset)}>{ "Reset" }</button>
             }
             <span class="seed optional">{ "seed " }<b>{ props.seed }</b></span>
-            { icon_button(Icon::Dice, "New seed", false, dispatch_on_click(|| Action::Seed(browser::new_seed()))) }
+            { icon_button(Icon::Dice, "New seed", false, props.dispatch.callback(|_| Action::Seed(browser::new_seed()))) }
             { props.is_simple.map(|is_simple| view_switch(is_simple, &props.dispatch)).unwrap_or_default() }
-            <button type="button" class="primary" aria-haspopup="dialog" onclick={dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Share)))}>
+            <button type="button" class="primary" aria-haspopup="dialog" onclick={props.dispatch.callback(|_| Action::ShowDialog(Some(Dialog::Share)))}>
                 { Icon::Share.draw() }<span>{ "Share" }</span>
             </button>
             <span class="extras">
                 { icon_button(Icon::Theme, "Theme", false, cycle_theme) }
-                { icon_button(Icon::Help, "Help", false, dispatch_on_click(|| Action::ShowDialog(Some(Dialog::Help)))) }
+                { icon_button(Icon::Help, "Help", false, props.dispatch.callback(|_| Action::ShowDialog(Some(Dialog::Help)))) }
             </span>
         </header>
     }

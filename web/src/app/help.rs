@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use super::offline::Offline;
 use super::shortcuts::BINDINGS;
-use crate::store::{Action, Dispatch, Topic};
+use crate::store::{Action, Dispatch, DispatchExt, Topic};
 use crate::ui::modal::Modal;
 use crate::ui::scene;
 
@@ -16,8 +16,7 @@ pub(crate) struct HelpProps {
 
 #[component]
 pub(crate) fn Help(props: &HelpProps) -> Html {
-    let dispatch = props.dispatch.clone();
-    let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
+    let close = props.dispatch.callback(|()| Action::ShowDialog(None));
     let dispatch = props.dispatch.clone();
     let find_cheapest = move |_: MouseEvent| {
         dispatch.dispatch(Action::ShowDialog(None));

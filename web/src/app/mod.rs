@@ -32,7 +32,7 @@ use crate::lesson::loading::InitialLink;
 use crate::lesson::reveal::use_reveal;
 use crate::lesson::steps;
 use crate::lesson::story::{self, use_glossary};
-use crate::playback::comparison::Differences;
+use crate::playback::comparison::differences;
 use crate::playback::timeline::Timeline;
 use crate::playback::{requests, stage};
 use crate::share::address_bar::use_address;
@@ -176,10 +176,7 @@ fn main_column(state: &StateHandle, glossary: &Shared<Vec<Term>>, paint_stage: P
     let results = html! {
         <>
             { preview_notice(state) }
-            if let Some(baseline) = state.comparison.baseline() {
-                <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
-                    names={state.comparison.run_names().clone()} dispatch={dispatch.clone()} />
-            }
+            { differences(state) }
             <Verdicts highlighted={(**state.lesson.highlighted()).clone()} is_dragging={state.settings.is_dragging() && state.sliders.active().is_some()}
                 assumed={state.design().assumed_slos().to_vec()} caveats={state.runs.caveats().clone()}
                 is_stale={state.is_stale()} summary={summary.clone()} baseline={state.comparison.baseline().cloned()} proof={state.panel.evidence().proof.clone()}

@@ -5,7 +5,7 @@ use netsplit_session::session::Design;
 use yew::prelude::*;
 
 use super::parameters::Parameters;
-use crate::store::{Action, Dispatch, FaultList, FieldInput};
+use crate::store::{Action, Dispatch, DispatchExt, FaultList, FieldInput};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 
@@ -66,15 +66,11 @@ fn fault_row(
     // A fault that never starts is placed at the end of the run.
     let start = Some(span.from).filter(|from| is_enabled && *from < props.summary.duration);
     let label = &span.label;
-    let click_handler = |action: Box<dyn Fn() -> Action>| {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
-    };
-    let toggle_enabled = click_handler(Box::new(move || Action::Set {
+    let toggle_enabled = props.dispatch.callback(move |_| Action::Set {
         name: path.clone(),
         text: (!is_enabled).to_string(),
         dragging: false,
-    }));
+    });
     let is_open = **expanded_index == Some(index);
     let toggle_expanded = {
         let expanded_index = expanded_index.clone();
@@ -86,7 +82,7 @@ fn fault_row(
                 <button type="button" class="switch" role="switch" aria-checked={is_enabled.to_string()} aria-label={format!("Enable fault: {label}")}
                     onclick={toggle_enabled}><span class="knob" /></button>
                 if let Some(from) = start {
-                    <button type="button" class="link" onclick={click_handler(Box::new(move || Action::Seek(from)))}>{ format!("{from:.2} s") }</button>
+                    <button type="button" class="link" onclick={props.dispatch.callback(move |_| Action::Seek(from))}>{ format!("{from:.2} s") }</button>
                 }
                 <button type="button" class="do" aria-expanded={is_open.to_string()} onclick={toggle_expanded}>
                     { label }
@@ -94,7 +90,7 @@ fn fault_row(
                 </button>
                 <span class="gap" />
                 <button type="button" class="remove" aria-label={format!("Remove {label}")}
-                    onclick={click_handler(Box::new(move || Action::RemoveFault(index)))}>{ Icon::Close.draw() }</button>
+                    onclick={props.dispatch.callback(move |_| Action::RemoveFault(index))}>{ Icon::Close.draw() }</button>
             </div>
             if let Some(problem) = problem {
                 <p class="refusal" role="status">{ problem }</p>

@@ -5,7 +5,7 @@ use netsplit_model::scenario::{ControlState, Editor};
 use wasm_bindgen::JsCast;
 use yew::prelude::*;
 
-use crate::store::{Action, ActiveSlider, Dispatch, FieldInput};
+use crate::store::{Action, ActiveSlider, Dispatch, DispatchExt, FieldInput};
 use crate::ui::input_value;
 use netsplit_session::internal::Scale;
 
@@ -35,6 +35,21 @@ pub(crate) struct ControlProps {
     pub dispatch: Dispatch,
 }
 
+/// The callback that gives a control this value.
+pub(super) fn set_on_click(
+    dispatch: &Dispatch,
+    control: &ControlState,
+    text: &str,
+) -> Callback<MouseEvent> {
+    let name = control.name.clone();
+    let text = text.to_owned();
+    dispatch.callback(move |_| Action::Set {
+        name: name.clone(),
+        text: text.clone(),
+        dragging: false,
+    })
+}
+
 impl ControlProps {
     fn input_error(&self) -> Option<&str> {
         self.entry.as_ref()?.problem.as_deref()
@@ -61,16 +76,8 @@ impl ControlProps {
     }
 
     /// A callback that sets a value.
-    fn set_on_click(&self, text: String) -> Callback<MouseEvent> {
-        let name = self.control.name.clone();
-        let dispatch = self.dispatch.clone();
-        Callback::from(move |_| {
-            dispatch.dispatch(Action::Set {
-                name: name.clone(),
-                text: text.clone(),
-                dragging: false,
-            });
-        })
+    fn set_on_click(&self, text: &str) -> Callback<MouseEvent> {
+        set_on_click(&self.dispatch, &self.control, text)
     }
 
     /// An element id for ARIA references, with unsafe characters replaced.
@@ -119,7 +126,7 @@ pub(crate) fn Control(props: &ControlProps) -> Html {
             <div class="row">
                 <span class="label" id={props.element_id("label")} title={control.help.clone()}>{ &control.label }</span>
                 if is_changed {
-                    <button type="button" class="reset" onclick={props.set_on_click(control.original.clone())}
+                    <button type="button" class="reset" onclick={props.set_on_click(&control.original)}
                         title={format!("Reset to {original}")} aria-label={format!("Reset {} to {original}", control.label)} />
                 }
                 <span class="gap" />
@@ -224,10 +231,7 @@ fn Slider(props: &SliderProps) -> Html {
     let enter = Callback::from(move |()| activate_slider(position));
     let leave = use_leave(control);
     let (oninput, onkeydown) = slider_callbacks(move_slider, position, last_position);
-    let end_gesture = {
-        let dispatch = control.dispatch.clone();
-        Callback::from(move |_: Event| dispatch.dispatch(Action::EndGesture))
-    };
+    let end_gesture = control.dispatch.callback(|_| Action::EndGesture);
     html! {
         <div class="slide">
           <div class="rail">
@@ -236,7 +240,7 @@ fn Slider(props: &SliderProps) -> Html {
             <input type="range" min="0" max={last_position.to_string()} step="1" value={position.to_string()}
                 onpointerenter={enter.reform(|_: PointerEvent| ())} onfocus={enter.reform(|_: FocusEvent| ())}
                 onpointerleave={leave.reform(|event: PointerEvent| target_matches(&event, ":focus"))} onblur={leave.reform(|event: FocusEvent| target_matches(&event, ":hover"))}
-                {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.set_on_click(control.control.original.clone())}
+                {oninput} {onkeydown} onchange={end_gesture} ondblclick={control.set_on_click(&control.control.original)}
                 aria-labelledby={control.element_id("label")} aria-valuetext={control.control.label_of(control.displayed_text()).to_owned()} />
           </div>
             if has_none_button(control) {
@@ -330,7 +334,7 @@ fn none_button(props: &ControlProps, kind: Kind, scale: &Scale) -> Html {
     let toggled_value =
         if is_unset { kind.print(scale.value(scale.last() / 2)) } else { "none".to_owned() };
     html! {
-        <button type="button" class="none" aria-pressed={is_unset.to_string()} onclick={props.set_on_click(toggled_value)}
+        <button type="button" class="none" aria-pressed={is_unset.to_string()} onclick={props.set_on_click(&toggled_value)}
             aria-label={format!("{}: {label}", props.control.label)}>{ label }</button>
     }
 }
@@ -339,7 +343,7 @@ fn flag_switch(props: &ControlProps) -> Html {
     let is_on = props.displayed_text() == "true";
     html! {
         <button type="button" class="switch" role="switch" aria-checked={is_on.to_string()}
-            aria-labelledby={props.element_id("label")} onclick={props.set_on_click((!is_on).to_string())}>
+            aria-labelledby={props.element_id("label")} onclick={props.set_on_click(&(!is_on).to_string())}>
             <span class="knob" />
         </button>
     }
@@ -354,7 +358,7 @@ fn choice_field(props: &ControlProps, options: &[String]) -> Html {
     let button = |option: &String| {
         let is_selected = *option == props.displayed_text();
         html! {
-            <button key={option.clone()} type="button" class={(props.target.as_ref() == Some(option)).then_some("goal")} aria-pressed={is_selected.to_string()} onclick={props.set_on_click(option.clone())}>
+            <button key={option.clone()} type="button" class={(props.target.as_ref() == Some(option)).then_some("goal")} aria-pressed={is_selected.to_string()} onclick={props.set_on_click(option)}>
                 { props.control.label_of(option) }
             </button>
         }
@@ -374,7 +378,7 @@ fn multi_select(props: &ControlProps, options: &[String]) -> Html {
             .filter(|candidate| (*candidate == option) != selected_options.contains(candidate));
         let text = toggled_selection.collect::<Vec<_>>().join(", ");
         html! {
-            <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.set_on_click(text)}>{ props.control.label_of(option) }</button>
+            <button key={option.clone()} type="button" aria-pressed={is_on.to_string()} onclick={props.set_on_click(&text)}>{ props.control.label_of(option) }</button>
         }
     };
     html! {

@@ -17,7 +17,7 @@ use super::product_defaults::{self, ProductDefault};
 use super::state_tables;
 use crate::browser::{self, scripts};
 use crate::playback::fault_buttons;
-use crate::store::{Action, Dispatch, FaultList, FieldInput, PART_SLIDERS, Selection};
+use crate::store::{Action, Dispatch, DispatchExt, FaultList, FieldInput, PART_SLIDERS, Selection};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::lock;
 use crate::ui::shared::Shared;
@@ -62,10 +62,7 @@ pub(crate) fn Inspector(props: &InspectorProps) -> Html {
     let is_challenge = props.original.locks().is_some();
     let sliders = (!is_challenge).then(|| fault_sliders(props, &fault_options.value, &faults));
     let name = props.selection.name();
-    let close = {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |_| dispatch.dispatch(Action::Select(None)))
-    };
+    let close = props.dispatch.callback(|_| Action::Select(None));
     let (label, rows) = match &props.selection {
         Selection::Node(_) => node_rows(props),
         Selection::Process(_) => process_rows(props),
@@ -278,8 +275,7 @@ fn fault_injection_buttons(
     fault_options: &QueryResult<Vec<FaultOption>>,
     duration: &UseStateHandle<usize>,
 ) -> Html {
-    let dispatch = props.dispatch.clone();
-    let on_action = Callback::from(move |action| dispatch.dispatch(action));
+    let on_action = props.dispatch.callback(|action| action);
     let options: Vec<_> = fault_options.value.iter().collect();
     html! {
         <details class="break" open={!props.editing}>
@@ -355,9 +351,7 @@ fn Configuration(props: &ConfigurationProps) -> Html {
     if policies.value.is_empty() {
         return Html::default();
     }
-    let dispatch = props.dispatch.clone();
-    let apply_settings = Callback::from(move |event: Event| {
-        dispatch.dispatch(Action::Change(scripts::settings_of(&event)));
-    });
+    let apply_settings =
+        props.dispatch.callback(|event| Action::Change(scripts::settings_of(&event)));
     html! { <netsplit-configuration call={props.call.clone()} policies={(*policies.value).clone()} scenario={props.design.text().to_owned()} onchange={apply_settings} /> }
 }

@@ -8,10 +8,10 @@ use netsplit_session::session::Design;
 use wasm_bindgen::JsValue;
 use yew::prelude::*;
 
-use super::field::Control;
+use super::field::{Control, set_on_click};
 use super::product_defaults::ProductDefault;
 use crate::browser::scripts;
-use crate::store::{Action, Dispatch, FieldInput};
+use crate::store::{Action, Dispatch, DispatchExt, FieldInput};
 use crate::ui::icon::Icon;
 use crate::ui::lock;
 use crate::ui::shared::Shared;
@@ -214,9 +214,8 @@ fn latency_import(form: &FormContext<'_>, state: &ControlState) -> Html {
             }
         });
     };
-    let dispatch = form.props.dispatch.clone();
     let onchange =
-        move |event: Event| dispatch.dispatch(Action::Change(scripts::settings_of(&event)));
+        form.props.dispatch.callback(|event| Action::Change(scripts::settings_of(&event)));
     html! {
         <details class="latency-import">
             <summary {onclick}>{ "Import measured latencies" }</summary>
@@ -229,8 +228,7 @@ fn latency_import(form: &FormContext<'_>, state: &ControlState) -> Html {
 fn pin_button(form: &FormContext<'_>, state: &ControlState) -> Html {
     let is_pinned = form.control_paths.contains(&state.name);
     let path = state.name.clone();
-    let dispatch = form.props.dispatch.clone();
-    let toggle = move |_: MouseEvent| dispatch.dispatch(Action::Edit(Edit::Control(path.clone())));
+    let toggle = form.props.dispatch.callback(move |_| Action::Edit(Edit::Control(path.clone())));
     html! {
         <button type="button" class="tiny" aria-pressed={is_pinned.to_string()} aria-label={format!("Show {} as a control", state.label)}
             title="Show this parameter in the Controls panel" onclick={toggle}>{ Icon::Pin.draw() }</button>
@@ -260,10 +258,9 @@ fn defaults_dropdown(form: &FormContext<'_>, state: &ControlState) -> Html {
     };
     let options: Html = available_defaults.iter().map(option).collect();
     let path = state.name.clone();
-    let dispatch = form.props.dispatch.clone();
-    let choose = move |event: Event| {
-        dispatch.dispatch(Action::Change(vec![(path.clone(), crate::ui::select_value(&event))]));
-    };
+    let choose = form.props.dispatch.callback(move |event| {
+        Action::Change(vec![(path.clone(), crate::ui::select_value(&event))])
+    });
     html! {
         <select aria-label={format!("{}: use a product default", state.label)} onchange={choose}>
             <option value={state.text.clone()} selected={current_preset.is_none()}>{ "Product default\u{2026}" }</option>
@@ -279,23 +276,6 @@ fn preset_descriptions(form: &FormContext<'_>, state: &ControlState) -> Html {
     matching_presets.map(|preset| html! { <p key={preset.product}>{ preset.about }</p> }).collect()
 }
 
-/// Returns a click handler that sets a whole group to `text`.
-fn set_group_on_click(
-    form: &FormContext<'_>,
-    state: &ControlState,
-    text: &'static str,
-) -> Callback<MouseEvent> {
-    let name = state.name.clone();
-    let dispatch = form.props.dispatch.clone();
-    Callback::from(move |_| {
-        dispatch.dispatch(Action::Set {
-            name: name.clone(),
-            text: text.to_owned(),
-            dragging: false,
-        });
-    })
-}
-
 /// Renders an existing group. Required groups start collapsed, except for node groups in a challenge, which have few settings.
 fn group_section(form: &FormContext<'_>, state: &ControlState, members: &[ControlState]) -> Html {
     html! {
@@ -306,7 +286,7 @@ fn group_section(form: &FormContext<'_>, state: &ControlState, members: &[Contro
                 <span class="gap" />
                 if state.optional {
                     <button type="button" class="tiny" aria-label={format!("Remove {}", state.label)}
-                        onclick={set_group_on_click(form, state, "none")}>{ "Remove" }</button>
+                        onclick={set_on_click(&form.props.dispatch, state, "none")}>{ "Remove" }</button>
                 }
             </div>
             <div class="usual">{ preset_descriptions(form, state) }</div>
@@ -323,7 +303,7 @@ fn add_group_button(form: &FormContext<'_>, state: &ControlState) -> Html {
     html! {
         <div key={state.name.clone()} class="offer">
             <div class="row usual">
-                <button type="button" data-add={state.name.clone()} onclick={set_group_on_click(form, state, "default")}>
+                <button type="button" data-add={state.name.clone()} onclick={set_on_click(&form.props.dispatch, state, "default")}>
                     { Icon::ZoomIn.draw() }{ &state.label }
                 </button>
                 <span class="gap" />

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, host};
 use crate::lesson::steps;
-use crate::store::{Action, StateHandle};
+use crate::store::{Action, DispatchExt, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 pub(crate) use element::step_replaces_settings;
@@ -37,8 +37,7 @@ pub(crate) fn wants_steps() -> bool {
 fn header(state: &StateHandle) -> Html {
     let site = host::string_property("site").unwrap_or_else(address::base);
     let link = state.links().address_bar_url();
-    let dispatch = state.dispatcher();
-    let undo = Callback::from(move |_| dispatch.dispatch(Action::Undo));
+    let undo = state.dispatcher().callback(|_| Action::Undo);
     html! {
         <header class="c-head">
             { icon_button(Icon::Undo, "Undo", !state.settings.can_undo(), undo) }

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::browser::host;
 use crate::playback::comparison::differing_controls;
-use crate::store::{Action, Dialog, State, StateHandle, finding};
+use crate::store::{Action, Dialog, DispatchExt, State, StateHandle, finding};
 use crate::ui::fitted::Fitted;
 use crate::workers::reader::{self, queries::TriggerAndCause};
 use crate::workers::session::SessionClient;
@@ -62,18 +62,13 @@ fn fix_button(state: &StateHandle) -> Html {
     if !finding::misses_own_slo(state) || is_exercise || state.is_stale() || host::is_present() {
         return Html::default();
     }
-    let dispatch = state.dispatcher();
-    let onclick = move |_| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Fix)));
+    let onclick = state.dispatcher().callback(|_| Action::ShowDialog(Some(Dialog::Fix)));
     html! { <button type="button" class="find-fix" {onclick}>{ "Find a fix" }</button> }
-}
-
-fn is_final(state: &State) -> bool {
-    state.runs.is_current() && !state.edits.is_busy() && !state.runs.is_preview()
 }
 
 /// Returns the explanation of the last change, and whether the change is an improvement; `None` while the explanation is being computed.
 fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
-    let baseline = finding::comparison_run(state).filter(|_| is_final(state))?;
+    let baseline = finding::comparison_run(state).filter(|_| state.is_settled())?;
     if let Some(reason) = finding::incomparable_reason(state) {
         return Some((reason, None));
     }
@@ -84,7 +79,7 @@ fn explanation(state: &State) -> Option<(&str, Option<bool>)> {
 
 /// Says what separates the old values from the new ones, if the reader has not seen the old run.
 fn unseen_change(state: &State) -> Option<String> {
-    let old_design = &state.comparison.unseen_run().filter(|_| is_final(state))?.design;
+    let old_design = &state.comparison.unseen_run().filter(|_| state.is_settled())?.design;
     let word = |value| match value {
         "true" => "on",
         "false" => "off",
@@ -135,7 +130,7 @@ fn measured_statement(state: &State, fallback: Html) -> (&'static str, Html) {
 pub(crate) fn draw(state: &StateHandle, answer: Option<Html>, fallback: Html) -> Html {
     let (tone, text) = match (state.introduction_text(), answer) {
         (Some(story), _) => ("is-story", html! { { story } }),
-        (None, Some(answer)) if is_final(state) => ("is-answer", answer),
+        (None, Some(answer)) if state.is_settled() => ("is-answer", answer),
         (None, Some(_)) => (PENDING, Html::default()),
         (None, None) => measured_statement(state, fallback),
     };

@@ -10,9 +10,9 @@ use yew::prelude::*;
 
 use super::state_timelines::{self, StateTimelines};
 use crate::browser::{self, address};
-use crate::store::{Action, Baseline, Dispatch};
+use crate::store::{Action, Baseline, Dispatch, DispatchExt};
 use crate::ui::copy::Copy;
-use crate::ui::focus::move_focus;
+use crate::ui::focus::button_handlers;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::visibility::use_deferred;
@@ -146,13 +146,9 @@ fn TimeSeries(props: &TimeSeriesProps) -> Html {
             }
         })
     };
-    let explain_latency = {
-        let dispatch = props.dispatch.clone();
-        let at = props.cursor;
-        Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::TraceRequests(WantedRequests::At(at)));
-        })
-    };
+    let at = props.cursor;
+    let explain_latency =
+        props.dispatch.callback(move |_| Action::TraceRequests(WantedRequests::At(at)));
     let chart_link = {
         let id = chart.id.clone();
         Callback::from(move |()| address::current_with("chart", &id))
@@ -322,23 +318,13 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
     let trace_column = {
         let summary = summary.clone();
         let dispatch = props.dispatch.clone();
-        move |event: &Event| {
-            if let Some(requests) = requests_in_column(event, &summary.latencies) {
+        move |event: Event| {
+            if let Some(requests) = requests_in_column(&event, &summary.latencies) {
                 dispatch.dispatch(Action::TraceRequests(requests));
             }
         }
     };
-    let onclick = {
-        let trace_column = trace_column.clone();
-        Callback::from(move |event: MouseEvent| trace_column(&event))
-    };
-    let onkeydown = Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
-        "Enter" | " " => {
-            event.prevent_default();
-            trace_column(&event);
-        }
-        _ => move_focus(&event, "[data-column]"),
-    });
+    let (onclick, onkeydown) = button_handlers("[data-column]", trace_column.into());
     html! {
         <div class="latencies" ref={node_ref}>
             if width > 0.0 && summary.latencies.counts.iter().any(|count| *count > 0) {
@@ -359,8 +345,7 @@ pub(crate) fn Latencies(props: &LatenciesProps) -> Html {
 
 /// Selects the requests in the histogram column that a DOM event targets.
 fn requests_in_column(event: &Event, latencies: &Histogram) -> Option<WantedRequests> {
-    let column = pointer::closest_element(event, "[data-column]")?;
-    let index: usize = column.get_attribute("data-column")?.parse().ok()?;
+    let index: usize = pointer::closest_attribute(event, "data-column")?.parse().ok()?;
     let from = *latencies.bounds.get(index)?;
     let to = *latencies.bounds.get(index + 1)?;
     Some(WantedRequests::Took { from, to })

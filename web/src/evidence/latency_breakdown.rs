@@ -9,7 +9,7 @@ use web_sys::Element;
 use yew::prelude::*;
 
 use crate::browser;
-use crate::store::{Action, Dispatch, Topic};
+use crate::store::{Action, Dispatch, DispatchExt, Topic};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::{format_time, scene};
@@ -71,11 +71,9 @@ pub(crate) fn LatencyBreakdown(props: &LatencyBreakdownProps) -> Html {
 /// Failure causes, each with a link to an example. Empty if no request failed.
 fn failure_causes_section(failures: &views::Failures, dispatch: &Dispatch) -> Html {
     let row = |cause: &views::FailureCause| {
-        let dispatch = dispatch.clone();
         let example = cause.example;
-        let onclick = move |_: MouseEvent| {
-            dispatch.dispatch(Action::TraceRequests(WantedRequests::One(example)));
-        };
+        let onclick =
+            dispatch.callback(move |_| Action::TraceRequests(WantedRequests::One(example)));
         html! {
             <tr>
                 <th scope="row">{ &cause.says }</th>
@@ -127,13 +125,12 @@ fn request_selector(
 ) -> Html {
     let button = |(index, request): (usize, &Waterfall)| {
         let selected_index = selected_index.clone();
-        let dispatch = dispatch.clone();
         let from = request.from;
         let is_selected = *selected_index == index;
-        let choose = move |_: MouseEvent| {
+        let choose = dispatch.callback(move |_| {
             selected_index.set(index);
-            dispatch.dispatch(Action::Seek(from));
-        };
+            Action::Seek(from)
+        });
         let latency = Unit::Seconds.print(request.since(request.to));
         html! {
             <button key={request.request} type="button" class="tiny" aria-pressed={is_selected.to_string()} onclick={choose}>
@@ -141,10 +138,7 @@ fn request_selector(
             </button>
         }
     };
-    let reset_dispatch = dispatch.clone();
-    let show_slowest = move |_: MouseEvent| {
-        reset_dispatch.dispatch(Action::TraceRequests(WantedRequests::Slowest));
-    };
+    let show_slowest = dispatch.callback(|_| Action::TraceRequests(WantedRequests::Slowest));
     html! {
         <>
         <div class="row">
@@ -170,10 +164,9 @@ fn inevitability_button(why: &views::Why, trace: &Waterfall, dispatch: &Dispatch
     let threshold_micros = (latency.midpoint(why.usual.mean) * 1e6) as u64;
     let latency_limit = (!trace.failed).then_some(Span(threshold_micros * 1_000));
     let request = trace.request;
-    let dispatch = dispatch.clone();
-    let onclick = move |_: MouseEvent| {
+    let onclick = dispatch.callback(move |_| {
         let topic = Topic::Inevitable(RequestGoal { request, within: latency_limit }.text());
-        dispatch.dispatch(Action::Study(Some(topic)));
-    };
+        Action::Study(Some(topic))
+    });
     html! { <button type="button" class="link" {onclick}>{ "When did this outcome become inevitable?" }</button> }
 }

@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch};
+use crate::store::{Action, Dispatch, DispatchExt};
 use crate::ui::shared::Shared;
 use crate::ui::{format_time, input_value, select_value};
 
@@ -60,8 +60,7 @@ pub(crate) fn Log(props: &LogProps) -> Html {
 /// A summary of the run, with a seek button on each line.
 fn run_summary(props: &LogProps) -> Html {
     let line = |(index, (at, text)): (usize, (f64, String))| {
-        let dispatch = props.dispatch.clone();
-        let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
+        let seek = props.dispatch.callback(move |_| Action::Seek(at));
         html! { <li key={index}><button type="button" class="link" onclick={seek}>{ format_time(at) }</button>{ " " }{ text }</li> }
     };
     let summary_lines = account(&props.summary);
@@ -123,11 +122,9 @@ fn scroll_to_current(list_ref: &NodeRef) {
 
 fn draw_line(line: &LogLine, current: bool, index: usize, props: &LogProps) -> Html {
     let at = line.at;
-    let dispatch = props.dispatch.clone();
-    let seek = move |_: MouseEvent| dispatch.dispatch(Action::Seek(at));
-    let trace_request = |request: u32| {
-        let dispatch = props.dispatch.clone();
-        move |_: MouseEvent| dispatch.dispatch(Action::TraceRequests(WantedRequests::One(request)))
+    let seek = props.dispatch.callback(move |_| Action::Seek(at));
+    let trace_request = |request| {
+        props.dispatch.callback(move |_| Action::TraceRequests(WantedRequests::One(request)))
     };
     html! {
         <tr key={index} class={classes!(line.bad.then_some("bad"), current.then_some("here"))} aria-current={current.then_some("time")}>

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::time_range::{TimeRangeView, ViewProps, zoom_toolbar};
 use crate::browser::address;
-use crate::store::{Action, Dispatch, EvidenceAction, EvidenceView};
+use crate::store::{Action, Dispatch, DispatchExt, EvidenceAction, EvidenceView};
 use crate::ui::copy::Copy;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
@@ -44,14 +44,10 @@ pub(crate) fn Operations(props: &ViewProps) -> Html {
             Some(Shared::new(operations::draw(data, highlight, &options)))
         })
     };
-    let choose = {
-        let dispatch = props.dispatch.clone();
-        let selection = props.evidence_view.request;
-        Callback::from(move |request: u32| {
-            let new_selection = (selection != Some(request)).then_some(request);
-            dispatch.dispatch(Action::Evidence(EvidenceAction::Request(new_selection)));
-        })
-    };
+    let selection = props.evidence_view.request;
+    let choose = props.dispatch.callback(move |request| {
+        Action::Evidence(EvidenceAction::Request((selection != Some(request)).then_some(request)))
+    });
     html! {
         <div class="view" ref={node_ref}>
             <div class="tools">
@@ -73,9 +69,7 @@ pub(crate) fn verdict_evidence(evidence_view: &EvidenceView, dispatch: &Dispatch
     let Some(evidence) = evidence_view.evidence() else {
         return Html::default();
     };
-    let dispatch = dispatch.clone();
-    let clear =
-        move |_: MouseEvent| dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(None)));
+    let clear = dispatch.callback(|_| Action::Evidence(EvidenceAction::Verdict(None)));
     html! {
         <p class="proof">
             <span aria-hidden="true">{ "\u{25b2} " }</span>{ &evidence.says }{ " " }
@@ -93,11 +87,10 @@ fn source_switch(props: &ViewProps) -> Html {
     };
     let button = |source: &Source| {
         let store = source.store;
-        let dispatch = props.dispatch.clone();
         let is_selected = data.store == store;
         html! {
             <button key={source.label.clone()} type="button" aria-pressed={is_selected.to_string()}
-                onclick={move |_: MouseEvent| dispatch.dispatch(Action::Evidence(EvidenceAction::Store(store)))}>{ &source.label }</button>
+                onclick={props.dispatch.callback(move |_| Action::Evidence(EvidenceAction::Store(store)))}>{ &source.label }</button>
         }
     };
     html! {
@@ -124,10 +117,9 @@ fn key_filter_button(props: &ViewProps) -> Html {
         return Html::default();
     };
     let is_filtered = data.key.is_some();
-    let dispatch = props.dispatch.clone();
-    let toggle = move |_: MouseEvent| {
-        dispatch.dispatch(Action::Evidence(EvidenceAction::Key((!is_filtered).then_some(key))));
-    };
+    let toggle = props
+        .dispatch
+        .callback(move |_| Action::Evidence(EvidenceAction::Key((!is_filtered).then_some(key))));
     html! {
         <button type="button" class="none" aria-pressed={is_filtered.to_string()} onclick={toggle}>{ format!("Only key {key}") }</button>
     }

@@ -13,7 +13,7 @@ use super::log::Log;
 use super::operations::Operations;
 use super::space_time::SpaceTime;
 use crate::browser;
-use crate::store::{Action, Baseline, Dispatch, EvidenceView, Tab};
+use crate::store::{Action, Baseline, Dispatch, DispatchExt, EvidenceView, Tab};
 use crate::ui::quantize_cursor;
 use crate::ui::shared::Shared;
 use crate::ui::visibility::use_visibility;
@@ -129,10 +129,9 @@ fn use_scroll_to_evidence(node_ref: &NodeRef, open_badge: Option<String>, is_dra
 
 fn tab_button(props: &PanelProps, tab: Tab, name: &'static str, id: &'static str) -> Html {
     let is_active = tab == props.tab;
-    let dispatch = props.dispatch.clone();
     html! {
         <button key={id} type="button" role="tab" {id} aria-selected={is_active.to_string()} aria-controls="tab-body"
-            tabindex={if is_active { "0" } else { "-1" }} onclick={move |_| dispatch.dispatch(Action::Tab(tab))}>{ name }</button>
+            tabindex={if is_active { "0" } else { "-1" }} onclick={props.dispatch.callback(move |_| Action::Tab(tab))}>{ name }</button>
     }
 }
 

@@ -37,7 +37,6 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
     let run = state.runs.shown_id();
     let run_if_open = |tab| (state.panel.tab() == tab && run > 0).then_some(run);
     {
-        let state = state.clone();
         let client = client.clone();
         let query = run_if_open(Tab::Operations)
             .map(|run| (run, state.panel.evidence().wanted_operations()));
@@ -47,7 +46,6 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
             }
         });
     }
-    let state = state.clone();
     let client = client.clone();
     let query =
         run_if_open(Tab::SpaceTime).map(|run| (run, state.panel.evidence().wanted_space_time()));
@@ -61,7 +59,6 @@ pub(crate) fn use_time_range(state: &StateHandle, client: &SessionClient) {
 /// Requests the selected node's state tables at the cursor.
 #[hook]
 pub(crate) fn use_state_tables(state: &StateHandle, client: &SessionClient) {
-    let state = state.clone();
     let client = client.clone();
     let node =
         state.inspector.selected_node_index(&state.runs).filter(|_| state.runs.shown_id() > 0);
@@ -85,9 +82,7 @@ pub(crate) fn use_latency_breakdown(state: &StateHandle, client: &SessionClient)
     let dependencies = (is_visible, state.runs.shown_id(), state.panel.traced_requests());
     use_effect_with(dependencies, move |(is_visible, run, wanted)| {
         if *is_visible {
-            let run = *run;
-            let wanted = *wanted;
-            client.request(Request::Explain { run, wanted });
+            client.request(Request::Explain { run: *run, wanted: *wanted });
         }
     });
 }

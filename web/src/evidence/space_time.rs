@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::operations::verdict_evidence;
 use super::time_range::{TimeRangeView, ViewProps, zoom_toolbar};
-use crate::store::{Action, EvidenceAction};
+use crate::store::{Action, DispatchExt, EvidenceAction};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 
@@ -32,14 +32,10 @@ pub(crate) fn SpaceTime(props: &ViewProps) -> Html {
             Some(Shared::new(space_time::draw(&summary.topology, data, evidence, &options)))
         })
     };
-    let choose = {
-        let dispatch = props.dispatch.clone();
-        let selection = props.evidence_view.event;
-        Callback::from(move |event: u32| {
-            let new_selection = (selection != Some(event)).then_some(event);
-            dispatch.dispatch(Action::Evidence(EvidenceAction::Event(new_selection)));
-        })
-    };
+    let selection = props.evidence_view.event;
+    let choose = props.dispatch.callback(move |event| {
+        Action::Evidence(EvidenceAction::Event((selection != Some(event)).then_some(event)))
+    });
     let data = props.evidence_view.space_time.as_ref();
     let legend_height = data.map_or(0.0, |data| space_time::legend_height(data, width));
     html! {

@@ -1,5 +1,6 @@
 //! Metric tiles, each with a sparkline and the difference from the baseline.
 
+use netsplit_analysis::internal::distinct;
 use netsplit_base::summary::{Metric, Summary};
 use netsplit_base::unit::Unit;
 use netsplit_picture::sparkline;
@@ -85,12 +86,7 @@ fn initial_tile_indices(
         );
     }
     candidates.extend(highlighted.iter().filter_map(index_of));
-    let mut order = Vec::new();
-    for index in candidates {
-        if !order.contains(&index) {
-            order.push(index);
-        }
-    }
+    let mut order = distinct(candidates);
     while order.len() > DEFAULT_TILES {
         let last_unhighlighted =
             order.iter().rposition(|index| !highlighted.contains(&metrics[*index].id));

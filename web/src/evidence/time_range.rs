@@ -11,7 +11,7 @@ use wasm_bindgen::prelude::Closure;
 use web_sys::{AddEventListenerOptions, Element, WheelEvent};
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, EvidenceAction, EvidenceView};
+use crate::store::{Action, Dispatch, DispatchExt, EvidenceAction, EvidenceView};
 use crate::ui::focus::move_focus;
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
@@ -78,12 +78,8 @@ pub(crate) fn zoom_factor(zooms_in: bool) -> f64 {
 
 /// The toolbar: the current time range, and the zoom and pan buttons.
 pub(crate) fn zoom_toolbar(stretch: Option<(f64, f64)>, dispatch: &Dispatch) -> Html {
-    let dispatch_on_click = |view_action: EvidenceAction| {
-        let dispatch = dispatch.clone();
-        Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::Evidence(view_action.clone()));
-        })
-    };
+    let dispatch_on_click =
+        |action: EvidenceAction| dispatch.callback(move |_| Action::Evidence(action.clone()));
     let message = stretch.map(|(from, to)| {
         let length = netsplit_base::unit::Unit::Seconds.print(to - from);
         format!("{from:.3} s to {to:.3} s, {length}")
@@ -140,7 +136,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         let duration = props.summary.duration;
         Callback::from(move |event: MouseEvent| {
             let was_dragged = std::mem::take(&mut drag_state.borrow_mut().has_moved);
-            match target_id(event.target()) {
+            match target_id(&event) {
                 _ if was_dragged => {}
                 Some(number) => choose.emit(number),
                 None => {
@@ -154,7 +150,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         let choose = props.choose.clone();
         Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
             "Enter" | " " => {
-                if let Some(number) = target_id(event.target()) {
+                if let Some(number) = target_id(&event) {
                     event.prevent_default();
                     choose.emit(number);
                 }
@@ -166,7 +162,7 @@ pub(crate) fn TimeRangeView(props: &TimeRangeViewProps) -> Html {
         <div class="stretch" data-stretch="" data-from={format!("{:.6}", axis.from)} data-to={format!("{:.6}", axis.to)} ref={node_ref}
             onpointerdown={on_down} onpointermove={on_move} onpointerup={on_up.clone()} onpointercancel={on_up} onclick={on_click} onkeydown={on_key}>
             <Picture picture={props.picture.clone()} />
-            { cursor_overlay(props) }
+            { cursor_overlay(props, axis) }
         </div>
     }
 }
@@ -182,15 +178,8 @@ fn Picture(props: &PictureProps) -> Html {
     scene::draw(&props.picture, Vec::new())
 }
 
-fn cursor_overlay(props: &TimeRangeViewProps) -> Html {
-    let options = StretchOptions {
-        width: props.picture.width,
-        from: props.stretch.0,
-        to: props.stretch.1,
-        cursor: Some(props.cursor),
-        faults: &[],
-        interactive: false,
-    };
+fn cursor_overlay(props: &TimeRangeViewProps, axis: Axis) -> Html {
+    let options = StretchOptions { cursor: Some(props.cursor), ..axis.options() };
     let overlay = stretch::cursor(&options, props.picture.height, props.below);
     scene::draw(&overlay, vec![("aria-hidden", "true".to_owned())])
 }
@@ -239,8 +228,8 @@ fn pointer_x(event: &MouseEvent) -> f64 {
 }
 
 /// The request or event id of the target element.
-fn target_id(target: Option<web_sys::EventTarget>) -> Option<u32> {
-    let part = target?.dyn_into::<Element>().ok()?.closest(CLICKABLE_SELECTOR).ok()??;
+fn target_id(event: &Event) -> Option<u32> {
+    let part = pointer::closest_element(event, CLICKABLE_SELECTOR)?;
     let number = part.get_attribute("data-request");
     let number = number.or_else(|| part.get_attribute("data-event"))?;
     number.parse().ok()

@@ -1,15 +1,15 @@
 //! SLOs and verdicts as badges that open their evidence.
 
 use netsplit_base::internal::Caveat;
-use netsplit_base::summary::{Evidence, Holds, Summary};
+use netsplit_base::summary::{Holds, Summary};
 use netsplit_model::scenario::Editor;
-use netsplit_session::internal::{checks, outcome_word};
+use netsplit_session::internal::{Check, checks, outcome_word};
 use yew::prelude::*;
 
 use crate::controls::field::Control;
 use crate::store::{
-    Action, Baseline, Dispatch, EvidenceAction, FieldInput, OpenVerdict, SLO_KEY_PREFIX,
-    plain_control,
+    Action, Baseline, Dispatch, DispatchExt, EvidenceAction, FieldInput, OpenVerdict,
+    SLO_KEY_PREFIX, plain_control,
 };
 use crate::ui::format_time;
 use crate::ui::icon::Icon;
@@ -41,31 +41,23 @@ pub(crate) struct VerdictsProps {
 /// A badge: an SLO or a verdict.
 struct Badge<'a> {
     key: String,
-    name: String,
-    status: Holds,
-    status_label: &'static str,
-    warnings: Vec<&'a Caveat>,
+    check: Check<'a>,
     /// The baseline's outcome, if it differs.
     baseline_status: Option<Holds>,
     is_highlighted: bool,
-    explanation: &'a str,
-    evidence: Option<&'a Evidence>,
 }
 
 impl Badge<'_> {
     /// True if the check passed without a warning, is not highlighted and does not differ from the baseline.
     fn is_collapsible(&self) -> bool {
-        self.status == Holds::Yes
-            && self.warnings.is_empty()
-            && self.baseline_status.is_none()
-            && !self.is_highlighted
+        self.check.is_plain_pass() && self.baseline_status.is_none() && !self.is_highlighted
     }
 
     /// Records the baseline's outcome, if it differs.
     fn with_baseline_status(mut self, baseline_badges: &[Badge<'_>]) -> Self {
         let baseline_badge = baseline_badges.iter().find(|badge| badge.key == self.key);
-        let baseline_outcome = baseline_badge.map(|badge| badge.status);
-        self.baseline_status = baseline_outcome.filter(|outcome| *outcome != self.status);
+        let baseline_outcome = baseline_badge.map(|badge| badge.check.holds);
+        self.baseline_status = baseline_outcome.filter(|outcome| *outcome != self.check.holds);
         self
     }
 }
@@ -87,13 +79,13 @@ fn sorted_badges(props: &VerdictsProps) -> Vec<Badge<'_>> {
     let baseline = props.baseline.as_ref();
     let baseline_badges =
         baseline.map_or_else(Vec::new, |pinned| badges(&pinned.summary, &pinned.caveats));
-    let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.status != Holds::No);
+    let rank = |badge: &Badge<'_>| (!badge.is_highlighted, badge.check.holds != Holds::No);
     let mut result = Vec::new();
     for mut badge in badges(&props.summary, &props.caveats) {
-        let id = badge.key.strip_prefix(SLO_KEY_PREFIX).unwrap_or(&badge.key);
+        let id = badge.check.id;
         badge.is_highlighted = props.highlighted.iter().any(|highlighted| highlighted == id);
         if props.assumed.iter().any(|assumed| assumed == id) {
-            badge.name += " (assumed)";
+            badge.check.name += " (assumed)";
         }
         let index = result.partition_point(|other| rank(other) <= rank(&badge));
         result.insert(index, badge.with_baseline_status(&baseline_badges));
@@ -125,7 +117,7 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
     };
     let passed_label = if collapsed_count == badges.len() {
         format!("All {collapsed_count} passed")
-    } else if badges.iter().filter(is_visible).all(|badge| badge.status != Holds::Yes) {
+    } else if badges.iter().filter(is_visible).all(|badge| badge.check.holds != Holds::Yes) {
         format!("{collapsed_count} passed")
     } else {
         format!("{collapsed_count} more passed")
@@ -156,8 +148,8 @@ pub(crate) fn Verdicts(props: &VerdictsProps) -> Html {
 
 /// Renders the SLO badges as out of date, because their outcomes are unknown for the current design.
 fn stale_badges(badges: &[Badge<'_>]) -> Html {
-    let slos = badges.iter().filter(|badge| badge.key.starts_with(SLO_KEY_PREFIX));
-    let names = ["Results"].into_iter().chain(slos.map(|badge| badge.name.as_str()));
+    let slos = badges.iter().filter(|badge| badge.check.is_slo);
+    let names = ["Results"].into_iter().chain(slos.map(|badge| badge.check.name.as_str()));
     html! {
         <section class="verdicts" aria-label="Verdicts">
             <ul class="badges" tabindex="0">
@@ -169,12 +161,13 @@ fn stale_badges(badges: &[Badge<'_>]) -> Html {
 
 /// The explanation of an open badge, with the editor of an SLO.
 fn badge_details(badge: &Badge<'_>, props: &VerdictsProps) -> Html {
+    let check = &badge.check;
     html! {
         <div class="evidence">
             <div role="status">
-                <p><b>{ &badge.name }{ ": " }{ badge.status_label }{ ". " }</b>{ badge.explanation }</p>
-                { warning_list(&badge.warnings) }
-                if let Some(evidence) = badge.evidence.filter(|evidence| !badge.explanation.contains(&evidence.says)) {
+                <p><b>{ &check.name }{ ": " }{ check.outcome() }{ ". " }</b>{ check.says }</p>
+                { warning_list(&check.warnings) }
+                if let Some(evidence) = check.evidence.filter(|evidence| !check.says.contains(&evidence.says)) {
                     <p>{ &evidence.says }</p>
                 }
             </div>
@@ -189,7 +182,7 @@ pub(crate) fn warning_list(caveats: &[&Caveat]) -> Html {
 }
 
 fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
-    let slo_text = badge.key.strip_prefix(SLO_KEY_PREFIX)?;
+    let slo_text = badge.check.is_slo.then_some(badge.check.id)?;
     let index = props.summary.objectives.iter().position(|slo| slo.want == slo_text)?;
     let name = format!("objectives.{index}.want");
     let entry = FieldInput::find(props.entries.as_ref()?, &name);
@@ -203,35 +196,29 @@ fn slo_editor(badge: &Badge<'_>, props: &VerdictsProps) -> Option<Html> {
 
 /// The name on the badge of an SLO.
 pub(crate) fn slo_badge_name(summary: &Summary, slo_text: &str) -> Option<String> {
-    let mut candidates = badges(summary, &[]).into_iter();
-    let badge =
-        candidates.find(|badge| badge.key.strip_prefix(SLO_KEY_PREFIX) == Some(slo_text))?;
-    Some(badge.name)
+    let mut checks = checks(summary, &[]).into_iter();
+    Some(checks.find(|check| check.is_slo && check.id == slo_text)?.name)
 }
 
 fn draw_badge(badge: &Badge<'_>, open_key: Option<&str>, props: &VerdictsProps) -> Html {
-    let (class, icon) = match badge.status {
-        Holds::Yes if badge.warnings.is_empty() => ("badge ok", Icon::Good),
+    let check = &badge.check;
+    let (class, icon) = match check.holds {
+        Holds::Yes if check.warnings.is_empty() => ("badge ok", Icon::Good),
         Holds::No => ("badge bad", Icon::Bad),
         Holds::Yes | Holds::Undecided => ("badge warn", Icon::Unknown),
     };
     let expanded = open_key == Some(badge.key.as_str());
-    let toggle_evidence = {
-        let dispatch = props.dispatch.clone();
-        let open_verdict =
-            OpenVerdict { badge: badge.key.clone(), evidence: badge.evidence.cloned() };
-        let proof = (!expanded).then_some(open_verdict);
-        move |_: MouseEvent| {
-            dispatch.dispatch(Action::Evidence(EvidenceAction::Verdict(proof.clone())));
-        }
-    };
+    let open_verdict = OpenVerdict { badge: badge.key.clone(), evidence: check.evidence.cloned() };
+    let proof = (!expanded).then_some(open_verdict);
+    let toggle_evidence =
+        props.dispatch.callback(move |_| Action::Evidence(EvidenceAction::Verdict(proof.clone())));
     html! {
         <li key={badge.key.clone()}>
             <button type="button" class={classes!(class, badge.is_highlighted.then_some("pointed"))} aria-expanded={expanded.to_string()} onclick={toggle_evidence}>
                 { icon.draw() }
                 <span>
-                    { &badge.name }{ ": " }{ badge.status_label }
-                    if let Some(evidence) = badge.evidence.filter(|_| badge.status == Holds::No) {
+                    { &check.name }{ ": " }{ check.outcome() }
+                    if let Some(evidence) = check.evidence.filter(|_| check.holds == Holds::No) {
                         { " " }<u>{ "at " }{ format_time(evidence.at) }</u>
                     }
                 </span>
@@ -250,14 +237,9 @@ fn badges<'a>(summary: &'a Summary, caveats: &'a [Caveat]) -> Vec<Badge<'a>> {
         } else {
             check.id.to_owned()
         },
-        status_label: check.outcome(),
-        warnings: check.warnings,
-        name: check.name,
-        status: check.holds,
+        check,
         baseline_status: None,
         is_highlighted: false,
-        explanation: check.says,
-        evidence: check.evidence,
     });
     badges.collect()
 }

@@ -3,7 +3,7 @@
 use yew::prelude::*;
 
 use super::loading;
-use crate::store::{Action, Dispatch, HistoryMode, LoadError, StateHandle};
+use crate::store::{Action, Dispatch, DispatchExt, HistoryMode, LoadError, StateHandle};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 
@@ -24,10 +24,6 @@ fn Banner(props: &BannerProps) -> Html {
     if props.problems.is_empty() && props.missing.is_none() && !props.broken {
         return Html::default();
     }
-    let dispatch_on_click = |action: fn() -> Action| {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(action()))
-    };
     html! {
         <div class="banner" role="alert">
             { Icon::Bad.draw() }
@@ -41,9 +37,9 @@ fn Banner(props: &BannerProps) -> Html {
                 <button type="button" onclick={retry_callback(missing, &props.dispatch)}>{ "Try again" }</button>
             }
             if props.broken {
-                <button type="button" onclick={dispatch_on_click(|| Action::Rerun)}>{ "Run again" }</button>
+                <button type="button" onclick={props.dispatch.callback(|_| Action::Rerun)}>{ "Run again" }</button>
             }
-            { icon_button(Icon::Close, "Dismiss", false, dispatch_on_click(|| Action::Dismiss)) }
+            { icon_button(Icon::Close, "Dismiss", false, props.dispatch.callback(|_| Action::Dismiss)) }
         </div>
     }
 }

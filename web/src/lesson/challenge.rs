@@ -7,7 +7,7 @@ use netsplit_session::session::{Design, Source};
 use serde_json::Value;
 use yew::prelude::*;
 
-use super::path::{lab_url, open_lab_on_click};
+use super::path::{lab_url, numbered_link, open_lab_on_click};
 use super::progress;
 use crate::browser::scripts;
 use crate::evidence::verdicts::slo_badge_name;
@@ -117,13 +117,13 @@ fn navigation(position: Option<(&LearningPath, usize)>, dispatch: &Dispatch) -> 
         return html! { <p class="kicker">{ "Challenge" }</p> };
     };
     let link = |(index, (id, title)): (usize, &(&str, &str))| {
-        let is_solved = progress::is_complete(id);
-        let label =
-            format!("Challenge {}: {title}{}", index + 1, if is_solved { ", solved" } else { "" });
-        html! {
-            <a href={lab_url(id)} class={is_solved.then_some("done")} title={label.clone()} aria-label={label}
-                aria-current={(index == current).then_some("page")} onclick={open_lab_on_click(id, dispatch)}>{ index + 1 }</a>
-        }
+        numbered_link(
+            (index, id),
+            current,
+            &format!("Challenge {}: {title}", index + 1),
+            "solved",
+            dispatch,
+        )
     };
     html! {
         <nav class="path" aria-label="Challenges">

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::path::open_lab_on_click;
 use super::{loading, progress};
 use crate::browser::{address, theme};
-use crate::store::{Action, Dialog, Dispatch};
+use crate::store::{Action, Dialog, Dispatch, DispatchExt};
 use crate::ui::modal::Modal;
 
 #[derive(Properties, PartialEq)]
@@ -31,16 +31,8 @@ enum IndexState {
 pub(crate) fn Gallery(props: &GalleryProps) -> Html {
     let query = use_state(String::new);
     let (index_state, retry) = use_lab_index();
-    let close = {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)))
-    };
-    let new_design = {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::ShowDialog(Some(Dialog::NewDesign)));
-        })
-    };
+    let close = props.dispatch.callback(|()| Action::ShowDialog(None));
+    let new_design = props.dispatch.callback(|_| Action::ShowDialog(Some(Dialog::NewDesign)));
     let search = {
         let query = query.clone();
         Callback::from(move |event: InputEvent| {

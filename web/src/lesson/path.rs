@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::{loading, progress};
 use crate::browser::address;
-use crate::store::{Action, Dialog, Dispatch, HistoryMode};
+use crate::store::{Action, Dialog, Dispatch, DispatchExt, HistoryMode};
 
 /// The path that contains a lab, and the lab's index on it.
 fn locate_lab(lab: &str) -> Option<(&'static LearningPath, usize)> {
@@ -48,17 +48,8 @@ pub(crate) fn subject_links(dispatch: &Dispatch) -> Html {
 pub(crate) fn navigation(lab: &str, dispatch: &Dispatch) -> Option<Html> {
     let (path, current_index) = locate_lab(lab)?;
     let link = |(index, id): (usize, &&str)| {
-        let is_complete = progress::is_complete(id);
-        let label = format!(
-            "Lab {} of {}{}",
-            index + 1,
-            path.labs.len(),
-            if is_complete { ", completed" } else { "" }
-        );
-        html! {
-            <a href={lab_url(id)} class={is_complete.then_some("done")} title={label.clone()} aria-label={label}
-                aria-current={(index == current_index).then_some("page")} onclick={open_lab_on_click(id, dispatch)}>{ index + 1 }</a>
-        }
+        let name = format!("Lab {} of {}", index + 1, path.labs.len());
+        numbered_link((index, id), current_index, &name, "completed", dispatch)
     };
     Some(html! {
         <nav class="path" aria-label="Learning path">
@@ -74,13 +65,26 @@ pub(crate) fn continue_link(lab: &str, dispatch: &Dispatch) -> Html {
         Some((path, index)) => path.labs.get(index + 1),
         None => LEARNING_PATHS[0].labs.first().filter(|_| lab == DEFAULT_LAB),
     };
-    if let Some(id) = next_lab {
-        return html! { <a class="onward" href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ "Next lab" }</a> };
+    let challenge = || Some((locate_lab(lab)?.0.challenges.first()?.0, "Challenge"));
+    if let Some((id, label)) = next_lab.map(|id| (*id, "Next lab")).or_else(challenge) {
+        return html! { <a class="onward" href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ label }</a> };
     }
-    if let Some((id, _)) = locate_lab(lab).and_then(|(path, _)| path.challenges.first()) {
-        return html! { <a class="onward" href={lab_url(id)} onclick={open_lab_on_click(id, dispatch)}>{ "Challenge" }</a> };
-    }
-    let dispatch = dispatch.clone();
-    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Labs)));
+    let onclick = dispatch.callback(|_| Action::ShowDialog(Some(Dialog::Labs)));
     html! { <button type="button" class="onward" aria-haspopup="dialog" {onclick}>{ "More labs" }</button> }
+}
+
+/// The link to one lab of a numbered list. `done_word` follows its name once the reader has completed it.
+pub(super) fn numbered_link(
+    (index, id): (usize, &str),
+    current_index: usize,
+    name: &str,
+    done_word: &str,
+    dispatch: &Dispatch,
+) -> Html {
+    let is_complete = progress::is_complete(id);
+    let label = if is_complete { format!("{name}, {done_word}") } else { name.to_owned() };
+    html! {
+        <a href={lab_url(id)} class={is_complete.then_some("done")} title={label.clone()} aria-label={label}
+            aria-current={(index == current_index).then_some("page")} onclick={open_lab_on_click(id, dispatch)}>{ index + 1 }</a>
+    }
 }

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::glossary::{Explained, Term};
 use super::{path, step_controls};
 use crate::browser;
-use crate::store::{Action, State, StateHandle, Step};
+use crate::store::{Action, DispatchExt, State, StateHandle, Step};
 use crate::ui::icon::Icon;
 use crate::ui::shared::Shared;
 
@@ -68,11 +68,10 @@ fn introduction_card(state: &StateHandle) -> Option<StepCard> {
 }
 
 fn go_to_page(state: &StateHandle, page: usize) -> Callback<MouseEvent> {
-    let dispatch = state.dispatcher();
-    Callback::from(move |_| {
+    state.dispatcher().callback(move |_| {
         // The clicked button (Skip, or Back on the first page) may be removed, which would lose the keyboard focus.
         super::reveal::keep_focus_after_render();
-        dispatch.dispatch(Action::Introduce(page));
+        Action::Introduce(page)
     })
 }
 
@@ -112,7 +111,7 @@ fn step_card(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> 
         text,
         percent_done: 100 * (index + 1).saturating_sub(first_index) / card_count,
         on_back: match previous_step {
-            Some(_) => Some(step_callback(state, previous_step, Action::Approach)),
+            Some(step) => Some(state.dispatcher().callback(move |_| Action::Approach(step))),
             None => last_page.map(|page| go_to_page(state, page)),
         },
         forward_button: forward_button(state, next_step),
@@ -162,19 +161,6 @@ fn replaced(question: Html, replacement: &str) -> Html {
     html! { <span class="replaced"><span>{ question }</span><span>{ replacement }</span></span> }
 }
 
-fn step_callback(
-    state: &StateHandle,
-    step: Option<Step>,
-    action: fn(Step) -> Action,
-) -> Callback<MouseEvent> {
-    let dispatch = state.dispatcher();
-    Callback::from(move |_| {
-        if let Some(step) = step {
-            dispatch.dispatch(action(step));
-        }
-    })
-}
-
 /// The Next button, or the link after the last step. While a step waits for the user's change, the same button makes that change, so the keyboard
 /// focus is kept.
 fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
@@ -184,16 +170,14 @@ fn forward_button(state: &StateHandle, next: Option<Step>) -> Html {
     {
         return path::continue_link(lab, &state.dispatcher());
     }
+    let dispatch = state.dispatcher();
     let (name, label, onclick) = if is_waiting {
-        (
-            "do",
-            "Do it for me",
-            step_callback(state, Some(state.settings.lesson_position().step), Action::Step),
-        )
+        let step = state.settings.lesson_position().step;
+        ("do", "Do it for me", Some(dispatch.callback(move |_| Action::Step(step))))
     } else {
-        ("next", "Next", step_callback(state, next, Action::Approach))
+        ("next", "Next", next.map(|step| dispatch.callback(move |_| Action::Approach(step))))
     };
-    html! { <button type="button" class="onward" data-go={name} aria-disabled={(next.is_none() && !is_waiting).then_some("true")} {onclick}>{ label }</button> }
+    html! { <button type="button" class="onward" data-go={name} aria-disabled={onclick.is_none().then_some("true")} {onclick}>{ label }</button> }
 }
 
 /// The step's answer, if it is the statement of the current settings.
@@ -215,8 +199,7 @@ fn details(state: &StateHandle, glossary: &Shared<Vec<Term>>, number: u32) -> Ht
     let link = |shown: &Shown| {
         let label = view_label(state, shown).filter(|_| !state.view.is_simple())?;
         let shown = shown.clone();
-        let dispatch = state.dispatcher();
-        let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Show(shown.clone()));
+        let onclick = state.dispatcher().callback(move |_| Action::Show(shown.clone()));
         Some(html! { <button type="button" class="link" {onclick}>{ label }</button> })
     };
     // The `key` collapses the answer when the step changes.

@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::glossary::{self, Explained, Term};
 use super::{path, progress, steps};
-use crate::store::{Action, Dispatch, State, StateHandle, Step};
+use crate::store::{Action, Dispatch, DispatchExt, State, StateHandle, Step};
 use crate::ui::shared::Shared;
 
 pub(crate) fn draw(state: &StateHandle, glossary: &Shared<Vec<Term>>) -> Html {
@@ -102,8 +102,7 @@ fn collapsed_section(title: &'static str, length: usize, content: Html) -> Html 
 
 fn all_steps(props: &NotesProps) -> Html {
     let item = |(index, step): (u32, &Offer)| {
-        let dispatch = props.dispatch.clone();
-        let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Step(Step::Try(index)));
+        let onclick = props.dispatch.callback(move |_| Action::Step(Step::Try(index)));
         let aria_current = (props.current == Some(index)).then_some("step");
         html! { <li><button type="button" class="do" data-try={index.to_string()} aria-current={aria_current} {onclick}>{ &step.says }</button></li> }
     };
@@ -142,10 +141,9 @@ pub(crate) fn use_glossary(is_drawn: bool) -> Shared<Vec<Term>> {
 
 fn cue_list(props: &NotesProps) -> Html {
     let cues = &props.outline.cues;
-    let cue = |index: usize, (at, description): &(f64, String)| {
+    let cue = |(index, (at, description)): (usize, &(f64, String))| {
         let at = *at;
-        let dispatch = props.dispatch.clone();
-        let seek = move |_| dispatch.dispatch(Action::Seek(at));
+        let seek = props.dispatch.callback(move |_| Action::Seek(at));
         html! {
             <li key={index}>
                 <button type="button" class="link" onclick={seek}>{ Span::from_secs(at).to_string() }</button>
@@ -153,5 +151,5 @@ fn cue_list(props: &NotesProps) -> Html {
             </li>
         }
     };
-    html! { <ul class="cues">{ for cues.iter().enumerate().map(|(index, annotation)| cue(index, annotation)) }</ul> }
+    html! { <ul class="cues">{ for cues.iter().enumerate().map(cue) }</ul> }
 }

@@ -1,6 +1,7 @@
 //! The bar below the figure in the simple view. It shows a hint at first; after an action or a pause, it shows buttons to step through messages, undo
 //! and reset.
 
+use netsplit_analysis::internal::distinct;
 use netsplit_model::internal::drawing::{self, Message};
 use yew::prelude::*;
 
@@ -94,16 +95,13 @@ fn describe_current_event(state: &State) -> Option<String> {
 /// The indices of the faults that take effect in the run. Faults that last for the whole run are excluded, because they model background conditions
 /// such as a slider's packet loss.
 fn effective_faults(state: &State) -> Vec<u32> {
-    let mut indices = Vec::new();
     let summary =
         state.runs.summary().filter(|_| !state.settings.is_challenge() && !state.is_pending());
-    for span in summary.iter().flat_map(|summary| &summary.faults) {
+    let spans = summary.iter().flat_map(|summary| &summary.faults).filter(|span| {
         let lasts_whole_run = span.from <= 0.0 && span.to >= state.settings.duration();
-        if span.is_ever_active() && !lasts_whole_run && !indices.contains(&span.origin) {
-            indices.push(span.origin);
-        }
-    }
-    indices
+        span.is_ever_active() && !lasts_whole_run
+    });
+    distinct(spans.map(|span| span.origin))
 }
 
 /// Switches the faults off. They stay in the scenario, because controls and steps refer to them.

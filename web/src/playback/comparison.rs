@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use super::diagram::{Diagram, MAX_HEIGHT, evidence_processes_at, select_target};
 use super::rerun::use_rerun;
-use crate::store::{Action, Baseline, Dispatch, Selection};
+use crate::store::{Action, Baseline, Dispatch, DispatchExt, Selection, StateHandle};
 use crate::ui::input_value;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
@@ -95,17 +95,22 @@ fn Pinned(props: &PinnedProps) -> Html {
     }
 }
 
+/// Renders the settings in which the current run differs from the pinned run, if there is one.
+pub(crate) fn differences(state: &StateHandle) -> Html {
+    html! {
+        if let Some(baseline) = state.comparison.baseline() {
+            <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()} names={state.comparison.run_names().clone()} dispatch={state.dispatcher()} />
+        }
+    }
+}
+
 #[derive(Properties, PartialEq)]
-pub(crate) struct DifferencesProps {
-    /// The pinned run.
-    pub baseline: Shared<Baseline>,
-    /// The current scenario.
-    pub design: Shared<Design>,
-    /// The current seed.
-    pub seed: u32,
-    /// Names of A and B.
-    pub names: Shared<[String; 2]>,
-    pub dispatch: Dispatch,
+struct DifferencesProps {
+    baseline: Shared<Baseline>,
+    design: Shared<Design>,
+    seed: u32,
+    names: Shared<[String; 2]>,
+    dispatch: Dispatch,
 }
 
 /// The maximum number of differences that are listed by name. The rest are shown as a count.
@@ -113,7 +118,7 @@ const MAX_LISTED_DIFFERENCES: usize = 4;
 
 /// The differences between A and B, in a line.
 #[component]
-pub(crate) fn Differences(props: &DifferencesProps) -> Html {
+fn Differences(props: &DifferencesProps) -> Html {
     let mut differences = use_differences(&props.baseline.design, &props.design);
     if props.baseline.seed != props.seed {
         let seeds = [props.baseline.seed, props.seed].map(|seed| seed.to_string());
@@ -139,8 +144,7 @@ pub(crate) fn Differences(props: &DifferencesProps) -> Html {
 fn name_field(props: &DifferencesProps, side: usize) -> Html {
     let letter = ["A", "B"][side];
     let name = props.names[side].clone();
-    let dispatch = props.dispatch.clone();
-    let onchange = move |event: Event| dispatch.dispatch(Action::Name(side, input_value(&event)));
+    let onchange = props.dispatch.callback(move |event| Action::Name(side, input_value(&event)));
     let size = name.chars().count().max(4).to_string();
     html! {
         <label>

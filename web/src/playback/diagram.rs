@@ -9,12 +9,11 @@ use netsplit_picture::diagram::{Marks, Selected};
 use netsplit_picture::internal::{Diagram as Arranged, Sheet};
 use netsplit_session::internal::region_latencies;
 use netsplit_session::session::Design;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, EventTarget};
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, Selection};
-use crate::ui::focus::move_focus;
+use crate::store::{Action, Dispatch, DispatchExt, Selection};
+use crate::ui::focus::button_handlers;
+use crate::ui::pointer;
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
 use crate::ui::zoom::use_zoom;
@@ -69,14 +68,7 @@ pub(crate) fn Diagram(props: &DiagramProps) -> Html {
         .zip(props.max_height)
         .map(|(drawn, max)| format!("height:{:.0}px", drawn.scene.height.min(max)));
     let on_pick = props.on_pick.clone().unwrap_or_default();
-    let onclick = on_pick.reform(MouseEvent::into);
-    let onkeydown = move |event: KeyboardEvent| match event.key().as_str() {
-        "Enter" | " " => {
-            event.prevent_default();
-            on_pick.emit(event.into());
-        }
-        _ => move_focus(&event, "[data-diagram] [role=button]"),
-    };
+    let (onclick, onkeydown) = button_handlers("[data-diagram] [role=button]", on_pick);
     html! {
         <>
             <div class={classes!(props.class.clone(), zoomed.class)} {style} ref={node_ref} {onclick} {onkeydown}>{ zoomed.svg }</div>
@@ -96,10 +88,7 @@ pub(crate) fn use_arranged(topology: &Topology, design: &Design) -> Rc<Arranged>
 /// Selects the part of the diagram that an event targets.
 pub(super) fn select_target(topology: &Topology, dispatch: &Dispatch) -> Callback<Event> {
     let topology = topology.clone();
-    let dispatch = dispatch.clone();
-    Callback::from(move |event: Event| {
-        dispatch.dispatch(Action::Select(selection_at_target(event.target(), &topology)));
-    })
+    dispatch.callback(move |event| Action::Select(selection_at_target(&event, &topology)))
 }
 
 /// The processes involved in any verdict's evidence at time `at`.
@@ -124,12 +113,8 @@ pub(crate) fn selection_highlight(selection: &Selection, topology: &Topology) ->
 }
 
 /// The process, node or call that a DOM event targets.
-pub(crate) fn selection_at_target(
-    target: Option<EventTarget>,
-    topology: &Topology,
-) -> Option<Selection> {
-    let target = target?.dyn_into::<Element>().ok()?;
-    let part = target.closest("[data-process], [data-node], [data-call]").ok()??;
+pub(crate) fn selection_at_target(event: &Event, topology: &Topology) -> Option<Selection> {
+    let part = pointer::closest_element(event, "[data-process], [data-node], [data-call]")?;
     let attribute = |name: &str| part.get_attribute(name);
     if let Some(index) = attribute("data-process") {
         let process = topology.processes.get(index.parse::<usize>().ok()?)?;

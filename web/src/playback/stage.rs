@@ -6,7 +6,7 @@ use yew::prelude::*;
 use super::comparison::SideBySide;
 use super::diagram::{Diagram, MAX_HEIGHT, RESERVED_HEIGHT, evidence_processes_at, select_target};
 use super::figure::{draw_interactive_figure, lag_class};
-use crate::store::{Action, Dispatch, StateHandle};
+use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
 use crate::ui::shared::Shared;
 use crate::ui::{is_phone, select_value};
 
@@ -87,14 +87,10 @@ struct SwitcherProps {
 fn Switcher(props: &SwitcherProps) -> Html {
     let button = |id: &str, is_shown: bool, label: Html| {
         let figure_id = id.to_owned();
-        let dispatch = props.dispatch.clone();
-        let show = Callback::from(move |_: MouseEvent| {
-            dispatch.dispatch(Action::Figure(figure_id.clone()));
-        });
+        let show = props.dispatch.callback(move |_| Action::Figure(figure_id.clone()));
         html! { <button type="button" data-show={id.to_owned()} aria-pressed={is_shown.to_string()} onclick={show}>{ label }</button> }
     };
-    let dispatch = props.dispatch.clone();
-    let edit = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Editor(true)));
+    let edit = props.dispatch.callback(|_| Action::Editor(true));
     let diagram = html! { <><span class="long">{ "Architecture diagram" }</span><span class="short">{ "Diagram" }</span></> };
     html! {
         <div class="switcher" role="group" aria-label="Choose a figure">

@@ -9,7 +9,7 @@ use netsplit_session::session::{Outline, SpeedProfile};
 use yew::prelude::*;
 
 use super::cues::latest_narration;
-use crate::store::{Action, Dispatch, MAX_SPEED, MIN_SPEED};
+use crate::store::{Action, Dispatch, DispatchExt, MAX_SPEED, MIN_SPEED};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::shared::Shared;
 use crate::ui::size::use_size;
@@ -73,8 +73,7 @@ pub(crate) fn Timeline(props: &TimelineProps) -> Html {
 
 /// The button that plays or pauses.
 pub(crate) fn play_button(playing: bool, dispatch: &Dispatch) -> Html {
-    let dispatch = dispatch.clone();
-    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Play(!playing));
+    let onclick = dispatch.callback(move |_| Action::Play(!playing));
     let (icon, name) = if playing { (Icon::Pause, "Pause") } else { (Icon::Play, "Play") };
     html! { <button type="button" class="play" aria-label={name} title={name} {onclick}>{ icon.draw() }</button> }
 }
@@ -88,10 +87,7 @@ fn narration_line(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     let cues = props.outline.cues.iter().map(|(at, _)| *at);
     let later_cues = cues.clone().filter(|at| *at > cursor + 1e-9);
     let next_cue = later_cues.reduce(f64::min).or_else(|| cues.reduce(f64::min));
-    let jump = next_cue.map(|at| {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Seek(at)))
-    });
+    let jump = next_cue.map(|at| props.dispatch.callback(move |_| Action::Seek(at)));
     html! {
         <div class="t-narration">
             <p>
@@ -118,10 +114,9 @@ fn clock(props: &TimelineProps, profile: &SpeedProfile) -> Html {
     };
     let step = (to - from) / EVENT_STEPS;
     let time = format!("{cursor:.*} s", if step < 1e-3 { 5 } else { 3 });
-    let dispatch = props.dispatch.clone();
-    let oninput = Callback::from(move |event: InputEvent| {
+    let oninput = props.dispatch.callback(move |event: InputEvent| {
         let position = input_value(&event).parse::<u32>().map_or(0.0, f64::from);
-        dispatch.dispatch(Action::Seek((from + position * step).min(to)));
+        Action::Seek((from + position * step).min(to))
     });
     html! {
         <div class="t-clock">
@@ -300,13 +295,10 @@ fn cursor_after_key(event: &KeyboardEvent, cursor: f64, duration: f64) -> Option
 fn speed_slider(props: &TimelineProps) -> Html {
     let log_range = libm::log(MAX_SPEED / MIN_SPEED);
     let position = (SPEED_STEPS * libm::log(props.speed / MIN_SPEED) / log_range).round();
-    let oninput = {
-        let dispatch = props.dispatch.clone();
-        Callback::from(move |event: InputEvent| {
-            let fraction = input_value(&event).parse::<u32>().map_or(0.0, f64::from) / SPEED_STEPS;
-            dispatch.dispatch(Action::Speed(MIN_SPEED * libm::exp(log_range * fraction)));
-        })
-    };
+    let oninput = props.dispatch.callback(move |event: InputEvent| {
+        let fraction = input_value(&event).parse::<u32>().map_or(0.0, f64::from) / SPEED_STEPS;
+        Action::Speed(MIN_SPEED * libm::exp(log_range * fraction))
+    });
     let label = format!("{}\u{d7}", format_speed(props.speed));
     html! {
         <label class="speed" title="Playback speed: simulated seconds per second of real time">

@@ -4,7 +4,7 @@ use netsplit_model::figures::DIAGRAM;
 use netsplit_model::internal::SYSTEM;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch, StateHandle};
+use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
 use crate::ui::icon::Icon;
 
 /// Renders the button, unless the screen opens with the architecture anyway. An embed keeps the figure that its author chose.
@@ -41,8 +41,7 @@ fn Switch(props: &SwitchProps) -> Html {
         last_figure.borrow_mut().clone_from(&props.figure);
     }
     let target = if props.is_pressed { last_figure.borrow().clone() } else { SYSTEM.to_owned() };
-    let dispatch = props.dispatch.clone();
-    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Figure(target.clone()));
+    let onclick = props.dispatch.callback(move |_| Action::Figure(target.clone()));
     html! {
         <button type="button" class="c-architecture" aria-label="Architecture" title="Architecture" aria-pressed={props.is_pressed.to_string()} {onclick}>
             { Icon::Architecture.draw() }<span>{ "Architecture" }</span>

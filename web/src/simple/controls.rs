@@ -13,7 +13,7 @@ use crate::browser::{address, download};
 use crate::controls::field::Control;
 use crate::store::sliders::Sliders;
 use crate::store::target::Target;
-use crate::store::{Action, Dispatch, FaultList, FieldInput, StateHandle};
+use crate::store::{Action, Dispatch, DispatchExt, FaultList, FieldInput, StateHandle};
 use crate::ui::lock;
 use crate::ui::setting_name::setting_name;
 use crate::ui::shared::Shared;
@@ -92,9 +92,8 @@ fn extra_button(props: &ControlsProps) -> Html {
         (true, false) => "Latency",
         (false, _) => "Packet loss",
     };
-    let dispatch = props.dispatch.clone();
     let is_shown = props.shows_extra;
-    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowExtraSliders(!is_shown));
+    let onclick = props.dispatch.callback(move |_| Action::ShowExtraSliders(!is_shown));
     html! { <button key="+" type="button" class="c-extra" aria-expanded={is_shown.to_string()} {onclick}>{ label }</button> }
 }
 

@@ -19,7 +19,7 @@ use crate::lesson::banner;
 use crate::lesson::glossary::Term;
 use crate::lesson::steps;
 use crate::playback::action_bar;
-use crate::playback::comparison::Differences;
+use crate::playback::comparison::differences;
 use crate::store::{State, StateHandle};
 use crate::ui::first_paint::PaintStage;
 use crate::ui::shared::Shared;
@@ -41,10 +41,7 @@ pub(crate) fn draw(
                 if state.race.is_active() { { race::draw(state) } } else { { stage::draw(state, paint_stage) }{ action_bar::draw(state, on_step, architecture::draw(state)) } }
                 { timeline::draw(state) }
             </div>
-            if let Some(baseline) = state.comparison.baseline() {
-                <Differences baseline={baseline.clone()} design={state.design().clone()} seed={state.seed()}
-                    names={state.comparison.run_names().clone()} dispatch={state.dispatcher()} />
-            }
+            { differences(state) }
             { controls::draw(state) }
         </main>
     }

@@ -14,7 +14,7 @@ use crate::evidence::tiles::value_with_previous;
 use crate::evidence::verdicts::warning_list;
 use crate::playback::cues::story_cue;
 use crate::store::target::Target;
-use crate::store::{Action, Baseline, State, StateHandle, Tab};
+use crate::store::{Action, Baseline, DispatchExt, State, StateHandle, Tab};
 use crate::ui::icon::Icon;
 use crate::ui::popup::Popup;
 
@@ -181,9 +181,8 @@ fn witness_button(state: &StateHandle, check: &Check<'_>) -> Html {
     if check.holds != Holds::No || !has_witness || state.race.is_active() {
         return Html::default();
     }
-    let dispatch = state.dispatcher();
     let subject = check.subject().to_owned();
-    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowCheck(subject.clone()));
+    let onclick = state.dispatcher().callback(move |_| Action::ShowCheck(subject.clone()));
     html! { <button type="button" aria-label={format!("Show example: {}", check.failure)} {onclick}>{ "Show example" }</button> }
 }
 

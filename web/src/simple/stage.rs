@@ -99,7 +99,7 @@ fn BreakableDiagram(props: &BreakableProps) -> Html {
 
 /// The node, process or call in the diagram that a DOM event targets.
 fn menu_target(event: &Event, topology: &Topology) -> Option<MenuTarget> {
-    let part = selection_at_target(event.target(), topology)?.name().to_owned();
+    let part = selection_at_target(event, topology)?.name().to_owned();
     let label = |name: &str| {
         let nodes = topology.nodes.iter().map(|node| (&node.name, &node.label));
         let processes = topology.processes.iter().map(|process| (&process.name, &process.label));

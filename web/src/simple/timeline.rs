@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::plot::{self, Series, ValueRange};
 use crate::playback::timeline::{Track, play_button};
-use crate::store::StateHandle;
+use crate::store::{StateHandle, finding};
 use crate::ui::shared::Shared;
 
 /// The maximum number of faults that are shaded on the timeline.
@@ -49,11 +49,8 @@ pub(super) fn draw(state: &StateHandle) -> Html {
     let runs: Vec<_> = state.shown_summaries().into_iter().cloned().collect();
     let time_series = find_time_series(runs.first().unwrap_or(summary), &state.shown_metrics());
     let metric = time_series.map(|(metric, ..)| metric);
-    let reference_summary = state
-        .comparison
-        .reference_run()
-        .filter(|reference| reference.run != state.runs.shown_id() && !state.race.is_active())
-        .map(|reference| reference.summary.clone());
+    let reference_summary =
+        finding::comparison_run(state).map(|reference| reference.summary.clone());
     // There is room for one label, so name the latest fault that is active at the cursor.
     let faults = runs
         .iter()

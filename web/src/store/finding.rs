@@ -109,7 +109,7 @@ impl Findings {
 }
 
 fn is_for_current_step(answer: &KeyedFinding, settings: &Settings) -> bool {
-    answer.0.brief.step == settings.lesson_position().step.step_index()
+    answer.0.brief.step == settings.step_index()
 }
 
 /// The caveats of a run on screen: those about unset defaults, once the run's finding has arrived, and then `evaluated`.
@@ -175,7 +175,7 @@ fn initial_metrics(state: &State) -> Vec<String> {
     }
     // Prefer the comparison run, so that a link to a repaired design shows the SLO that failed before the repair.
     let reference_summary = comparison_run(state).map(|reference| &reference.summary);
-    let step = state.settings.lesson_position().step.step_index();
+    let step = state.settings.step_index();
     reference_summary
         .or(state.runs.summary())
         .map_or_else(Vec::new, |summary| opening_metrics(state.outline(), step, summary))
@@ -200,12 +200,8 @@ pub(super) fn default_metric_ids(state: &State) -> Vec<String> {
 pub(crate) fn wanted_key(state: &State) -> Option<FindingKey> {
     let State { findings, race, runs, settings, .. } = state;
     let reference = comparison_run(state).filter(|_| incomparable_reason(state).is_none());
-    let is_final = runs.is_current()
-        && !runs.is_preview()
-        && !state.edits.is_busy()
-        && !race.is_pending(settings);
-    let is_in_step =
-        settings.lesson_position().step.step_index().is_some() && !state.workspace.is_open();
+    let is_final = state.is_settled() && !race.is_pending(settings);
+    let is_in_step = settings.step_index().is_some() && !state.workspace.is_open();
     let is_needed =
         reference.is_some() || is_in_step || state.view.is_simple() || state.stage().shows_figure();
     let is_own_draft = settings.lab().is_none() && state.workspace.is_open();

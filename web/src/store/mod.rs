@@ -64,6 +64,18 @@ pub(crate) use view::Preferences;
 /// Sends actions to the reducer.
 pub(crate) type Dispatch = yew::UseReducerDispatcher<State>;
 
+/// Turns events into actions, as Yew's `Scope::callback` does for the messages of a component.
+pub(crate) trait DispatchExt {
+    fn callback<E: 'static>(&self, action: impl Fn(E) -> Action + 'static) -> yew::Callback<E>;
+}
+
+impl DispatchExt for Dispatch {
+    fn callback<E: 'static>(&self, action: impl Fn(E) -> Action + 'static) -> yew::Callback<E> {
+        let dispatch = self.clone();
+        yew::Callback::from(move |event| dispatch.dispatch(action(event)))
+    }
+}
+
 /// The state with its dispatcher.
 pub(crate) type StateHandle = yew::UseReducerHandle<State>;
 

@@ -58,6 +58,11 @@ impl State {
         Links::of(self)
     }
 
+    /// True if the results are those of the full run of the current settings, and no change is queued.
+    pub(crate) fn is_settled(&self) -> bool {
+        self.runs.is_current() && !self.runs.is_preview() && !self.edits.is_busy()
+    }
+
     /// True if the page shows results that a response in flight will replace.
     pub(crate) fn is_pending(&self) -> bool {
         let runs = &self.runs;

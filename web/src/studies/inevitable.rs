@@ -11,7 +11,7 @@ use super::{
     StudyCardProps, selection_handlers, shell_quote, status_with_button, use_links,
     use_scroll_into_view, use_task,
 };
-use crate::store::{Action, Tab, Topic};
+use crate::store::{Action, Dispatch, DispatchExt, Tab, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
 use crate::ui::{labelled_dropdown, scene};
@@ -35,9 +35,7 @@ pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
     let trials = task_handle.task.borrow();
     let moments = &trials.report.moments;
     let node_ref = use_scroll_into_view(study.number, !moments.is_empty());
-    let dispatch = props.dispatch.clone();
-    let select_check =
-        Callback::from(move |want| dispatch.dispatch(Action::Study(Some(Topic::Inevitable(want)))));
+    let select_check = props.dispatch.callback(|want| Action::Study(Some(Topic::Inevitable(want))));
     let request_goal = Some(&check).filter(|want| !study.violated.contains(want));
     html! {
         <div ref={node_ref}>
@@ -60,7 +58,7 @@ pub(crate) fn Inevitable(props: &StudyCardProps) -> Html {
 #[derive(Properties, PartialEq)]
 struct ProbabilityChartProps {
     moments: Vec<(String, Estimate)>,
-    dispatch: crate::studies::Dispatch,
+    dispatch: Dispatch,
 }
 
 /// Failure probability by branch point. A click seeks to that time.

@@ -11,7 +11,7 @@ use super::sweep::{means, metric_options, slider_options, truncation_warning, us
 use super::{
     StudyCardProps, selection_handlers, status_with_button, use_is_current, use_scroll_into_view,
 };
-use crate::store::{Action, Topic};
+use crate::store::{Action, Dispatch, DispatchExt, Topic};
 use crate::ui::size::use_size;
 use crate::ui::{labelled_dropdown, scene};
 
@@ -45,12 +45,11 @@ pub(crate) fn Map(props: &StudyCardProps) -> Html {
     let metric = samples.selected_metric();
     let names = [&pairs.across, &pairs.up].map(|sweep| sweep.control.name.clone());
     let select_parameter = |axis: usize| {
-        let dispatch = props.dispatch.clone();
         let names = names.clone();
-        Callback::from(move |name| {
+        props.dispatch.callback(move |name| {
             let mut names = names.clone();
             names[axis] = name;
-            dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
+            Action::Study(Some(Topic::Map(names)))
         })
     };
     html! {
@@ -80,7 +79,7 @@ struct HeatmapProps {
     limits: Vec<Limit>,
     /// Fractional indices of the design's values on both axes.
     here: (Option<f64>, Option<f64>),
-    dispatch: crate::studies::Dispatch,
+    dispatch: Dispatch,
 }
 
 #[component]

@@ -15,15 +15,15 @@ use std::rc::Rc;
 
 use netsplit_base::unit::Unit;
 use netsplit_session::session::Design;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, EventTarget, HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+use web_sys::{HtmlElement, ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use crate::browser::address;
 use crate::evidence::tiles::format_difference;
-use crate::store::{Action, Dispatch, Study, Topic};
-use crate::ui::focus::move_focus;
+use crate::store::{Action, Dispatch, DispatchExt, Study, Topic};
+use crate::ui::focus::button_handlers;
 use crate::ui::icon::{Icon, icon_button};
+use crate::ui::pointer;
 use crate::ui::shared::Shared;
 use crate::workers::pool::{Pool, Task};
 use crate::workers::reader::hook::use_query;
@@ -59,8 +59,7 @@ pub(crate) fn StudyCard(props: &StudyCardProps) -> Html {
             }
         });
     }
-    let dispatch = props.dispatch.clone();
-    let close = Callback::from(move |_: MouseEvent| dispatch.dispatch(Action::Study(None)));
+    let close = props.dispatch.callback(|_| Action::Study(None));
     html! {
         <section class="card study" aria-label={title} tabindex="-1" ref={node_ref}>
             <link rel="stylesheet" href={format!("{}study.css", address::base())} />
@@ -241,28 +240,12 @@ fn use_scroll_into_view(number: u32, has_content: bool) -> NodeRef {
 fn selection_handlers(
     choose: impl Fn(String) + 'static,
 ) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
-    let choose = Rc::new(move |target: Option<EventTarget>| {
-        if let Some(value) = target_data_value(target) {
+    let on_press = move |event| {
+        if let Some(value) = pointer::closest_attribute(&event, "data-value") {
             choose(value);
         }
-    });
-    let choose_by_key = Rc::clone(&choose);
-    let onclick = Callback::from(move |event: MouseEvent| choose(event.target()));
-    let onkeydown = Callback::from(move |event: KeyboardEvent| match event.key().as_str() {
-        "Enter" | " " => {
-            event.prevent_default();
-            choose_by_key(event.target());
-        }
-        _ => move_focus(&event, "[data-value]"),
-    });
-    (onclick, onkeydown)
-}
-
-/// The `data-value` attribute of an event's target or its nearest ancestor that has one.
-fn target_data_value(target: Option<EventTarget>) -> Option<String> {
-    let element = target?.dyn_into::<Element>().ok()?;
-    let value = element.closest("[data-value]").ok()??;
-    value.get_attribute("data-value")
+    };
+    button_handlers("[data-value]", on_press.into())
 }
 
 /// Formats a margin of error; empty if it rounds to zero. Ratios use percentage points.

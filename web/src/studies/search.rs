@@ -6,7 +6,7 @@ use super::trials::Trials;
 use super::{
     StudyCardProps, shell_quote, status_with_button, use_links, use_scroll_into_view, use_task,
 };
-use crate::store::{Action, HistoryMode, Topic};
+use crate::store::{Action, DispatchExt, HistoryMode, Topic};
 use crate::ui::copy::Snippet;
 use crate::workers::experiment::{ExperimentKind, Found};
 
@@ -62,10 +62,9 @@ fn failure_details(props: &StudyCardProps, finding: &Found) -> Html {
         1 => "One injected fault triggers the failure:",
         _ => "These injected faults trigger the failure:",
     };
-    let dispatch = props.dispatch.clone();
     let source = finding.source.clone();
     let open_run =
-        move |_: MouseEvent| dispatch.dispatch(Action::Open(source.clone(), HistoryMode::Push));
+        props.dispatch.callback(move |_| Action::Open(source.clone(), HistoryMode::Push));
     html! {
         <div class="found" data-found={finding.want.clone()}>
             <p><b>{ &finding.want }</b>{ format!(" failed on seed {}. {fault_intro}", finding.seed) }</p>

@@ -13,7 +13,7 @@ use super::{
     use_is_current, use_links, use_scroll_into_view, use_task,
 };
 use crate::controls::field::with_percent_sign;
-use crate::store::{self, Action, Range, Topic};
+use crate::store::{self, Action, Dispatch, DispatchExt, Range, Topic};
 use crate::ui::copy::Snippet;
 use crate::ui::size::use_size;
 use crate::ui::{input_value, labelled_dropdown, scene};
@@ -49,16 +49,13 @@ pub(crate) fn Sweep(props: &StudyCardProps) -> Html {
         return html! { <p class="hint" ref={card_ref}>{ "A sweep varies a parameter that has a slider, but this scenario has no sliders. Select a node or call in the diagram to edit its parameters." }</p> };
     };
     let metric = samples.selected_metric();
+    let select_control = props.dispatch.callback(|name| {
+        Action::Study(Some(Topic::Sweep(Range { control: Some(name), ..Range::default() })))
+    });
     html! {
         <div ref={card_ref}>
             <div class="tools">
-                { labelled_dropdown("Control", &swept.control.name, slider_options(props), &{
-                    let dispatch = props.dispatch.clone();
-                    Callback::from(move |name| {
-                        let range = Range { control: Some(name), ..Range::default() };
-                        dispatch.dispatch(Action::Study(Some(Topic::Sweep(range))));
-                    })
-                }) }
+                { labelled_dropdown("Control", &swept.control.name, slider_options(props), &select_control) }
                 { second_control_picker(props, &swept.control.name) }
                 <RangeFields range={range.clone()} swept={swept.clone()} dispatch={props.dispatch.clone()} />
                 if let Some((first_run, metric)) = first_run.zip(metric) {
@@ -138,7 +135,7 @@ pub(crate) fn means(samples: &Samples, id: &str) -> Vec<Option<Estimate>> {
 struct RangeFieldsProps {
     range: Range,
     swept: crate::studies::state::Sweep,
-    dispatch: crate::studies::Dispatch,
+    dispatch: Dispatch,
 }
 
 /// The fields for the bounds and the number of seeds.
@@ -198,12 +195,10 @@ fn second_control_picker(props: &StudyCardProps, first_control: &str) -> Html {
         return Html::default();
     }
     options.insert(0, (String::new(), "none".to_owned()));
-    let dispatch = props.dispatch.clone();
     let first_control = first_control.to_owned();
-    let choose = Callback::from(move |name| {
-        let names = [first_control.clone(), name];
-        dispatch.dispatch(Action::Study(Some(Topic::Map(names))));
-    });
+    let choose = props
+        .dispatch
+        .callback(move |name| Action::Study(Some(Topic::Map([first_control.clone(), name]))));
     labelled_dropdown("Second control", "", options, &choose)
 }
 
@@ -256,7 +251,7 @@ struct SweepChartProps {
     /// Fractional index of the design's value: 1.5 is midway between the second and third values.
     here: Option<f64>,
     seeds: u32,
-    dispatch: crate::studies::Dispatch,
+    dispatch: Dispatch,
 }
 
 #[component]

@@ -6,6 +6,22 @@ use yew::prelude::*;
 
 use crate::browser;
 
+/// The handlers that make the elements matching `selector` act as buttons: a click, Enter or Space presses one, and the arrow keys move between them.
+pub(crate) fn button_handlers(
+    selector: &'static str,
+    on_press: Callback<Event>,
+) -> (Callback<MouseEvent>, Callback<KeyboardEvent>) {
+    let onclick = on_press.reform(MouseEvent::into);
+    let onkeydown = move |event: KeyboardEvent| match event.key().as_str() {
+        "Enter" | " " => {
+            event.prevent_default();
+            on_press.emit(event.into());
+        }
+        _ => move_focus(&event, selector),
+    };
+    (onclick, onkeydown.into())
+}
+
 /// On an arrow key, focuses the next or previous element that matches `selector`.
 pub(crate) fn move_focus(event: &KeyboardEvent, selector: &str) {
     let step = match event.key().as_str() {

@@ -10,7 +10,7 @@ pub(crate) fn closest_element(event: &Event, selector: &str) -> Option<Element> 
 }
 
 /// Reads an attribute from the closest element that has it.
-pub(crate) fn closest_attribute(event: &MouseEvent, attribute: &str) -> Option<String> {
+pub(crate) fn closest_attribute(event: &Event, attribute: &str) -> Option<String> {
     closest_element(event, &format!("[{attribute}]"))?.get_attribute(attribute)
 }
 

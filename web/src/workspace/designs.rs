@@ -9,7 +9,7 @@ use yew::prelude::*;
 
 use crate::browser::{address, scripts};
 use crate::share::files;
-use crate::store::{Action, Dispatch, HistoryMode, Ownership, State, StateHandle};
+use crate::store::{Action, Dispatch, DispatchExt, HistoryMode, Ownership, State, StateHandle};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 
@@ -140,8 +140,7 @@ pub(crate) struct DesignsProps {
 #[component]
 pub(crate) fn Designs(props: &DesignsProps) -> Html {
     let has_failed = use_script("designs");
-    let dispatch = props.dispatch.clone();
-    let on_close = move |()| dispatch.dispatch(Action::ShowDialog(None));
+    let on_close = props.dispatch.callback(|()| Action::ShowDialog(None));
     let dispatch = props.dispatch.clone();
     let onchange = move |event: Event| {
         let command = scripts::texts_of(&event, "command");

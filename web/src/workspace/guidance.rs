@@ -6,7 +6,7 @@ use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::share::files;
-use crate::store::{Action, Dispatch, Ownership};
+use crate::store::{Action, Dispatch, DispatchExt, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 use crate::ui::shared::Shared;
@@ -25,8 +25,7 @@ pub(crate) struct GuidanceProps {
 #[component]
 pub(crate) fn Guidance(props: &GuidanceProps) -> Html {
     let has_failed = use_script("guidance");
-    let dispatch = props.dispatch.clone();
-    let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
+    let close = props.dispatch.callback(|()| Action::ShowDialog(None));
     let dispatch = props.dispatch.clone();
     let choose = Callback::from(move |event: Event| open_chosen(&event, &dispatch));
     let dispatch = props.dispatch.clone();

@@ -5,7 +5,7 @@ use netsplit_session::session::{Design, Source};
 use yew::prelude::*;
 
 use crate::browser::scripts;
-use crate::store::{Action, Dialog, Dispatch, HistoryMode, Ownership};
+use crate::store::{Action, Dialog, Dispatch, DispatchExt, HistoryMode, Ownership};
 use crate::ui::modal::Modal;
 use crate::ui::script::{LoadFailure, use_script};
 use crate::ui::shared::Shared;
@@ -21,8 +21,7 @@ pub(crate) struct SystemProps {
 #[component]
 pub(crate) fn System(props: &SystemProps) -> Html {
     let has_failed = use_script("system");
-    let dispatch = props.dispatch.clone();
-    let close = Callback::from(move |()| dispatch.dispatch(Action::ShowDialog(None)));
+    let close = props.dispatch.callback(|()| Action::ShowDialog(None));
     let dispatch = props.dispatch.clone();
     let onchange = Callback::from(move |event: Event| open_chosen(&event, &dispatch));
     html! {
@@ -57,8 +56,7 @@ fn open_chosen(event: &Event, dispatch: &Dispatch) {
 
 /// Renders a paragraph with a button that opens the import dialog.
 pub(crate) fn import_prompt(dispatch: &Dispatch) -> Html {
-    let dispatch = dispatch.clone();
-    let onclick = move |_: MouseEvent| dispatch.dispatch(Action::ShowDialog(Some(Dialog::Import)));
+    let onclick = dispatch.callback(|_| Action::ShowDialog(Some(Dialog::Import)));
     html! {
         <p>
             <button type="button" class="do" {onclick}>{ "Import your system" }</button>

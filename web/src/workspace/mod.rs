@@ -17,7 +17,7 @@ use yew::prelude::*;
 
 use crate::browser;
 use crate::evidence::notices::{STALE_RESULTS_NOTICE, validation_errors};
-use crate::store::{Action, Dispatch, StateHandle};
+use crate::store::{Action, Dispatch, DispatchExt, StateHandle};
 use inline_field::InlineField;
 use palette::Palette;
 
@@ -57,7 +57,6 @@ pub(crate) fn draw(state: &StateHandle, results: Html) -> Html {
 fn heading(state: &StateHandle) -> Html {
     let dispatch = state.dispatcher();
     let shows_text = state.workspace.shows_text();
-    let send = Callback::from(move |action| dispatch.dispatch(action));
     let show_charts = |_: MouseEvent| {
         browser::find(".main > .panel").inspect(browser::scroll_into_view);
     };
@@ -67,13 +66,12 @@ fn heading(state: &StateHandle) -> Html {
             <InlineField label="Title" path="title" value={state.outline().title.clone()} dispatch={state.dispatcher()} />
             <InlineField label="Description" path="story.claim" value={state.outline().claim.clone()} dispatch={state.dispatcher()} />
             <button type="button" class="to-charts" onclick={show_charts}>{ "Show charts" }</button>
-            <button type="button" aria-pressed={shows_text.to_string()} onclick={send.reform(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
-            <button type="button" onclick={send.reform(|_| Action::Editor(false))}>{ "Done" }</button>
+            <button type="button" aria-pressed={shows_text.to_string()} onclick={dispatch.callback(move |_| Action::ShowText(!shows_text))}>{ "Text" }</button>
+            <button type="button" onclick={dispatch.callback(|_| Action::Editor(false))}>{ "Done" }</button>
         </div>
     }
 }
 
 fn edit_on_click(dispatch: &Dispatch, edit: Edit) -> Callback<MouseEvent> {
-    let dispatch = dispatch.clone();
-    Callback::from(move |_| dispatch.dispatch(Action::Edit(edit.clone())))
+    dispatch.callback(move |_| Action::Edit(edit.clone()))
 }

@@ -4,7 +4,7 @@ use netsplit_session::internal::OperationChoice;
 use netsplit_session::session::Design;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch};
+use crate::store::{Action, Dispatch, DispatchExt};
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
@@ -23,9 +23,8 @@ pub(super) fn Operations(props: &OperationsProps) -> Html {
         scenario: props.design.text().to_owned(),
     }));
     let button = |choice: &OperationChoice| {
-        let dispatch = props.dispatch.clone();
         let setting = choice.setting.clone();
-        let onclick = move |_: MouseEvent| dispatch.dispatch(Action::Change(vec![setting.clone()]));
+        let onclick = props.dispatch.callback(move |_| Action::Change(vec![setting.clone()]));
         html! { <button type="button" aria-pressed={choice.is_current.to_string()} disabled={!query.is_current} {onclick}>{ &choice.label }</button> }
     };
     html! {

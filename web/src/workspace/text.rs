@@ -5,7 +5,7 @@ use yew::prelude::*;
 
 use crate::browser::scripts;
 use crate::evidence::notices::issue_text;
-use crate::store::{Action, StateHandle};
+use crate::store::{Action, DispatchExt, StateHandle};
 use crate::ui::script::{LoadFailure, use_script};
 
 #[derive(Properties, PartialEq)]
@@ -39,8 +39,7 @@ fn TextPane(props: &TextPaneProps) -> Html {
             ));
         }
     };
-    let dispatch = props.dispatch.clone();
-    let onfocusout = move |_: FocusEvent| dispatch.dispatch(Action::EndGesture);
+    let onfocusout = props.dispatch.callback(|_| Action::EndGesture);
     html! {
         if has_failed || *lacks_tools {
             <LoadFailure feature="The text editor" />

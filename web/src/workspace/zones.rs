@@ -6,7 +6,7 @@ use serde_json::json;
 use web_sys::HtmlInputElement;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch};
+use crate::store::{Action, Dispatch, DispatchExt};
 use crate::ui::shared::Shared;
 use crate::workers::reader::hook::use_query;
 use crate::workers::reader::queries;
@@ -86,11 +86,8 @@ pub(super) fn outage_action(target: &str) -> Action {
 pub(super) fn Outages(props: &OutagesProps) -> Html {
     let query = use_query(Some(queries::FaultDomains { scenario: props.design.text().to_owned() }));
     let button = |target: &String| {
-        let onclick = {
-            let dispatch = props.dispatch.clone();
-            let target = target.clone();
-            move |_: MouseEvent| dispatch.dispatch(outage_action(&target))
-        };
+        let domain = target.clone();
+        let onclick = props.dispatch.callback(move |_| outage_action(&domain));
         html! { <button key={target.clone()} type="button" title="Its hosts fail for 10 s, from the current time" {onclick}>{ "Fail " }{ target.replacen(':', " ", 1) }</button> }
     };
     html! { { for query.value.iter().map(button) } }

@@ -7,7 +7,7 @@ use std::rc::Rc;
 use yew::prelude::*;
 
 use super::{StudyCardProps, use_scroll_into_view};
-use crate::store::{Action, Dispatch, Topic};
+use crate::store::{Action, Dispatch, DispatchExt, Topic};
 use crate::ui::icon::{Icon, icon_button};
 use crate::ui::{input_value, labelled_dropdown};
 use crate::workers::optimization::{Over, Request};
@@ -95,11 +95,10 @@ pub(crate) fn Cheapest(props: &StudyCardProps) -> Html {
 
 /// Renders a warning for each missing prerequisite of the search (SLOs and prices), with how to add it.
 fn prerequisite_warnings(suggestions: &Suggestions, dispatch: &Dispatch) -> Html {
-    let dispatch = dispatch.clone();
-    let onclick = move |_: MouseEvent| {
+    let onclick = dispatch.callback(|_| {
         let slos = ("objectives".to_owned(), STARTER_SLOS.to_owned());
-        dispatch.dispatch(Action::Change(vec![slos]));
-    };
+        Action::Change(vec![slos])
+    });
     html! {
         <>
             if suggestions.lacks_slos {

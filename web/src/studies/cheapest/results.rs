@@ -6,7 +6,7 @@ use netsplit_base::unit::Unit;
 use netsplit_picture::chart;
 use yew::prelude::*;
 
-use crate::store::{Action, Dispatch};
+use crate::store::{Action, Dispatch, DispatchExt};
 use crate::studies::search::titled_list;
 use crate::studies::trials::Trials;
 use crate::studies::{
@@ -165,8 +165,7 @@ fn cost_and_latency(outcome: &Outcome, design: &DesignResult) -> [String; 2] {
 
 fn apply_on_click(design: &DesignResult, dispatch: &Dispatch) -> Callback<MouseEvent> {
     let settings = design.settings.clone();
-    let dispatch = dispatch.clone();
-    Callback::from(move |_| dispatch.dispatch(Action::Change(settings.clone())))
+    dispatch.callback(move |_| Action::Change(settings.clone()))
 }
 
 #[derive(Properties, PartialEq)]

@@ -198,7 +198,7 @@ fn targeted_zone(event: &Event) -> Option<String> {
 }
 
 fn select(view: &CanvasView, event: &Event) {
-    let selection = selection_at_target(event.target(), &view.props.topology);
+    let selection = selection_at_target(event, &view.props.topology);
     view.props.dispatch.dispatch(Action::Select(selection));
 }
 

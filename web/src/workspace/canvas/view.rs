@@ -77,7 +77,7 @@ impl CanvasView {
 
     /// The node that an event targets, directly or through one of its replicas.
     pub(super) fn targeted_node(&self, event: &Event) -> Option<usize> {
-        self.index_of(&selection_at_target(event.target(), &self.props.topology)?)
+        self.index_of(&selection_at_target(event, &self.props.topology)?)
     }
 
     pub(super) fn index_of(&self, selection: &Selection) -> Option<usize> {
