@@ -221,7 +221,7 @@ pub(super) fn find_retried_client_errors(system: &System<'_>) -> Vec<Finding> {
             let problem = format!(
                 "the call retries client errors (HTTP {statuses}): the same request fails again, so these retries only add load and latency"
             );
-            let retry_on = system.expanded_json["calls"][call.name]["retry"]["on"].as_array();
+            let retry_on = system.policies(call)["retry"]["on"].as_array();
             let is_kept = |word: &&Value| futile_errors.iter().all(|(outcome, _)| **word != outcome.word());
             let kept_outcomes: Vec<_> = retry_on.into_iter().flatten().filter(is_kept).collect();
             let fix = if kept_outcomes.is_empty() {

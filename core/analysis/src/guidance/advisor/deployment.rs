@@ -68,7 +68,7 @@ pub(super) fn find_missing_health_checks(system: &System<'_>) -> Vec<Finding> {
         call.settings.retry.attempts > 1 && system.policies(call)["retry"]["host"] != "same"
     };
     let check_call = |call: Call<'_>| {
-        let mut callers = system.calls().filter(|upstream| upstream.to == call.from);
+        let mut callers = system.calls_to(call.from);
         let avoids_failed = call.settings.leaves_out()
             || retries_elsewhere(&call)
             || !system.policies(&call)["reconnect"].is_null()
@@ -262,7 +262,7 @@ pub(super) fn find_abrupt_shutdowns(system: &System<'_>) -> Vec<Finding> {
 pub(super) fn find_missing_readiness_probes(system: &System<'_>) -> Vec<Finding> {
     check_each_service(system, |index, name, parameters| {
         let checks = [&parameters["readiness"], &parameters["rollout"]["analysis"]];
-        let mut callers = system.calls().filter(|call| call.to == index);
+        let mut callers = system.calls_to(index);
         let is_checked = checks.iter().any(|check| !check.is_null())
             || parameters["startup"].is_object() && parameters["startup"]["probe"] != false
             || callers.all(|call| has_health_check(system, &call));
@@ -303,7 +303,7 @@ fn surge_replicas(system: &System<'_>, node: u16) -> u64 {
 pub(super) fn find_exceeded_connection_limits(system: &System<'_>) -> Vec<Finding> {
     let check_node = |index: u16, name: &str| {
         let limit = system.parameters(index)["connections"]["most"].as_u64()?;
-        let pools = system.calls().filter(|call| call.to == index).filter_map(|call| {
+        let pools = system.calls_to(index).filter_map(|call| {
             let size = system.policies(&call)["connections"]["size"].as_u64()?;
             Some((system.max_replicas(call.from) + surge_replicas(system, call.from), size, call))
         });

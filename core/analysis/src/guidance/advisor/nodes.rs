@@ -269,7 +269,7 @@ pub(super) fn find_shared_databases(system: &System<'_>) -> Vec<Finding> {
         if !is_database || has_callees {
             continue;
         }
-        let callers: Vec<_> = system.calls().filter(|call| call.to == index).collect();
+        let callers: Vec<_> = system.calls_to(index).collect();
         let is_service = |from: u16| system.traits(from).takes_events;
         let are_connected = |left: u16, right: u16| {
             let mut calls = system.plan.shape.routes.iter();

@@ -84,6 +84,11 @@ impl<'a> System<'a> {
         self.policy_routes.iter().map(|route| self.call(*route))
     }
 
+    /// Those of [`Self::calls`] whose callee is this node.
+    pub(super) fn calls_to(&self, node: u16) -> impl Iterator<Item = Call<'_>> {
+        self.calls().filter(move |call| call.to == node)
+    }
+
     /// The calls that do not close a cycle of services.
     pub(super) fn forward_calls(&self) -> impl Iterator<Item = Call<'_>> {
         self.calls().filter(|call| !self.back_edges.contains(&call.route))
@@ -329,7 +334,7 @@ impl<'a> System<'a> {
         for _ in 0..MAX_CALL_DEPTH {
             let previous = inherits_deadline.clone();
             for (node, bounded) in (0u16..).zip(&mut inherits_deadline) {
-                let mut incoming = self.calls().filter(|call| call.to == node).peekable();
+                let mut incoming = self.calls_to(node).peekable();
                 let has_deadline = |call: Call<'_>| {
                     let has_limit =
                         call.max_attempt_duration().is_some() || previous[call.from as usize];

@@ -120,7 +120,7 @@ pub(super) fn raise_limit_fixes(
     [policy, limit]: [&str; 2],
     lab: &'static str,
 ) -> Vec<CandidateFix> {
-    let old_limit = system.expanded_json["calls"][call.name][policy][limit].as_u64();
+    let old_limit = system.policies(call)[policy][limit].as_u64();
     let field = format!("{policy}.{limit}");
     let raise = |new_limit: u64| {
         let remedy = format!("Raise {field} of {} to {new_limit}", call.name);
@@ -217,7 +217,7 @@ fn raise_timeouts(
         }
     }
     if layers > 0 && !system.traits(call.from).calls_later {
-        for caller in system.calls().filter(|caller| caller.to == call.from) {
+        for caller in system.calls_to(call.from) {
             raise_timeouts(
                 system,
                 &caller,
@@ -313,7 +313,7 @@ fn retry_outcome_fix(
     call: &Call<'_>,
     outcome: Outcome,
 ) -> Option<CandidateFix> {
-    let current_outcomes = system.expanded_json["calls"][call.name]["retry"]["on"].as_array();
+    let current_outcomes = system.policies(call)["retry"]["on"].as_array();
     let mut retry_on = current_outcomes.cloned().unwrap_or_default();
     retry_on.push(json!(outcome.word()));
     let (attempts, mut fields) = backoff_settings(call, 4, "10ms");

@@ -169,7 +169,7 @@ impl Site {
                 call.iter().filter_map(|call| nodes::idempotent_step_fix(system, call)).collect()
             }
             (Mechanism::Down | Mechanism::Crashed, _) => {
-                let inbound = system.calls().filter(|call| call.to == node);
+                let inbound = system.calls_to(node);
                 inbound.filter_map(|call| calls::second_attempt_fix(system, &call)).collect()
             }
             (Mechanism::RetryLoad, _) => call.iter().map(calls::cancellation_fix).collect(),

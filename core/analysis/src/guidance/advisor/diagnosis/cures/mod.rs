@@ -153,8 +153,8 @@ pub(super) fn candidate_fixes(
     );
     fixes.extend(failures().flat_map(|attempts| attempt_fixes(system, run, attempts, is_injected)));
     let suspect_nodes = || cause_nodes.iter().chain(&faulted_nodes).copied().take(MAX_SYMPTOMS);
-    let calls_to = |node: u16| system.calls().filter(move |call| call.to == node);
-    let slow_calls = || suspect_nodes().flat_map(calls_to).filter(|_| limit.is_some());
+    let slow_calls =
+        || suspect_nodes().flat_map(|node| system.calls_to(node)).filter(|_| limit.is_some());
     fixes.extend(slow_calls().flat_map(|call| calls::latency_fixes(system, &call, limit)));
     fixes.extend(saturated_nodes().flat_map(|node| nodes::capacity_fixes(system, node)));
     fixes.extend(nodes::topic_partition_fixes(system));
