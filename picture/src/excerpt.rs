@@ -8,12 +8,11 @@
 //! Numbered arrows show a dependency cycle between transactions.
 
 use netsplit_analysis::views::{Bar, Because, Excerpt, Lane};
-use netsplit_base::panel::Tone;
 
 use crate::geometry::{Point, Rect};
 use crate::lettering::{Face, shown};
 use crate::number::print;
-use crate::operations::{evidence_marker, failure_marker, outline};
+use crate::operations::{evidence_marker, failure_marker, outline, tone_class};
 use crate::scene::{Anchor, Element, Group, Scene};
 
 /// Height of a line of text.
@@ -196,18 +195,12 @@ impl Painter<'_> {
     }
 
     fn bar_class(&self, bar: &Bar, is_evidence: bool) -> String {
-        let kind_class = match bar.tone {
-            Tone::Plain | Tone::Good if bar.label.starts_with("read") => "is-read",
-            Tone::Plain | Tone::Good => "is-write",
-            Tone::Busy => "is-busy",
-            Tone::Bad => "is-bad",
-        };
         let emphasis_class = match is_evidence {
             true => " is-proof",
             false if self.excerpt.proof.is_empty() => "",
             false => " is-aside",
         };
-        format!("p-operation {kind_class}{emphasis_class}")
+        format!("p-operation {}{emphasis_class}", tone_class(bar))
     }
 
     /// The bounds and lane index of an operation.
@@ -327,6 +320,19 @@ mod tests {
             assert!(text.contains(">read \u{2192} 1</text>"), "{text}");
             assert_eq!(text.matches("is-proof").count(), 3);
             assert_eq!(text.matches("is-aside").count(), 1);
+        }
+    }
+
+    #[test]
+    fn the_kind_of_an_operation_selects_its_colour() {
+        let mut transactions = Vec::new();
+        for value in ["[[:r x []] [:append x 1]]", "[[:r x [1]]]", "[[:append x 2]]"] {
+            transactions.extend([(0, "invoke", "txn", value), (0, "ok", "txn", value)]);
+        }
+        for (events, counts) in [(&STALE_READ[..], [2, 2]), (&transactions, [1, 2])] {
+            let text = to_text(&draw_history(events, 600.0));
+            let count = |class| text.matches(&format!("p-operation {class}")).count();
+            assert_eq!(["is-read", "is-write"].map(count), counts);
         }
     }
 

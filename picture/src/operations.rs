@@ -168,13 +168,7 @@ impl Painter<'_> {
     }
 
     fn bar_class(&self, bar: &Bar, is_evidence: bool, is_selected: bool) -> String {
-        let mut class = String::from("p-press p-operation");
-        let kind = if bar.label.starts_with('w') { " is-write" } else { " is-read" };
-        class.push_str(match bar.tone {
-            Tone::Plain | Tone::Good => kind,
-            Tone::Busy => " is-busy",
-            Tone::Bad => " is-bad",
-        });
+        let mut class = format!("p-press p-operation {}", tone_class(bar));
         if is_evidence {
             class.push_str(" is-proof");
         } else if !self.highlight.evidence.is_empty() && !is_selected {
@@ -184,6 +178,16 @@ impl Painter<'_> {
             class.push_str(" is-selected");
         }
         class
+    }
+}
+
+/// The class that selects a bar's colour.
+pub(crate) fn tone_class(bar: &Bar) -> &'static str {
+    match bar.tone {
+        Tone::Plain => "is-read",
+        Tone::Good => "is-write",
+        Tone::Busy => "is-busy",
+        Tone::Bad => "is-bad",
     }
 }
 

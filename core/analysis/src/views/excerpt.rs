@@ -273,7 +273,8 @@ fn operation_bar(
         tone: match operation.outcome {
             Completion::Failed | Completion::Mismatch => Tone::Bad,
             Completion::Unknown => Tone::Busy,
-            Completion::Done | Completion::Returned(_) => Tone::Plain,
+            _ if matches!(call, Call::Read) => Tone::Plain,
+            Completion::Done | Completion::Returned(_) => Tone::Good,
         },
     }
 }
@@ -299,11 +300,20 @@ fn bar_of_step(index: usize, step: &Step, cycle: &[Link]) -> Bar {
         says: format!("{client}, line {line}: {}", label.replace('\n', ", ")),
         label,
         tone: match step.end {
-            End::Done => Tone::Plain,
+            End::Done if is_read_only(step) => Tone::Plain,
+            End::Done => Tone::Good,
             End::Failed => Tone::Bad,
             End::Unknown => Tone::Busy,
         },
     }
+}
+
+/// True for a read, and for a transaction that only reads.
+fn is_read_only(step: &Step) -> bool {
+    let is_read =
+        |micro_op: &Tree| matches!(micro_op.list(), Some([word, ..]) if word.to_string() == "r");
+    step.function == "read"
+        || step.function == "txn" && step.asked.list().unwrap_or_default().iter().all(is_read)
 }
 
 /// The label of an operation. A transaction gets a line per micro-operation, limited to the cycle's keys if it touches any.

@@ -91,7 +91,7 @@ pub struct Bar {
     pub label: String,
     /// A one-sentence description of the operation and its outcome.
     pub says: String,
-    /// The display style: `Plain` if the operation succeeded, `Bad` if it failed, `Busy` if it was still in flight when the run ended.
+    /// The display style: `Plain` for a successful read, `Good` for any other success, `Bad` if the operation failed, `Busy` if it was still in flight when the run ended.
     pub tone: Tone,
 }
 
@@ -165,7 +165,8 @@ impl TimelineOperation {
     fn tone(&self) -> Tone {
         match self.outcome {
             None => Tone::Busy,
-            Some(Outcome::Success) => Tone::Plain,
+            Some(Outcome::Success) if self.kind == Verb::Read => Tone::Plain,
+            Some(Outcome::Success) => Tone::Good,
             Some(_) => Tone::Bad,
         }
     }

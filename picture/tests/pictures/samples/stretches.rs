@@ -91,7 +91,7 @@ pub(crate) fn operations() -> Operations {
 fn bar(request: u32, from: f64, duration: f64) -> Bar {
     let key = request % 3;
     let (label, tone, open) = match request % 5 {
-        0 => (format!("w k{key}={}", request * 37), Tone::Plain, false),
+        0 => (format!("w k{key}={}", request * 37), Tone::Good, false),
         1 => (format!("r k{key}: none"), Tone::Plain, false),
         2 => (format!("w k{key}={request}"), Tone::Bad, true),
         3 => (format!("r k{key}: {}", request * 1000), Tone::Plain, false),
