@@ -85,7 +85,17 @@ impl<'a> LabelWriter<'a> {
             let center = Point::new(plot.x(*from), y);
             let size = plot.mark_radius * 2.0;
             let around = Rect::around(center, size, plot.bar_height.max(size));
-            self.write(label, |writer| writer.write_beside(label, around));
+            // The name of parallel calls stands to the right or left of them, if there is room.
+            let lane = plot.lanes.iter().find(|(.., middle)| *middle == y);
+            let first_call = lane.and_then(|(_, lane, _)| lane.strands.first()?.first());
+            let calls = first_call.filter(|_| label.style == Style::Plain).map(|call| {
+                let x = plot.x(call.from);
+                Rect { x, width: around.right() - x, ..around }
+            });
+            self.write(label, |writer| {
+                calls.is_some_and(|calls| writer.canvas.try_label_beside(label, calls, &SIDES[..2]))
+                    || writer.write_beside(label, around)
+            });
         }
         for (bar, y) in plot.bars_or_marks(false).filter(is_in_pass) {
             let rect = plot.bar_bounds(bar, y);

@@ -4,7 +4,7 @@ mod histogram;
 mod labels;
 mod quorums;
 
-use netsplit_model::internal::drawing::{Bar, Drawing, Lane, Style};
+use netsplit_model::internal::drawing::{Arrow, Bar, Drawing, Lane, Style};
 
 use super::canvas::{Canvas, Layer, Paint, Path};
 use super::symbols;
@@ -287,34 +287,39 @@ fn draw_arrows<'a>(
     plot: &Plot<'_>,
 ) -> Vec<(&'a Bar, [Point; 2])> {
     let mut tracks = Vec::new();
-    for message in drawing.arrows.iter().take(60) {
+    for Arrow { lanes, bar, is_lost, message } in drawing.arrows.iter().take(60) {
         let [Some(from), Some(to)] =
-            message.lanes.map(|index| plot.lanes.iter().find(|lane| lane.0 == index))
+            lanes.map(|index| plot.lanes.iter().find(|lane| lane.0 == index))
         else {
             continue;
         };
         let edge = plot.bar_height / 2.0 * (to.2 - from.2).signum();
-        let mut ends = [
-            Point::new(plot.x(message.bar.from), from.2 + edge),
-            Point::new(plot.x(message.bar.to), to.2 - edge),
-        ];
+        let mut ends =
+            [Point::new(plot.x(bar.from), from.2 + edge), Point::new(plot.x(bar.to), to.2 - edge)];
         let mut path = Path::default();
-        let width = arrow_width(canvas, message.bar.label.style);
-        if message.is_lost {
+        let width = arrow_width(canvas, bar.label.style);
+        if *is_lost {
             ends[1] = ends[1].towards(
                 ends[0],
                 (plot.lane_spacing * 0.2 / ends[0].distance(ends[1]).max(1.0)).min(0.4),
             );
-            canvas.stroke(Paint::Dashed(message.bar.label.style), Path::polyline(&ends), width);
+            canvas.stroke(Paint::Dashed(bar.label.style), Path::polyline(&ends), width);
             symbols::draw_status_disc(canvas, Style::Bad, ends[1], plot.mark_radius * 0.65);
             let size = plot.mark_radius * 1.4;
             canvas.taken.push(Rect::around(ends[1], size, size));
         } else {
             add_arrow(&mut path, ends, canvas.em * 0.55);
-            canvas.stroke(Paint::Line(message.bar.label.style), path, width);
+            canvas.stroke(Paint::Line(bar.label.style), path, width);
         }
-        if let Some(message) = &message.message {
-            canvas.targets.add_message(message, Path::polyline(&ends).0);
+        if let Some(message) = message {
+            let mut tip = ends[1];
+            // The highlight of a lost message rings its cross instead of covering it.
+            if *is_lost {
+                let radius = plot.mark_radius * 0.65;
+                canvas.targets.add_token(message, tip, radius);
+                tip = tip.towards(ends[0], ((radius + 9.0) / tip.distance(ends[0])).min(1.0));
+            }
+            canvas.targets.add_message(message, Path::polyline(&[ends[0], tip]).0);
         } else if !from.1.id.is_empty() && !to.1.id.is_empty() {
             let (upper, lower) = if from.0 < to.0 { (from.1, to.1) } else { (to.1, from.1) };
             canvas.targets.add_connection(
@@ -324,7 +329,7 @@ fn draw_arrows<'a>(
             );
         }
         canvas.reserve_line(ends);
-        tracks.push((&message.bar, ends));
+        tracks.push((bar, ends));
     }
     tracks
 }
