@@ -480,11 +480,17 @@ impl TracedRun<'_> {
                 .background()
                 .filter(|call| call.route == route && call.from <= to && from <= call.to)
             {
+                // A call never ends if its broker crashes. The rest of the run is then no wait for the response.
+                let task = call.decisive().and_then(|attempt| attempt.task);
+                let end = match task {
+                    Some(task) if call.to == Instant::NEVER => journey.tasks[task].left,
+                    _ => call.to,
+                };
                 path.add_call(
                     call,
                     self.first_caller(route),
                     call.from,
-                    call.to.min(self.recording.end),
+                    end.min(self.recording.end),
                 );
             }
             segments.append(&mut path.segments);
