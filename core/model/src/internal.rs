@@ -1,8 +1,8 @@
 //! Items that only other Netsplit crates need. They are not part of the public API, and any release may change them.
 
 pub use netsplit_replay::internal::{
-    Architecture, Ending, Episode, Focus, Query, RequestCause, SYSTEM, drawing, episode, latencies,
-    opening_figure, set_causes, was_killed,
+    Architecture, Ending, Episode, FinalState, Focus, Query, RequestCause, SYSTEM, drawing,
+    episode, latencies, opening_figure, set_causes, was_killed,
 };
 pub use netsplit_scenario::internal::*;
 

@@ -4,7 +4,7 @@ pub use crate::figures::architecture::latencies;
 pub use crate::figures::architecture::snapshot::Architecture;
 pub use crate::figures::causes::{RequestCause, was_killed};
 pub use crate::figures::cursor::{Focus, Query};
-pub use crate::figures::episode::{Ending, Episode};
+pub use crate::figures::episode::{Ending, Episode, FinalState};
 pub use crate::figures::opening::opening_figure;
 pub use crate::figures::system::SYSTEM;
 
@@ -21,5 +21,6 @@ pub fn set_causes(replay: &crate::replay::Replay, measure: &dyn Fn() -> Vec<Requ
 /// What a figure draws.
 pub mod drawing {
     pub use crate::figures::drawing::*;
+    pub use crate::figures::traffic::Transit;
 }
 pub mod tested;

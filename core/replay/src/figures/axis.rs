@@ -91,11 +91,20 @@ impl Axis {
 
     /// The time of the first event, and the time from there to the last.
     pub(super) fn ticks(&self) -> Vec<(f64, String)> {
+        self.ticks_until(Instant::NEVER)
+    }
+
+    /// Like [`Self::ticks`], for an operation that ends at `end`, perhaps before the last event.
+    pub(super) fn ticks_until(&self, end: Instant) -> Vec<(f64, String)> {
         let Some((first, last)) = self.0.first().zip(self.0.last()) else {
             return Vec::new();
         };
-        let length = Unit::Seconds.print((last.0 - first.0).as_secs());
-        vec![(first.1, format!("{:.2} s", first.0.as_secs())), (last.1, format!("+{length}"))]
+        let end = end.min(last.0);
+        let length = Unit::Seconds.print((end - first.0).as_secs());
+        vec![
+            (first.1, format!("{:.2} s", first.0.as_secs())),
+            (self.x_at(end), format!("+{length}")),
+        ]
     }
 }
 

@@ -184,21 +184,13 @@ impl Cursor<'_> {
         let shape = &self.plan.shape;
         let phrase = callouts::callout(harm, cause.mechanism)?;
         let node = &shape.topology.nodes[usize::from(cause.place.node(shape))];
+        let replicas = node.member_processes().filter(|process| {
+            !matches!(self.status(*process), Status::Absent | Status::Terminating)
+        });
         let is_out =
             |process: &u32| state::is_outage_of(self, cause.mechanism, *process) == Some(true);
-        let extent = match (node.member_processes().all(|process| is_out(&process)), is_exact) {
-            (true, _) => Extent::WholeNode,
-            (false, true) => Extent::Process,
-            (false, false) => Extent::SomeReplicas,
-        };
-        let has_failed =
-            |process: &u32| !matches!(self.status(*process), Status::Absent | Status::Terminating);
-        let phrase = match node.member_processes().filter(is_out).filter(has_failed).count() {
-            count @ 2.. if !matches!(extent, Extent::WholeNode) => {
-                phrase.replace("* is ", &format!("{count} replicas of @ are "))
-            }
-            _ => phrase,
-        };
+        let extent =
+            Extent::of([replicas.clone().filter(is_out).count(), replicas.count()], is_exact);
         Some((cause, locate_extent(&phrase, cause.place, extent, shape)))
     }
 

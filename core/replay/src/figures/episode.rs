@@ -26,8 +26,29 @@ pub struct Episode {
 pub struct Ending {
     /// The kind of operation, such as `saga`.
     pub noun: &'static str,
-    /// The result as a verb in the past tense, and the operation's duration; `None` if the run ends first.
-    pub result: Option<(&'static str, Span)>,
+    /// The operation's outcome and duration; `None` if the run ends first.
+    pub result: Option<(FinalState, Span)>,
+}
+
+/// The outcome of a request, a transaction or a saga.
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub enum FinalState {
+    /// A request succeeded.
+    Succeeded,
+    /// A request failed.
+    Failed,
+    /// A read succeeded with stale data.
+    Stale,
+    /// A transaction committed.
+    Committed,
+    /// A transaction aborted.
+    Aborted,
+    /// A saga completed.
+    Completed,
+    /// A saga was compensated.
+    RolledBack,
+    /// The participants of a transaction or saga disagree.
+    Inconsistent,
 }
 
 impl Episode {

@@ -1,7 +1,6 @@
 //! The identity of a drawn message, which the page uses to label the message, step to it or drop it.
 
 use netsplit_base::time::{Instant, Span};
-use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
 use netsplit_scenario::internal::MESSAGE_LOSS;
 use serde::{Deserialize, Serialize};
@@ -107,15 +106,6 @@ impl Message {
     pub fn loss(&self) -> (Instant, Span) {
         (Instant(self.arrives.0 / NANOS_PER_MICROSECOND * NANOS_PER_MICROSECOND), MESSAGE_LOSS)
     }
-}
-
-/// True if a fault that loses a single message is active at `arrives`.
-pub(super) fn is_dropped_at(plan: &Plan, arrives: Instant) -> bool {
-    plan.faults.iter().any(|fault| {
-        matches!(fault.effect, Some(Effect::Cut))
-            && fault.to.since(fault.from) == MESSAGE_LOSS
-            && (fault.from..fault.to).contains(&arrives)
-    })
 }
 
 /// The middle of a flight, in whole microseconds. An offset keeps the messages of a broadcast apart.

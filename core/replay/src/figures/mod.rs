@@ -21,16 +21,17 @@ pub mod request;
 pub mod ring;
 pub(crate) mod system;
 mod timeline;
-mod traffic;
+pub(crate) mod traffic;
 pub mod transaction;
 mod transmissions;
 
 use std::fmt;
 use std::sync::OnceLock;
 
+use netsplit_base::time::Instant;
 use netsplit_engine::observer::Moment;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::Recording;
+use netsplit_engine::recording::{ClientRequest, Recording};
 pub use netsplit_scenario::internal::DIAGRAM;
 use serde::{Deserialize, Serialize};
 
@@ -97,6 +98,18 @@ struct Subject {
     title: String,
     /// Index of the node or route.
     index: u32,
+}
+
+impl Subject {
+    /// The nodes of which a family draws a figure. `kind` names the figure of a node, by the node's index.
+    fn of_nodes(plan: &Plan, kind: &dyn Fn(u32) -> Option<&'static str>) -> Vec<Self> {
+        let nodes = (0..).zip(&plan.shape.topology.nodes);
+        let subjects = nodes.filter_map(|(index, node)| {
+            let title = format!("{}: {}", kind(index)?, node.label);
+            Some(Self { name: node.name.clone(), title, index })
+        });
+        subjects.collect()
+    }
 }
 
 /// An index of one recording that yields a figure at any instant.
@@ -265,6 +278,14 @@ fn process_id(moment: &Moment<'_>, process: u32) -> String {
 /// The figures (visualisations of mechanisms) that are available for `plan`, the most specific first.
 pub fn names(plan: &Plan) -> Vec<FigureName> {
     Figures::of(plan).names()
+}
+
+/// The requests that arrive from `from` until just before `to`.
+fn requests_between(recording: &Recording, from: Instant, to: Instant) -> &[ClientRequest] {
+    let requests = &recording.operations;
+    let [first, end] =
+        [from, to].map(|at| requests.partition_point(|request| request.arrived < at));
+    &requests[first..end]
 }
 
 fn has_clients(plan: &Plan) -> bool {

@@ -5,41 +5,116 @@
 use std::ops::Range;
 
 use netsplit_base::sort;
-use netsplit_base::time::Instant;
+use netsplit_base::time::{Instant, Span};
+use netsplit_engine::kernel::Effect;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Recording, What};
+use netsplit_engine::recording::{Entry, Recording, What};
 use netsplit_engine::vocabulary::MessageKind;
+use netsplit_scenario::internal::MESSAGE_LOSS;
 
 use super::axis::Axis;
 use super::cursor::Focus;
 use super::drawing::{Arrow, Label, Message};
-use super::message::is_dropped_at;
+use super::message::mid_flight_time;
+use crate::replay::retries::entries_between;
 
 /// One transmission. If the message is lost at the sender, `arrives` equals `sent`.
-#[derive(Clone, Copy, Debug)]
-pub(super) struct Transit {
+#[derive(Clone, Copy, PartialEq, Eq, Debug)]
+pub struct Transit {
     /// The sending and the receiving process.
     pub ends: [u32; 2],
-    pub link: u32,
+    pub(super) link: u32,
+    /// The protocol's type of message.
     pub kind: MessageKind,
+    /// The client request. A message between replicas has none, so its value is no request of the run.
     pub request: u32,
+    pub(super) attempt: u16,
+    /// The send time.
     pub sent: Instant,
+    /// The arrival time.
     pub arrives: Instant,
     /// True if the receiver got it on arrival. A message that waits in a buffer is neither delivered nor lost.
-    pub is_delivered: bool,
-    pub is_lost: bool,
+    pub(super) is_delivered: bool,
+    pub(super) is_lost: bool,
+    /// True if it is lost to a fault that is aimed at this one message.
+    pub(super) is_dropped: bool,
+}
+
+/// The entries of a time range, including both ends.
+pub(super) fn entries_within(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
+    entries_between(recording, from, to + Span(1))
+}
+
+/// True if a fault that loses a single message has just begun on a link.
+fn is_aimed_at(plan: &Plan, recording: &Recording, link: u32, at: Instant) -> bool {
+    let earliest_start = Instant(at.0.saturating_sub(MESSAGE_LOSS.0));
+    entries_within(recording, earliest_start, at).iter().any(|entry| {
+        let What::Fault { fault, begins: true } = entry.what else {
+            return false;
+        };
+        let fault = &plan.faults[fault as usize];
+        matches!(fault.effect, Some(Effect::Cut))
+            && fault.to.since(fault.from) == MESSAGE_LOSS
+            && fault.links.contains(&link)
+    })
 }
 
 impl Transit {
+    /// What one entry tells of a message. Only its departure has both times, and only its delivery or loss has its fate.
+    pub(super) fn of(plan: &Plan, recording: &Recording, entry: &Entry) -> Option<Self> {
+        let (What::Sent { link, kind, request, attempt, .. }
+        | What::Received { link, kind, request, attempt }
+        | What::Lost { link, kind, request, attempt }) = entry.what
+        else {
+            return None;
+        };
+        let ends = &plan.shape.topology.links[link as usize];
+        let is_lost = matches!(entry.what, What::Lost { .. });
+        Some(Self {
+            ends: [ends.from, ends.to],
+            link,
+            kind,
+            request,
+            attempt,
+            sent: entry.at,
+            arrives: if let What::Sent { arrives, .. } = entry.what { arrives } else { entry.at },
+            is_delivered: matches!(entry.what, What::Received { .. }),
+            is_lost,
+            is_dropped: is_lost && is_aimed_at(plan, recording, link, entry.at),
+        })
+    }
+
+    /// The message that an entry sends, without its fate.
+    pub fn departure(plan: &Plan, recording: &Recording, entry: &Entry) -> Option<Self> {
+        Self::of(plan, recording, entry).filter(|transit| !transit.has_fate())
+    }
+
+    /// The loss of the message between two processes that was due at `arrives`; `None` if it is not lost.
+    pub fn loss(
+        plan: &Plan,
+        recording: &Recording,
+        ends: [u32; 2],
+        arrives: Instant,
+    ) -> Option<Self> {
+        entries_within(recording, arrives, arrives)
+            .iter()
+            .filter_map(|entry| Self::of(plan, recording, entry))
+            .find(|transit| transit.is_lost && transit.ends == ends)
+    }
+
+    fn has_fate(&self) -> bool {
+        self.is_delivered || self.is_lost
+    }
+
+    /// The instant at which stepping shows the message in flight.
+    pub(super) fn stop(&self) -> Instant {
+        mid_flight_time(self.ends, self.sent, self.arrives)
+    }
+
     pub(super) fn message(&self, plan: &Plan, name: &str, request: Option<Focus>) -> Message {
         let mut message = Message::new(plan, name, self.ends, (self.sent, self.arrives));
         message.request = request;
         message
-    }
-
-    /// True if a fault was aimed at this one message.
-    pub(super) fn is_dropped(&self, plan: &Plan) -> bool {
-        self.is_lost && is_dropped_at(plan, self.arrives)
     }
 
     pub(super) fn arrow(&self, axis: &Axis, label: Label, [from, to]: [u32; 2]) -> Arrow {
@@ -54,51 +129,32 @@ pub(super) struct Traffic(Vec<Vec<Transit>>);
 
 impl Traffic {
     pub(super) fn new(plan: &Plan, recording: &Recording, processes: &Range<u32>) -> Self {
-        let links = &plan.shape.topology.links;
-        let mut by_link: Vec<Vec<Transit>> = vec![Vec::new(); links.len()];
+        let link_count = plan.shape.topology.links.len();
+        let mut by_link: Vec<Vec<Transit>> = vec![Vec::new(); link_count];
         // By link: the position of the oldest transmission that may be in flight.
-        let mut oldest = vec![0; links.len()];
-        for entry in &recording.entries {
-            let (What::Sent { link, kind, request, .. }
-            | What::Received { link, kind, request, .. }
-            | What::Lost { link, kind, request, .. }) = entry.what
-            else {
-                continue;
-            };
-            let link = link as usize;
-            let now = entry.at;
-            let ends = [links[link].from, links[link].to];
-            if !ends.iter().any(|end| processes.contains(end)) {
-                continue;
-            }
+        let mut oldest = vec![0; link_count];
+        let traced =
+            recording.entries.iter().filter_map(|entry| Transit::of(plan, recording, entry));
+        for seen in traced.filter(|seen| seen.ends.iter().any(|end| processes.contains(end))) {
+            let link = seen.link as usize;
             let transits = &mut by_link[link];
-            let is_lost = matches!(entry.what, What::Lost { .. });
-            let new_transit = Transit {
-                ends,
-                link: link as u32,
-                kind,
-                request,
-                sent: now,
-                arrives: now,
-                is_delivered: false,
-                is_lost,
-            };
-            if let What::Sent { arrives, .. } = entry.what {
-                transits.push(Transit { arrives, ..new_transit });
+            if !seen.has_fate() {
+                transits.push(seen);
                 continue;
             }
-            let is_over = |transit: &Transit| {
-                transit.arrives < now || transit.is_delivered || transit.is_lost
-            };
+            let is_over = |transit: &Transit| transit.arrives < seen.arrives || transit.has_fate();
             while transits.get(oldest[link]).is_some_and(is_over) {
                 oldest[link] += 1;
             }
-            let mut in_flight = transits[oldest[link]..].iter_mut();
-            match in_flight
-                .find(|transit| (transit.arrives, transit.kind) == (now, kind) && !is_over(transit))
-            {
-                Some(transit) => (transit.is_delivered, transit.is_lost) = (!is_lost, is_lost),
-                None => transits.extend(is_lost.then_some(new_transit)),
+            match transits[oldest[link]..].iter_mut().find(|transit| {
+                (transit.arrives, transit.kind) == (seen.arrives, seen.kind) && !is_over(transit)
+            }) {
+                Some(transit) => {
+                    transit.is_delivered = seen.is_delivered;
+                    transit.is_lost = seen.is_lost;
+                    transit.is_dropped = seen.is_dropped;
+                }
+                None => transits.extend(seen.is_lost.then_some(seen)),
             }
         }
         by_link.retain(|transits| !transits.is_empty());

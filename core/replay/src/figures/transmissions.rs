@@ -4,13 +4,13 @@ use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_engine::internal::message_name;
 use netsplit_engine::plan::Plan;
-use netsplit_engine::recording::{Entry, Recording, What};
-use netsplit_engine::vocabulary::MessageKind;
+use netsplit_engine::recording::Entry;
 
 use super::consensus::message_label;
 use super::cursor::{Cursor, Focus};
 use super::drawing::{Drawing, Stop, Style, Token};
-use super::message::{self, Delivery, Message};
+use super::message::{Delivery, Message};
+use super::traffic::{Transit, entries_within};
 
 /// The maximum numbers of trace entries and of candidate messages that one search examines.
 const MAX_ENTRIES: usize = 50_000;
@@ -19,73 +19,37 @@ const MAX_CANDIDATES: usize = 64;
 /// The number of messages listed on each side of the cursor, because the reader may step faster than figures are drawn.
 const MESSAGES_PER_SIDE: usize = 3;
 
-/// A message as the trace records it.
-#[derive(Clone, Copy)]
-struct Transmission {
-    link: u32,
-    endpoints: [u32; 2],
-    kind: MessageKind,
-    request: u32,
-    attempt: u16,
-    sent: Instant,
-    arrives: Instant,
+/// The message that an entry sends to another process.
+fn sent_by(cursor: &Cursor<'_>, entry: &Entry) -> Option<Transit> {
+    Transit::departure(cursor.plan, cursor.recording, entry)
+        .filter(|sent| sent.ends[0] != sent.ends[1])
 }
 
-impl Transmission {
-    /// `None` unless the entry sends a message to another process.
-    fn of(plan: &Plan, entry: &Entry) -> Option<Self> {
-        let What::Sent { link, kind, request, attempt, arrives, .. } = entry.what else {
-            return None;
-        };
-        let ends = link_endpoints(plan, link);
-        (ends[0] != ends[1]).then_some(Self {
-            link,
-            endpoints: ends,
-            kind,
-            request,
-            attempt,
-            sent: entry.at,
-            arrives,
-        })
-    }
-
-    fn cursor_stop(&self) -> Instant {
-        message::mid_flight_time(self.endpoints, self.sent, self.arrives)
-    }
-
-    fn message(&self, cursor: &Cursor<'_>, is_cluster: bool) -> Message {
-        let name = if is_cluster {
-            message_label(cursor.plan, self.link, self.kind).0
-        } else {
-            message_name(&cursor.plan.shape, self.link, self.kind)
-        };
-        let mut message =
-            Message::new(cursor.plan, name, self.endpoints, (self.sent, self.arrives));
-        message.request = Focus::request(cursor.recording, self.request).filter(|_| !is_cluster);
-        match message.request {
-            Some(_) => message.meaning(format!("It belongs to request #{}.", self.request)),
-            None => message,
-        }
-    }
+/// The messages that are sent in a closed time range.
+fn sent_within<'a>(
+    cursor: &'a Cursor<'_>,
+    from: Instant,
+    to: Instant,
+) -> impl Iterator<Item = Transit> + 'a {
+    let entries = entries_within(cursor.recording, from, to).iter().take(MAX_ENTRIES);
+    entries.filter_map(|entry| sent_by(cursor, entry))
 }
 
-fn link_endpoints(plan: &Plan, link: u32) -> [u32; 2] {
-    let link = &plan.shape.topology.links[link as usize];
-    [link.from, link.to]
-}
-
-/// The entries of a time range, including both ends.
-fn entries_between(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
-    let later = &recording.entries[recording.entries.partition_point(|entry| entry.at < from)..];
-    &later[..later.partition_point(|entry| entry.at <= to).min(MAX_ENTRIES)]
+fn named_message(cursor: &Cursor<'_>, sent: &Transit, is_cluster: bool) -> Message {
+    let plan = cursor.plan;
+    if is_cluster {
+        return sent.message(plan, message_label(plan, sent.link, sent.kind).0, None);
+    }
+    let request = Focus::request(cursor.recording, sent.request);
+    let meaning = request.map(|_| format!("It belongs to request #{}.", sent.request));
+    sent.message(plan, message_name(&plan.shape, sent.link, sent.kind), request)
+        .meaning(meaning.unwrap_or_default())
 }
 
 /// The first message that is sent on a link at an instant.
 pub(super) fn message_sent_on(cursor: &Cursor<'_>, link: u32, at: Instant) -> Option<Message> {
-    let mut sent = entries_between(cursor.recording, at, at)
-        .iter()
-        .filter_map(|entry| Transmission::of(cursor.plan, entry));
-    Some(sent.find(|sent| sent.link == link)?.message(cursor, false))
+    let sent = sent_within(cursor, at, at).find(|sent| sent.link == link)?;
+    Some(named_message(cursor, &sent, false))
 }
 
 /// True if `id` names a process or its node.
@@ -114,28 +78,27 @@ pub(super) fn add_message_details(cursor: &Cursor<'_>, drawing: &mut Drawing) {
     }
     for token in &mut drawing.tokens {
         if let Some(message) = &token.message
-            && message.delivery == Delivery::Lost
-            && message::is_dropped_at(cursor.plan, message.arrives)
+            && loss_of(cursor, message).is_some_and(|loss| loss.is_dropped)
         {
             token.label = Style::Bad.label(format!("{} lost", message.name));
         }
     }
 }
 
+fn loss_of(cursor: &Cursor<'_>, message: &Message) -> Option<Transit> {
+    Transit::loss(cursor.plan, cursor.recording, message.ends, message.arrives)
+}
+
 fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
-    let plan = cursor.plan;
-    let recording = cursor.recording;
-    let is_loss = |entry: &Entry| matches!(entry.what, What::Lost { link, .. } if link_endpoints(plan, link) == message.ends);
-    if entries_between(recording, message.arrives, message.arrives).iter().any(is_loss) {
+    if loss_of(cursor, message).is_some() {
         return Delivery::Lost;
     }
-    let Some(sent) = entries_between(recording, message.sent, message.sent)
-        .iter()
-        .filter_map(|entry| Transmission::of(plan, entry))
-        .find(|sent| (sent.endpoints, sent.arrives) == (message.ends, message.arrives))
+    let Some(sent) = sent_within(cursor, message.sent, message.sent)
+        .find(|sent| (sent.ends, sent.arrives) == (message.ends, message.arrives))
     else {
         return Delivery::Untraced;
     };
+    let plan = cursor.plan;
     let shape = &plan.shape;
     let link = sent.link as usize;
     if !plan.settings[0].profiles[shape.link_profiles[link] as usize].stream {
@@ -148,14 +111,12 @@ fn delivery(cursor: &Cursor<'_>, message: &Message) -> Delivery {
 }
 
 /// The messages of a client request until it completes.
-fn request_transmissions(cursor: &Cursor<'_>, id: u32) -> Vec<Transmission> {
+fn request_transmissions(cursor: &Cursor<'_>, id: u32) -> Vec<Transit> {
     let Some(request) = cursor.recording.operations.get(id as usize) else {
         return Vec::new();
     };
-    entries_between(cursor.recording, request.arrived, request.completed)
-        .iter()
-        .filter(|entry| matches!(entry.what, What::Sent { request, .. } if request == id))
-        .filter_map(|entry| Transmission::of(cursor.plan, entry))
+    sent_within(cursor, request.arrived, request.completed)
+        .filter(|sent| sent.request == id)
         .take(MAX_CANDIDATES)
         .collect()
 }
@@ -168,18 +129,16 @@ fn token_message(cursor: &Cursor<'_>, drawing: &Drawing, token: &Token) -> Optio
         [Stop::Entrance, Stop::Exit] => [callee, caller],
         _ => return None,
     };
-    let is_on_wire = |sent: &Transmission| {
+    let is_on_wire = |sent: &Transit| {
         (0..2).all(|end| {
-            names_process(cursor.plan, &drawing.cards[cards[end] as usize].id, sent.endpoints[end])
+            names_process(cursor.plan, &drawing.cards[cards[end] as usize].id, sent.ends[end])
         })
     };
-    let sent = request_transmissions(cursor, token.serial)
-        .into_iter()
-        .filter(is_on_wire)
-        .min_by_key(|sent| {
-            (u32::from(sent.attempt) != token.attempt, sent.cursor_stop().0.abs_diff(cursor.at.0))
-        })?;
-    Some(sent.message(cursor, false))
+    let sent =
+        request_transmissions(cursor, token.serial).into_iter().filter(is_on_wire).min_by_key(
+            |sent| (u32::from(sent.attempt) != token.attempt, sent.stop().0.abs_diff(cursor.at.0)),
+        )?;
+    Some(named_message(cursor, &sent, false))
 }
 
 /// The messages next to the cursor between the cards, or between any processes. A followed request hides the others while it lasts.
@@ -187,8 +146,7 @@ fn messages_around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message
     let has_card = |process: &u32| {
         drawing.cards.iter().any(|card| names_process(cursor.plan, &card.id, *process))
     };
-    let is_drawn =
-        |sent: &Transmission| drawing.cards.is_empty() || sent.endpoints.iter().all(has_card);
+    let is_drawn = |sent: &Transit| drawing.cards.is_empty() || sent.ends.iter().all(has_card);
     let focused_request =
         drawing.focus.and_then(|focus| focus.request).filter(|_| !drawing.is_cluster);
     let mut transmissions =
@@ -197,13 +155,11 @@ fn messages_around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message
     let hidden_range = transmissions
         .first()
         .zip(transmissions.last())
-        .map(|(first, last)| first.cursor_stop()..=last.cursor_stop());
+        .map(|(first, last)| first.stop()..=last.stop());
     let mut search = |entries: &mut dyn Iterator<Item = &Entry>| {
-        let others = entries
-            .take(MAX_ENTRIES)
-            .filter_map(|entry| Transmission::of(cursor.plan, entry))
-            .filter(|sent| {
-                hidden_range.as_ref().is_none_or(|range| !range.contains(&sent.cursor_stop()))
+        let others =
+            entries.take(MAX_ENTRIES).filter_map(|entry| sent_by(cursor, entry)).filter(|sent| {
+                hidden_range.as_ref().is_none_or(|range| !range.contains(&sent.stop()))
                     && is_drawn(sent)
             });
         transmissions.extend(others.take(MAX_CANDIDATES));
@@ -211,11 +167,11 @@ fn messages_around_cursor(cursor: &Cursor<'_>, drawing: &Drawing) -> Vec<Message
     let (past, future) = cursor.recording.entries.split_at(cursor.state.applied);
     search(&mut past.iter().rev());
     search(&mut future.iter());
-    sort::by_key(&mut transmissions, |sent| sent.cursor_stop().0);
-    let next = transmissions.partition_point(|sent| sent.cursor_stop() < cursor.at);
+    sort::by_key(&mut transmissions, |sent| sent.stop().0);
+    let next = transmissions.partition_point(|sent| sent.stop() < cursor.at);
     transmissions[next.saturating_sub(MESSAGES_PER_SIDE)
         ..transmissions.len().min(next + MESSAGES_PER_SIDE + 1)]
         .iter()
-        .map(|sent| sent.message(cursor, drawing.is_cluster))
+        .map(|sent| named_message(cursor, sent, drawing.is_cluster))
         .collect()
 }

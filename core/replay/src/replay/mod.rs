@@ -48,12 +48,9 @@ pub struct Replay {
 impl Clone for Replay {
     fn clone(&self) -> Self {
         Self {
-            plan: Arc::clone(&self.plan),
-            recording: Arc::clone(&self.recording),
-            tables: OnceLock::new(),
-            figures: Figures::of(&self.plan),
             request_causes: self.request_causes.clone(),
             keyframes: self.keyframes.clone(),
+            ..Self::without_keyframes(self.plan.clone(), self.recording.clone())
         }
     }
 }
@@ -71,27 +68,20 @@ fn build_tables(plan: &Plan, recording: &Recording) -> Vec<(u32, Box<dyn NodeTab
 impl Replay {
     /// Indexes a recording for seeking.
     pub fn new(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
-        let mut state = State::start(&plan);
-        let mut keyframes = vec![state.clone()];
-        for entry in &recording.entries {
-            state.apply(&plan, entry, Instant::ZERO);
+        let mut replay = Self::without_keyframes(plan, recording);
+        let mut state = State::start(&replay.plan);
+        for entry in &replay.recording.entries {
+            state.apply(&replay.plan, entry, Instant::ZERO);
             if state.applied.is_multiple_of(KEYFRAME_INTERVAL) {
-                keyframes.push(state.clone());
+                replay.keyframes.push(state.clone());
             }
         }
-        Self {
-            tables: OnceLock::new(),
-            figures: Figures::of(&plan),
-            request_causes: OnceLock::new(),
-            plan,
-            recording,
-            keyframes,
-        }
+        replay
     }
 
     /// The system's state at `at`, without building a seekable replay. It reads the recording only up to `at`, so use it when one frame is enough.
     pub fn first_frame(plan: &Arc<Plan>, recording: &Arc<Recording>, at: Instant) -> Frame {
-        Self::without_keyframes(plan, recording).frame(at)
+        Self::without_keyframes(plan.clone(), recording.clone()).frame(at)
     }
 
     /// Like [`Self::first_frame`], plus a figure from the same pass over the recording.
@@ -102,20 +92,20 @@ impl Replay {
         at: Instant,
         id: &str,
     ) -> (Frame, Option<Figure>) {
-        let replay = Self::without_keyframes(plan, recording);
+        let replay = Self::without_keyframes(plan.clone(), recording.clone());
         replay.with_moment(at, |moment| {
             (replay.frame_of(moment), replay.figures.at(id, moment, None))
         })
     }
 
-    fn without_keyframes(plan: &Arc<Plan>, recording: &Arc<Recording>) -> Self {
+    fn without_keyframes(plan: Arc<Plan>, recording: Arc<Recording>) -> Self {
         Self {
             tables: OnceLock::new(),
-            figures: Figures::of(plan),
+            figures: Figures::of(&plan),
             request_causes: OnceLock::new(),
-            plan: Arc::clone(plan),
-            recording: Arc::clone(recording),
-            keyframes: vec![State::start(plan)],
+            keyframes: vec![State::start(&plan)],
+            plan,
+            recording,
         }
     }
 
@@ -296,7 +286,7 @@ fn process_frame(moment: &Moment<'_>, process: u32) -> ProcessFrame {
 }
 
 /// The thread utilisation of a process over the trailing window.
-fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
+pub(crate) fn utilisation(moment: &Moment<'_>, process: u32) -> f64 {
     let node = moment.plan.shape.processes[process as usize].node as usize;
     let Some(capacity) = Capacity::of(moment.plan, node) else {
         return 0.0;

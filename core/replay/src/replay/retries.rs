@@ -41,7 +41,7 @@ impl RepeatKind {
 }
 
 /// The trace of a time range.
-pub(super) fn entries_between(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
+pub(crate) fn entries_between(recording: &Recording, from: Instant, to: Instant) -> &[Entry] {
     let entries = &recording.entries;
     let [from, to] = [from, to.max(from)].map(|at| entries.partition_point(|entry| entry.at < at));
     &entries[from..to]

@@ -6,8 +6,8 @@ use netsplit_base::time::{Instant, SECOND};
 use netsplit_engine::internal::writer_of;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, What};
-use netsplit_engine::vocabulary::{MessageKind, Observed};
-use netsplit_model::internal::drawing::Message;
+use netsplit_engine::vocabulary::Observed;
+use netsplit_model::internal::drawing::{Message, Transit};
 use serde_json::Value;
 
 use super::MessageTiming;
@@ -72,20 +72,9 @@ impl MessageRef {
     }
 }
 
-/// A message as the trace records it.
-#[derive(Clone, Copy, PartialEq)]
-struct Transmission {
-    ends: [u32; 2],
-    kind: MessageKind,
-    /// `None` between replicas, whose messages carry no request id.
-    request: Option<u32>,
-    sent: Instant,
-    arrives: Instant,
-}
-
 pub(super) struct TracedRun {
     pub plan: Arc<Plan>,
-    pub recording: Recording,
+    pub recording: Arc<Recording>,
 }
 
 impl TracedRun {
@@ -100,8 +89,8 @@ impl TracedRun {
         let message = self
             .transmissions(Instant::ZERO)
             .filter(|sent| (sent.ends, sent.arrives) == (ends, arrives) && !self.is_lost(sent))
-            .min_by_key(|sent| sent.request != drawn_request)?;
-        [message.request.or(drawn_request), None].into_iter().find_map(|request| {
+            .min_by_key(|sent| self.request_of(sent) != drawn_request)?;
+        [self.request_of(&message).or(drawn_request), None].into_iter().find_map(|request| {
             let channel = self.channel(&message, request)?;
             let position = match request {
                 Some(_) => {
@@ -123,9 +112,8 @@ impl TracedRun {
     /// The message that a reference names in this run.
     pub(super) fn message(&self, reference: &MessageRef) -> Option<Message> {
         let arrivals = self.arrivals(reference.request, reference.channel);
-        let shift = |sent: &&Transmission| {
-            sent.sent.0.abs_diff(reference.position.saturating_mul(MICROSECOND))
-        };
+        let shift =
+            |sent: &&Transit| sent.sent.0.abs_diff(reference.position.saturating_mul(MICROSECOND));
         let found = match reference.request {
             Some(_) => arrivals.get(usize::try_from(reference.position).ok()?)?,
             None => {
@@ -136,10 +124,10 @@ impl TracedRun {
     }
 
     /// The messages of a request on a channel that are not lost. Those without a request id count from the time that the request reaches their sender.
-    fn arrivals(&self, request: Option<u32>, channel: u32) -> Vec<Transmission> {
+    fn arrivals(&self, request: Option<u32>, channel: u32) -> Vec<Transit> {
         let mut messages: Vec<_> = self
             .transmissions(Instant::ZERO)
-            .filter(|sent| sent.request.is_none() || sent.request == request)
+            .filter(|sent| self.request_of(sent).is_none_or(|id| Some(id) == request))
             .filter(|sent| self.channel(sent, request) == Some(channel))
             .collect();
         let start = match (request, messages.first()) {
@@ -147,7 +135,7 @@ impl TracedRun {
             _ => Some(Instant::ZERO),
         };
         messages.retain(|sent| {
-            (sent.request.is_some() || start.is_some_and(|start| start <= sent.sent))
+            (self.request_of(sent).is_some() || start.is_some_and(|start| start <= sent.sent))
                 && !self.is_lost(sent)
         });
         messages
@@ -155,8 +143,9 @@ impl TracedRun {
 
     /// When a request reaches `sender`: as an entry of its log, directly, or else with the next message from `receiver`.
     fn time_reached(&self, request: u32, [sender, receiver]: [u32; 2]) -> Option<Instant> {
+        let links = &self.plan.shape.topology.links;
         let receipt = |process: u32| {
-            let is_receipt = |entry: &&Entry| matches!(entry.what, What::Received { link, request: id, .. } if id == request && self.ends(link)[1] == process);
+            let is_receipt = |entry: &&Entry| matches!(entry.what, What::Received { link, request: id, .. } if id == request && links[link as usize].to == process);
             Some(self.recording.entries.iter().find(is_receipt)?.at)
         };
         let append = self.recording.observations.iter().find(|seen| {
@@ -169,7 +158,7 @@ impl TracedRun {
     }
 
     /// `None` if the run lacks the request.
-    fn channel(&self, message: &Transmission, request: Option<u32>) -> Option<u32> {
+    fn channel(&self, message: &Transit, request: Option<u32>) -> Option<u32> {
         let verb = match request {
             Some(id) => self.recording.operations.get(id as usize)?.kind.word(),
             None => "",
@@ -183,33 +172,18 @@ impl TracedRun {
         )
     }
 
-    fn entries_from(&self, at: Instant) -> &[Entry] {
+    fn transmissions(&self, from: Instant) -> impl Iterator<Item = Transit> {
         let entries = &self.recording.entries;
-        &entries[entries.partition_point(|entry| entry.at < at)..]
+        let later = &entries[entries.partition_point(|entry| entry.at < from)..];
+        later.iter().filter_map(|entry| Transit::departure(&self.plan, &self.recording, entry))
     }
 
-    fn transmissions(&self, from: Instant) -> impl Iterator<Item = Transmission> {
-        self.entries_from(from).iter().filter_map(|entry| match entry.what {
-            What::Sent { link, kind, request, arrives, .. } => Some(Transmission {
-                ends: self.ends(link),
-                kind,
-                request: self.recording.operations.get(request as usize).and(Some(request)),
-                sent: entry.at,
-                arrives,
-            }),
-            _ => None,
-        })
+    /// `None` between replicas, whose messages carry no request id.
+    fn request_of(&self, message: &Transit) -> Option<u32> {
+        self.recording.operations.get(message.request as usize).and(Some(message.request))
     }
 
-    fn is_lost(&self, message: &Transmission) -> bool {
-        let entries = self.entries_from(message.arrives).iter();
-        entries.take_while(|entry| entry.at == message.arrives).any(
-            |entry| matches!(entry.what, What::Lost { link, .. } if self.ends(link) == message.ends),
-        )
-    }
-
-    fn ends(&self, link: u32) -> [u32; 2] {
-        let link = &self.plan.shape.topology.links[link as usize];
-        [link.from, link.to]
+    fn is_lost(&self, message: &Transit) -> bool {
+        Transit::loss(&self.plan, &self.recording, message.ends, message.arrives).is_some()
     }
 }

@@ -14,8 +14,8 @@ use netsplit_machines::consensus::{multi_paxos, raft};
 use super::elections::{Election, Elections};
 use super::stale_reads::StaleReads;
 use super::{
-    Caption, Consensus, Event, Member, Timeline, format_elapsed, join_names, link_endpoints,
-    outage_label, time_fraction,
+    Caption, Consensus, Event, Member, Timeline, format_elapsed, join_names, outage_label,
+    partitioned_pairs, time_fraction,
 };
 use crate::figures::appends::AppendHistory;
 use crate::figures::cursor::{Cursor, Focus};
@@ -181,12 +181,9 @@ impl<'a> StoreView<'a> {
         });
         view.reachable =
             view.replicas().map(|replica| live_mask * (live_mask >> replica & 1)).collect();
-        for (link, condition) in (0..).zip(&moment.conditions.links) {
-            let cut = link_endpoints(moment.plan, &store.processes, link).filter(|_| condition.cut);
-            if let Some((from, to)) = cut {
-                view.reachable[from as usize] &= !(1 << to);
-                view.reachable[to as usize] &= !(1 << from);
-            }
+        for (low, high) in partitioned_pairs(moment, &store.processes) {
+            view.reachable[low as usize] &= !(1 << high);
+            view.reachable[high as usize] &= !(1 << low);
         }
         view
     }
@@ -223,6 +220,12 @@ impl<'a> StoreView<'a> {
 
     fn known_membership(&self, replica: u32) -> GroupMembers {
         self.store.elections.state_at(replica, self.at).members
+    }
+
+    /// The replicas that have a vote, as a replica knows them.
+    pub(super) fn known_voters(&self, replica: u32) -> u16 {
+        let membership = self.known_membership(replica);
+        membership.members | membership.outgoing
     }
 
     /// The sizes of the election quorum and the commit quorum, as a replica knows them.
@@ -277,7 +280,7 @@ impl<'a> StoreView<'a> {
     fn member(&self, replica: u32) -> Member {
         let elections = &self.store.elections;
         let state = elections.state_at(replica, self.at);
-        let has_vote = (state.members.members | state.members.outgoing) >> replica & 1 == 1;
+        let has_vote = self.known_voters(replica) >> replica & 1 == 1;
         let (role, tone) = match state.role {
             Some(ReplicaRole::Leader) => ("leader", Tone::Good),
             Some(ReplicaRole::Follower) if has_vote => ("follower", Tone::Plain),

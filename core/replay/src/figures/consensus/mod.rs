@@ -23,6 +23,7 @@ use netsplit_machines::consensus::{multi_paxos, paxos, raft};
 use serde::{Deserialize, Serialize};
 
 use super::{Body, FigureFamily, Source, Subject};
+pub(super) use network::token_in_flight;
 
 pub(super) const FAMILY: FigureFamily =
     FigureFamily { id_prefix: "consensus", subjects, build_source };
@@ -153,7 +154,6 @@ impl Caption {
 impl Consensus {
     /// Adds the state of the network and the processes, and describes the figure.
     fn finish_figure(mut self, moment: &Moment<'_>, processes: &Range<u32>) -> (Body, String) {
-        let links = &moment.plan.shape.topology.links;
         for flight in &moment.state.flights {
             let ends = link_endpoints(moment.plan, processes, flight.link);
             let is_shown = flight.arrives > moment.at && self.messages.len() < MAX_MESSAGES;
@@ -168,14 +168,7 @@ impl Consensus {
                 });
             }
         }
-        for link in (0..links.len()).filter(|link| moment.conditions.links[*link].cut) {
-            if let Some((from, to)) = link_endpoints(moment.plan, processes, link as u32) {
-                let pair = (from.min(to), from.max(to));
-                if !self.partitioned.contains(&pair) {
-                    self.partitioned.push(pair);
-                }
-            }
-        }
+        self.partitioned = partitioned_pairs(moment, processes);
         for (member, process) in self.members.iter_mut().zip(processes.clone()) {
             member.id = super::process_id(moment, process);
             moment.name(process).clone_into(&mut member.name);
@@ -190,19 +183,12 @@ impl Consensus {
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let nodes = plan.shape.topology.nodes.iter();
-    let subjects = (0..).zip(nodes).filter_map(|(index, node)| {
-        let settings = &plan.settings[0].nodes[index as usize];
-        let protocol = (settings.machine_as::<raft::Parameters>().map(|_| "Raft"))
+    Subject::of_nodes(plan, &|node| {
+        let settings = &plan.settings[0].nodes[node as usize];
+        (settings.machine_as::<raft::Parameters>().map(|_| "Raft"))
             .or(settings.machine_as::<paxos::Parameters>().map(|_| "Paxos"))
-            .or((settings.machine_as::<multi_paxos::Parameters>()).map(|_| "Multi-Paxos"))?;
-        Some(Subject {
-            name: node.name.clone(),
-            title: format!("{protocol}: {}", node.label),
-            index,
-        })
-    });
-    subjects.collect()
+            .or(settings.machine_as::<multi_paxos::Parameters>().map(|_| "Multi-Paxos"))
+    })
 }
 
 fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
@@ -222,6 +208,17 @@ fn link_endpoints(plan: &Plan, processes: &Range<u32>, link: u32) -> Option<(u32
     let is_inside = processes.contains(&link.from) && processes.contains(&link.to);
     (is_inside && link.from != link.to)
         .then(|| (link.from - processes.start, link.to - processes.start))
+}
+
+/// The pairs of a store's processes that a network partition separates, counted from its first process, the lower first.
+pub(super) fn partitioned_pairs(moment: &Moment<'_>, processes: &Range<u32>) -> Vec<(u32, u32)> {
+    let mut pairs = Vec::new();
+    for (link, _) in (0..).zip(&moment.conditions.links).filter(|(_, condition)| condition.cut) {
+        let pair = link_endpoints(moment.plan, processes, link)
+            .map(|(from, to)| (from.min(to), from.max(to)));
+        pairs.extend(pair.filter(|pair| !pairs.contains(pair)));
+    }
+    pairs
 }
 
 /// The name and tone of a message on a link.

@@ -3,6 +3,7 @@
 use std::ops::Range;
 
 use netsplit_base::panel::Tone;
+use netsplit_base::time::Instant;
 use netsplit_engine::vocabulary::MessageKind;
 
 use super::{MAX_MESSAGES, message_label, time_fraction};
@@ -109,17 +110,11 @@ fn add_messages(
     let mut transits = path.iter().flat_map(|path| &path.transits);
     let should_label_all = !cursor.is_playing
         && !transits.any(|transit| (transit.sent..transit.arrives).contains(&cursor.at));
-    for flight in cursor.state.flights.iter().filter(|flight| cursor.at < flight.arrives) {
-        let Some([from, to]) = cards_of(flight.link) else {
-            continue;
-        };
-        let connects_cards = |wire: &Wire| wire.ends == [from, to] || wire.ends == [to, from];
-        let Some(wire) = drawing
-            .wires
-            .iter()
-            .position(connects_cards)
-            .filter(|_| drawing.tokens.len() < MAX_MESSAGES)
-        else {
+    for flight in &cursor.state.flights {
+        let token = cards_of(flight.link).and_then(|cards| {
+            token_in_flight(&drawing.wires, cards, (flight.sent, flight.arrives), cursor.at)
+        });
+        let Some(token) = token.filter(|_| drawing.tokens.len() < MAX_MESSAGES) else {
             continue;
         };
         let link = &plan.shape.topology.links[flight.link as usize];
@@ -140,20 +135,33 @@ fn add_messages(
         let is_named = followed_message.is_some() || should_label_all;
         drawing.tokens.push(Token {
             serial: drawing.tokens.len() as u32,
-            is_on_wire: true,
-            place: wire as u32,
-            way: if drawing.wires[wire].ends[0] == from {
-                [Stop::Exit, Stop::Entrance]
-            } else {
-                [Stop::Entrance, Stop::Exit]
-            },
-            progress: time_fraction(flight.sent, flight.arrives, cursor.at),
             label: style.label(if is_named { name } else { "" }),
             message: followed_message
                 .or_else(|| Some(Message::new(plan, name, ends, (flight.sent, flight.arrives)))),
-            ..Token::default()
+            ..token
         });
     }
+}
+
+/// The bare token of a message between two cards; `None` unless it is in flight and a wire joins them.
+pub(in crate::figures) fn token_in_flight(
+    wires: &[Wire],
+    [from, to]: [u32; 2],
+    (sent, arrives): (Instant, Instant),
+    at: Instant,
+) -> Option<Token> {
+    let wire = wires.iter().position(|wire| wire.ends == [from, to] || wire.ends == [to, from])?;
+    (sent..arrives).contains(&at).then(|| Token {
+        is_on_wire: true,
+        place: wire as u32,
+        way: if wires[wire].ends[0] == from {
+            [Stop::Exit, Stop::Entrance]
+        } else {
+            [Stop::Entrance, Stop::Exit]
+        },
+        progress: time_fraction(sent, arrives, at),
+        ..Token::default()
+    })
 }
 
 fn message_style(kind: MessageKind, tone: Tone, is_followed: bool) -> Style {

@@ -12,6 +12,7 @@ use super::link_endpoints;
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Focus, playback_second};
 use crate::figures::episode::Episode;
+use crate::replay::retries::entries_between;
 
 /// Playback durations in seconds: a typical message, the longest gap between messages, and the whole episode.
 const MESSAGE_SECONDS: f64 = 0.45;
@@ -29,11 +30,9 @@ pub(super) fn message_schedule(
     processes: &Range<u32>,
     from: Instant,
 ) -> Vec<(Instant, f64)> {
-    let entries = &recording.entries;
     let horizon = from + playback_second(plan) * 4;
-    let later = entries[entries.partition_point(|entry| entry.at < from)..].iter();
     let flights =
-        later.take_while(|entry| entry.at < horizon).filter_map(|entry| match entry.what {
+        entries_between(recording, from, horizon).iter().filter_map(|entry| match entry.what {
             What::Sent { link, arrives, .. } if entry.at < arrives && arrives < horizon => {
                 link_endpoints(plan, processes, link).map(|_| (entry.at, arrives - entry.at))
             }

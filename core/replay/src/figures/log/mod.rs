@@ -150,16 +150,11 @@ fn highest_ranked(ranks: Vec<u32>, count: usize) -> Vec<usize> {
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let nodes = (0..).zip(&plan.shape.topology.nodes);
-    let subjects = nodes.filter_map(|(index, node)| {
-        let kind = match node.kind.as_str() {
-            "broker" => "Consumer lag",
-            "event-store" => "Event log",
-            _ => return None,
-        };
-        Some(Subject { name: node.name.clone(), title: format!("{kind}: {}", node.label), index })
-    });
-    subjects.collect()
+    Subject::of_nodes(plan, &|node| match plan.shape.topology.nodes[node as usize].kind.as_str() {
+        "broker" => Some("Consumer lag"),
+        "event-store" => Some("Event log"),
+        _ => None,
+    })
 }
 
 fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {

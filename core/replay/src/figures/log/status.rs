@@ -6,10 +6,10 @@ use netsplit_base::time::Span;
 use netsplit_engine::observer::Moment;
 
 use super::{Consumer, Partition, SIGNIFICANT_LAG};
-use crate::figures::causes::{cause_sentence, effect_with_cause};
+use crate::figures::causes::effect_with_cause;
 use crate::figures::cursor::Cursor;
 use netsplit_engine::plan::Plan;
-use netsplit_scenario::internal::cause::{Cause, Delay, Harm, Mechanism, words};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, words};
 use netsplit_scenario::internal::log_history::{Assignment, LogHistory, SubscriptionHistory};
 
 /// The number of deliveries at which an event counts as blocking its partition.
@@ -303,16 +303,10 @@ pub(super) fn text_alternative(
     }
     let counters: Vec<_> = counters.iter().map(|(text, _)| text.as_str()).collect();
     let separator = if counters.is_empty() { "" } else { "; " };
-    // The label says all about an outage or a replay.
-    let cause = status
-        .cause
-        .filter(|cause| !cause.mechanism.is_stall() && cause.mechanism != Mechanism::Replaying);
-    let sentence = cause.map(|cause| format!(" {}", cause_sentence(plan, Harm::Backlog, cause)));
     format!(
-        "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{separator}{}): {}.{}",
+        "{} has a lag of {events} on {topic} ({produced:.0}/s produced, {consumed:.0}/s consumed{separator}{}): {}.",
         history.subscriber,
         counters.join(", "),
         status.label(plan),
-        sentence.unwrap_or_default().trim_end()
     )
 }

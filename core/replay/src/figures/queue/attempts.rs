@@ -54,6 +54,11 @@ impl Attempt {
         response_failure.map(|failure| failure.outcome)
     }
 
+    /// True if the callee sent a successful response while the caller still waited.
+    pub(in crate::figures) fn has_succeeded(&self) -> bool {
+        self.succeeded == Some(true) && self.left <= self.ended
+    }
+
     pub(in crate::figures) fn is_handshake(&self) -> bool {
         self.kind == MessageKind::Connect
     }

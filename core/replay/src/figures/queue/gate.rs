@@ -187,7 +187,7 @@ impl GateHistory {
     }
 }
 
-/// Describes the connections of all pools to a callee. The capacity shown is the callee's connection limit if it has one.
+/// Describes the connections of all pools to a callee. The capacity is their total size, or the callee's connection limit if that is lower.
 fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, size: u32) -> Gate {
     let node = usize::from(moment.plan.shape.routes[route].to);
     let callee = &moment.plan.shape.topology.nodes[node];
@@ -196,7 +196,7 @@ fn pool_gate(moment: &Moment<'_>, settings: &Settings, route: usize, used: u32, 
     let open_count = (reports.sum::<u64>() as u32).max(used);
     let limit = settings.nodes[node].accepts;
     let limit = limit.map(|limit| limit.saturating_mul(callee.members()));
-    let capacity = limit.unwrap_or(size).max(open_count);
+    let capacity = limit.unwrap_or(size).min(size).max(open_count);
     let state = GateState::Permits(used, open_count - used, capacity);
     let status = format!("{open_count} of {capacity} open, {used} in use");
     let rejection_rate = recent_rate(moment, &moment.recording.routes[route].refused);

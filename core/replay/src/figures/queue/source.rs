@@ -186,9 +186,7 @@ impl QueueSource {
                 let kind = if attempt.number > 1 { Message::Retry } else { Message::Request };
                 return Some((kind, 1.0 - transit_progress(attempt.arrived - at)));
             }
-            let is_timely_success =
-                attempt.succeeded.unwrap_or(false) && attempt.left <= attempt.ended;
-            let kind = if is_timely_success { Message::Success } else { Message::Failure };
+            let kind = if attempt.has_succeeded() { Message::Success } else { Message::Failure };
             (attempt.left <= at && at - attempt.left < transit_time)
                 .then(|| (kind, transit_progress(at - attempt.left)))
         });

@@ -132,26 +132,22 @@ impl MultiLeaderSource {
     }
 
     /// The dropped messages with one side's write, and the message that took it to the other side, unless a third replica relayed it.
-    fn replication_transits(
-        &self,
-        plan: &Plan,
-        [side, other]: [&ConflictSide<'_>; 2],
-    ) -> Vec<Transit> {
+    fn replication_transits(&self, [side, other]: [&ConflictSide<'_>; 2]) -> Vec<Transit> {
         let ends = [side, other].map(|side| self.store.first_process + side.write.replica);
         let merged = other.states.last().filter(|_| other.has_both);
         let range = (side.write.at, merged.map_or(side.write.at, |state| state.at));
         let sent = self.traffic.sent_between(ends, range).iter();
         let dropped =
-            sent.filter(|transit| transit.kind == MessageKind::Entries && transit.is_dropped(plan));
+            sent.filter(|transit| transit.kind == MessageKind::Entries && transit.is_dropped);
         let delivered =
             merged.and_then(|_| self.traffic.last_arrived(ends, &[MessageKind::Entries], range));
         dropped.copied().chain(delivered).collect()
     }
 
-    fn has_dropped_message(&self, plan: &Plan, pair: [u32; 2]) -> bool {
+    fn has_dropped_message(&self, pair: [u32; 2]) -> bool {
         let [left, right] = self.conflict_sides(pair);
         let directions = [[&left, &right], [&right, &left]].into_iter();
-        let mut transits = directions.flat_map(|sides| self.replication_transits(plan, sides));
+        let mut transits = directions.flat_map(|sides| self.replication_transits(sides));
         transits.any(|transit| transit.is_lost)
     }
 
@@ -164,7 +160,7 @@ impl MultiLeaderSource {
     }
 
     /// The conflict of a request's write that has a dropped message or else is clearest, or the conflict at an instant.
-    pub(super) fn conflict_of(&self, plan: &Plan, focus: Focus) -> Option<[u32; 2]> {
+    pub(super) fn conflict_of(&self, focus: Focus) -> Option<[u32; 2]> {
         let Some(request) = focus.request else {
             return self.conflict_at(focus.at);
         };
@@ -172,9 +168,9 @@ impl MultiLeaderSource {
         let pairs = pairs.filter(|pair| {
             pair.iter().any(|write| writer_of(self.writes[*write as usize].value) == Some(request))
         });
-        pairs.take(MAX_EXAMINED).min_by_key(|pair| {
-            (!self.has_dropped_message(plan, *pair), self.clutter_penalty(*pair))
-        })
+        pairs
+            .take(MAX_EXAMINED)
+            .min_by_key(|pair| (!self.has_dropped_message(*pair), self.clutter_penalty(*pair)))
     }
 
     /// The clearest conflict that is unresolved at an instant, or else the last one.
@@ -243,7 +239,7 @@ impl MultiLeaderSource {
             lane.bars.push(self.write_label(plan, recording, side.write).marker_at(write_x));
             let other = &sides[1 - position as usize];
             let owner = Focus::request(recording, requests[position as usize]);
-            for transit in self.replication_transits(plan, [side, other]) {
+            for transit in self.replication_transits([side, other]) {
                 let label = Style::Network.label("replicate");
                 let arrow = transit.arrow(&axis, label, [position, 1 - position]);
                 let message = transit.message(plan, &self.value_label(side.write), owner);

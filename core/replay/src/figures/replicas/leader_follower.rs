@@ -9,15 +9,15 @@ use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, ReplicaRole, Status};
 use netsplit_machines::replication::leader_follower::{Acknowledge, LeaderFollowerSettings};
 
-use super::operations::{self, Read, VersionNumbers};
+use super::operations::{Read, VersionNumbers};
 use super::{
     Body, Log, Replica, Replicas, Source, StoreReplicas, format_seconds, lag_state, settings_at,
 };
 use crate::figures::appends::AppendHistory;
 use crate::figures::causes::effect_with_cause;
-use crate::figures::consensus::time_fraction;
+use crate::figures::consensus::token_in_flight;
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::drawing::{Content, Drawing, Label, Row, Stop, Style, Token};
+use crate::figures::drawing::{Content, Drawing, Label, Row, Style, Token};
 use crate::figures::episode::Episode;
 use crate::figures::system::SystemSource;
 use netsplit_scenario::internal::cause::{Cause, Harm};
@@ -67,11 +67,7 @@ impl LeaderFollowerSource {
             leaders: Vec::new(),
             versions: VersionNumbers::new(recording, store),
             stale_reads: Vec::new(),
-            appends: AppendHistory::new(
-                plan,
-                recording,
-                store.first_process..store.first_process + store.replica_count,
-            ),
+            appends: AppendHistory::new(plan, recording, store.replicas()),
             system: SystemSource::new(plan, recording, Some(store.node as usize), &[]),
         };
         for observation in store.observations(recording) {
@@ -81,11 +77,7 @@ impl LeaderFollowerSource {
                 observation.what,
             );
         }
-        for read in operations::traced_reads(
-            &operations::replied_attempts(plan, recording, store),
-            (plan, recording),
-            store,
-        ) {
+        for read in store.reads(plan, recording) {
             let has_expired =
                 |last: &Read| read.attempt.replied - last.attempt.replied > store.example_duration;
             if read.is_stale && index.stale_reads.last().is_none_or(has_expired) {
@@ -300,34 +292,26 @@ impl LeaderFollowerSource {
         else {
             return;
         };
-        let replicas =
-            self.store.first_process..self.store.first_process + self.store.replica_count;
+        let replicas = self.store.replicas();
         for transit in &path.transits {
             let [from, to] = transit.ends.map(|process| {
                 self.system.graph.vertex_of(process).filter(|_| replicas.contains(&process))
             });
-            let wire = drawing.wires.iter().position(|wire| {
-                let ends = wire.ends.map(Some);
-                ends == [from, to] || ends == [to, from]
+            let token = from.zip(to).and_then(|cards| {
+                token_in_flight(
+                    &drawing.wires,
+                    cards.into(),
+                    (transit.sent, transit.arrives),
+                    cursor.at,
+                )
             });
-            if let Some(wire) =
-                wire.filter(|_| (transit.sent..transit.arrives).contains(&cursor.at))
-            {
+            if let Some(token) = token {
                 let name = transit.kind.word();
-                let is_forward = Some(drawing.wires[wire].ends[0]) == from;
                 drawing.tokens.push(Token {
-                    serial: u32::MAX - wire as u32,
-                    is_on_wire: true,
-                    place: wire as u32,
-                    way: if is_forward {
-                        [Stop::Exit, Stop::Entrance]
-                    } else {
-                        [Stop::Entrance, Stop::Exit]
-                    },
-                    progress: time_fraction(transit.sent, transit.arrives, cursor.at),
+                    serial: u32::MAX - token.place,
                     label: Style::Active.label(name),
                     message: Some(transit.message(cursor.plan, name, path.focus)),
-                    ..Token::default()
+                    ..token
                 });
             }
         }

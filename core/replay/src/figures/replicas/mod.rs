@@ -22,6 +22,7 @@ use netsplit_scenario::internal::MESSAGE_LOSS;
 use serde::{Deserialize, Serialize};
 
 use super::axis::Axis;
+use super::consensus::{partitioned_pairs, time_fraction};
 use super::drawing::{self, Bar, Style};
 use super::{Body, FigureFamily, Source, Subject};
 use netsplit_engine::kernel::Effect;
@@ -110,19 +111,13 @@ pub(super) fn settings_at<M: 'static>(plan: &Plan, node: u32, at: Instant) -> Op
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let nodes = (0..).zip(&plan.shape.topology.nodes);
-    let subjects = nodes.filter_map(|(index, node): (u32, _)| {
-        let node_settings = &plan.settings[0].nodes[index as usize];
-        let is_replicated = node_settings.machine_as::<QuorumSettings>().is_some()
-            || node_settings.machine_as::<MultiLeaderSettings>().is_some()
-            || node_settings.machine_as::<LeaderFollowerSettings>().is_some();
-        is_replicated.then(|| Subject {
-            name: node.name.clone(),
-            title: format!("Replication: {}", node.label),
-            index,
-        })
-    });
-    subjects.collect()
+    Subject::of_nodes(plan, &|node| {
+        let settings = &plan.settings[0].nodes[node as usize];
+        let is_replicated = settings.machine_as::<QuorumSettings>().is_some()
+            || settings.machine_as::<MultiLeaderSettings>().is_some()
+            || settings.machine_as::<LeaderFollowerSettings>().is_some();
+        is_replicated.then_some("Replication")
+    })
 }
 
 fn build_source(plan: &Plan, recording: &Recording, subject: &Subject) -> Box<dyn Source> {
@@ -171,11 +166,7 @@ pub(super) fn versions_read(plan: &Plan, recording: &Recording) -> Vec<VersionRe
                 example_duration: Span::ZERO,
             };
             let versions = operations::VersionNumbers::new(recording, store);
-            for read in operations::traced_reads(
-                &operations::replied_attempts(plan, recording, store),
-                (plan, recording),
-                store,
-            ) {
+            for read in store.reads(plan, recording) {
                 let call = read.attempt.call;
                 if read.attempt.succeeded {
                     version_reads.push(VersionRead {
@@ -208,6 +199,20 @@ impl StoreReplicas {
     /// All processes of the node, including those without data.
     fn processes(self, plan: &Plan) -> std::ops::Range<u32> {
         plan.shape.topology.nodes[self.node as usize].processes()
+    }
+
+    /// The processes that hold data.
+    fn replicas(self) -> std::ops::Range<u32> {
+        self.first_process..self.first_process + self.replica_count
+    }
+
+    /// The traced reads of the store, in the order of their replies.
+    fn reads(self, plan: &Plan, recording: &Recording) -> Vec<operations::Read> {
+        operations::traced_reads(
+            &operations::replied_attempts(plan, recording, self),
+            (plan, recording),
+            self,
+        )
     }
 
     /// The index of a process among the replicas.
@@ -282,13 +287,7 @@ impl StoreReplicas {
             let link = &topology.links[link];
             self.replica_index(link.from).zip(self.replica_index(link.to))
         };
-        for (link, condition) in moment.conditions.links.iter().enumerate() {
-            if let Some((from, to)) = ends(link).filter(|(from, to)| condition.cut && from != to)
-                && !figure.partitions.contains(&(from.min(to), from.max(to)))
-            {
-                figure.partitions.push((from.min(to), from.max(to)));
-            }
-        }
+        figure.partitions = partitioned_pairs(moment, &self.replicas());
         if !figure.partitions.is_empty() {
             text += " A network partition separates some of the replicas.";
         }
@@ -300,8 +299,7 @@ impl StoreReplicas {
                 && figure.messages.len() < MAX_MESSAGES
                 && !moment.conditions.links[flight.link as usize].cut
             {
-                let [elapsed, total] = [moment.at, flight.arrives].map(|end| end - flight.sent);
-                let progress = elapsed.as_secs() / total.as_secs();
+                let progress = time_fraction(flight.sent, flight.arrives, moment.at);
                 figure.messages.push((from, to, progress));
             }
         }

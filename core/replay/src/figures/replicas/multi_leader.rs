@@ -363,7 +363,7 @@ impl Source for MultiLeaderSource {
     }
 
     fn draw(&self, moment: &Cursor<'_>, _: &Body) -> Drawing {
-        let focused = moment.focus.and_then(|focus| self.conflict_of(moment.plan, focus));
+        let focused = moment.focus.and_then(|focus| self.conflict_of(focus));
         // The example time lags the cursor, but must not hide the first conflict.
         let first = self.conflicts.first().map_or(moment.at, |conflict| conflict.0);
         let at = moment.example_time().max(first).min(moment.at);
@@ -385,7 +385,7 @@ impl Source for MultiLeaderSource {
     }
 
     fn episode(&self, (plan, _): (&Plan, &Recording), focus: Focus) -> Option<Episode> {
-        let pair = self.conflict_of(plan, focus)?;
+        let pair = self.conflict_of(focus)?;
         Some(Episode {
             clutter: self.clutter_penalty(pair) + self.irrelevance_penalty(plan, pair),
             ..self.axis(plan, pair).episode(focus)?

@@ -57,6 +57,8 @@ pub(super) struct ReadExample {
     pub read: Read,
     pub readers: Vec<Exchange>,
     pub writers: Vec<Exchange>,
+    /// The messages of a blocking write-back that are lost or that the read waits for, each request before its acknowledgement.
+    pub write_back: Vec<Transit>,
 }
 
 /// The exchanges that make up a quorum.
@@ -232,11 +234,41 @@ impl QuorumSource {
         if is_complete != succeeded || succeeded && !has_result {
             return None;
         }
+        let quorum_time = quorum_exchanges(&readers).last().and_then(|last| last.counted);
+        let write_back_start =
+            quorum_time.filter(|at| settings.write_back && succeeded && *at < replied);
         Some(ReadExample {
             read,
             readers,
             writers: self.write_exchanges(plan, &read.preceding_write?)?,
+            write_back: write_back_start
+                .map_or_else(Vec::new, |start| self.write_back(&read.attempt, start)),
         })
+    }
+
+    /// See [`ReadExample::write_back`]. The coordinator sends it at `start`, when it has its read quorum.
+    fn write_back(&self, read: &Attempt, start: Instant) -> Vec<Transit> {
+        let mut transits = Vec::new();
+        for peer in self.store.replicas() {
+            let request = self.traffic.first_sent(
+                [read.process, peer],
+                &[MessageKind::Write],
+                (start, start),
+            );
+            let ack = delivery_time(request).and_then(|at| {
+                self.traffic.first_sent(
+                    [peer, read.process],
+                    &[MessageKind::Acknowledge],
+                    (at, read.replied),
+                )
+            });
+            if ack.or(request).is_some_and(|last| last.is_lost)
+                || ack.is_some_and(|ack| ack.arrives <= read.replied)
+            {
+                transits.extend(request.into_iter().chain(ack));
+            }
+        }
+        transits
     }
 
     /// The exchanges of a write; `None` if they do not explain its outcome.

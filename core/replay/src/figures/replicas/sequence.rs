@@ -65,7 +65,7 @@ impl<'a> QuorumDiagram<'a> {
     fn with_read_after_drop(self, plan: &Plan) -> Self {
         let exchanges = self.write_exchanges.iter();
         let mut transits = exchanges.flat_map(|exchange| [exchange.request, exchange.response]);
-        if !transits.any(|transit| transit.is_some_and(|transit| transit.is_dropped(plan))) {
+        if !transits.any(|transit| transit.is_some_and(|transit| transit.is_dropped)) {
             return self;
         }
         let reads =
@@ -151,6 +151,12 @@ impl<'a> QuorumDiagram<'a> {
                     .filter(|at| *at <= last.replied),
             );
         }
+        let write_back = self.read.iter().flat_map(|example| &example.write_back);
+        times.extend(
+            write_back
+                .flat_map(|transit| [transit.sent, transit.arrives])
+                .filter(|at| *at <= last.replied),
+        );
         Axis::new(times, (0.08, 0.14))
     }
 
@@ -211,6 +217,10 @@ impl<'a> QuorumDiagram<'a> {
             let result = self.add_read(cursor, example, &axis, drawing);
             if read.replied <= cursor.at {
                 drawing.callout = result;
+            } else if example.write_back.first().is_some_and(|first| first.sent <= cursor.at) {
+                let value = self.version_label(read.call.value);
+                drawing.callout = Style::Waiting
+                    .label(format!("Write-back: the read waits until {value} is on {needed}"));
             } else if read.received <= cursor.at {
                 drawing.callout = Style::Active.label("A later read waits for its quorum");
             }
@@ -347,6 +357,10 @@ impl<'a> QuorumDiagram<'a> {
                     ),
                 ),
             ),
+            (true, false) if !example.write_back.is_empty() => (
+                Style::Good.label(&returned),
+                format!("The read returns {returned} only after a write-back"),
+            ),
             (true, false) if overlaps => (
                 Style::Good.label(returned),
                 "The read sees the write: the sets overlap".to_owned(),
@@ -357,10 +371,40 @@ impl<'a> QuorumDiagram<'a> {
             ),
         };
         let callout = mark.style.label(callout);
-        let bar = Style::Active.label("read");
-        drawing.lanes[self.index.store.replica_count as usize + 1].bars =
-            vec![bar.bar_over(axis.x_at(read.received), replied), mark.marker_at(replied)];
+        let read_end = example.write_back.first().map_or(replied, |first| axis.x_at(first.sent));
+        let bars = &mut drawing.lanes[self.index.store.replica_count as usize + 1].bars;
+        bars.push(Style::Active.label("read").bar_over(axis.x_at(read.received), read_end));
+        bars.extend(
+            (read_end < replied)
+                .then(|| Style::Waiting.label("write-back").bar_over(read_end, replied)),
+        );
+        bars.push(mark.marker_at(replied));
+        self.add_write_back(cursor, example, axis, drawing);
         callout
+    }
+
+    fn add_write_back(
+        &self,
+        cursor: &Cursor<'_>,
+        example: &ReadExample,
+        axis: &Axis,
+        drawing: &mut Drawing,
+    ) {
+        let store = self.index.store;
+        let read = &example.read.attempt;
+        let owner = Focus::request(cursor.recording, read.call.request);
+        let lane = |process| {
+            1 + if process == read.process {
+                store.replica_count
+            } else {
+                process - store.first_process
+            }
+        };
+        for transit in &example.write_back {
+            let name = if transit.ends[0] == read.process { "write-back" } else { "ack" };
+            let arrow = transit.arrow(axis, Style::Waiting.label(""), transit.ends.map(lane));
+            drawing.arrows.push(arrow.carrying(transit.message(cursor.plan, name, owner)));
+        }
     }
 }
 

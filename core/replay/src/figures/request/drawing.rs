@@ -269,6 +269,7 @@ fn activity_label(row: &Row, spent: Spent, is_redelivery: bool) -> Label {
         Spent::Work if row.kind == RowKind::Hedge => Style::Repeat.label("hedge"),
         Spent::Work if is_redelivery => Style::Repeat.label("redelivered"),
         Spent::Work => Style::Active.label("work"),
+        Spent::Inside if row.grants_locks => Style::Waiting.label("waits for the lock"),
         Spent::Inside => Style::Active.label(""),
         Spent::Travel => Style::Network.label("network"),
         Spent::Standstill if row.is_down => Style::Bad.label("down"),

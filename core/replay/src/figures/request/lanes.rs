@@ -329,7 +329,8 @@ impl<'a> RowBuilder<'a> {
         let traced = self.traced;
         let to_seconds =
             |(from, to, spent): (Instant, Instant, Spent)| (from.as_secs(), to.as_secs(), spent);
-        let Row { lane, is_down, short_text: brief, .. } = &mut self.rows[index];
+        let Row { lane, is_down, grants_locks, short_text: brief, .. } = &mut self.rows[index];
+        *grants_locks = traced.plan.shape.traits[traced.node_of(process)].grants_locks;
         lane.segments = traced.phases(attempt).into_iter().map(to_seconds).collect();
         if let Some(Outage { from, to, status }) =
             traced.first_outage(process, traced.service_range(attempt))

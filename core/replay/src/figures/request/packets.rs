@@ -2,6 +2,7 @@
 
 use netsplit_base::luck::{DrawKey, Entity, Luck, Purpose, Seed};
 use netsplit_base::time::Instant;
+use netsplit_engine::kernel::LinkCondition;
 use netsplit_engine::observer::Facts;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Recording, What};
@@ -9,6 +10,7 @@ use netsplit_engine::recording::{Recording, What};
 use super::notes::NoteKind;
 use super::row::RowEnding;
 use crate::figures::queue::attempts::settings_at;
+use crate::figures::traffic::entries_within;
 
 /// The number of latency samples drawn to check that a link's normal latency stays below its retransmission timeout.
 const LATENCY_SAMPLES: u64 = 2000;
@@ -19,10 +21,8 @@ pub(super) fn add_packet_notes(
     add_note: &mut dyn FnMut(Instant, u32, NoteKind),
 ) {
     let operation = &facts.recording.operations[traced_request as usize];
-    let entries = &facts.recording.entries;
-    let entries = &entries[entries.partition_point(|entry| entry.at < operation.arrived)..];
     let mut lost_packets = Vec::new();
-    for entry in entries.iter().take_while(|entry| entry.at <= operation.completed) {
+    for entry in entries_within(facts.recording, operation.arrived, operation.completed) {
         let packet @ (link, kind, attempt) = match entry.what {
             What::Lost { link, request, kind, attempt }
             | What::Received { link, request, kind, attempt }
@@ -58,6 +58,17 @@ pub(super) fn add_packet_notes(
     }
 }
 
+/// The faults of a link at an instant other than the cursor.
+pub(in crate::figures) fn link_condition(
+    plan: &Plan,
+    recording: &Recording,
+    link: u32,
+    at: Instant,
+) -> LinkCondition {
+    let is_active = |fault: usize| (plan.faults[fault].from..plan.faults[fault].to).contains(&at);
+    plan.conditions(is_active, &recording.resolved_targets).links[link as usize]
+}
+
 /// True if only a retransmission explains a message's delay. The trace records a random loss on a TCP link only as a late arrival.
 pub(in crate::figures) fn is_retransmitted(
     plan: &Plan,
@@ -71,8 +82,7 @@ pub(in crate::figures) fn is_retransmitted(
     if !profile.stream || profile.bandwidth.is_some() || arrives - sent < profile.retransmit {
         return false;
     }
-    let is_active = |fault: usize| (plan.faults[fault].from..plan.faults[fault].to).contains(&sent);
-    let condition = plan.conditions(is_active, &recording.resolved_targets).links[link as usize];
+    let condition = link_condition(plan, recording, link, sent);
     let random_draw = |index| {
         Luck::new(Seed(0)).draw(Entity::named(""), Purpose::Latency, DrawKey::ordinal(index))
     };

@@ -65,6 +65,8 @@ pub(super) struct Row {
     pub(super) kind: RowKind,
     /// True if the row's process crashed or lost its host during the row.
     pub(super) is_down: bool,
+    /// True if the row's process is a lock service.
+    pub(super) grants_locks: bool,
     pub(super) ending: RowEnding,
     pub(super) short_text: String,
 }
@@ -76,6 +78,7 @@ impl Row {
             lane: Lane { text: remark.text, tone: remark.tone, ..lane },
             kind: RowKind::Other,
             is_down: false,
+            grants_locks: false,
             process_name: String::new(),
             is_detached: false,
             ending: remark.ending,

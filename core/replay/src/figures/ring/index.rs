@@ -4,19 +4,20 @@ use netsplit_base::luck::mixed;
 use netsplit_base::sort;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
-use netsplit_engine::observer::{Course, Moment, ratio};
-use netsplit_engine::plan::{Capacity, Plan};
+use netsplit_engine::observer::Moment;
+use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_engine::vocabulary::{Observed, Status};
 
 use super::{Flow, KeyRange, Layout, Ring, Shard};
-use crate::figures::cursor::playback_second;
-use crate::figures::cursor::{Cursor, Focus};
+use crate::figures::cursor::{Cursor, Focus, playback_second};
 use crate::figures::drawing::{Content, Drawing, Label, Row, Stop, Style, Token, Wire};
 use crate::figures::episode::Episode;
+use crate::figures::queue::source::recent_rate;
 use crate::figures::replicas::settings_at;
 use crate::figures::system::SystemSource;
 use crate::figures::{Body, Source};
+use crate::replay::utilisation;
 use netsplit_scenario::internal::RouterSettings;
 use netsplit_scenario::internal::counted;
 use netsplit_scenario::node_kinds::router::params::Division;
@@ -134,22 +135,11 @@ impl RingSource {
     }
 
     fn add_load(&self, moment: &Moment<'_>, shard_index: usize, shard: &mut Shard) {
-        let course = Course::of(moment.recording);
         let route = self.routes[shard_index] as usize;
-        let bin = course.before(moment.at);
         let shape = &moment.plan.shape;
-        let attempts = &moment.recording.routes[route].attempts;
-        let calls = course.sum(bin, |bin| u64::from(attempts[bin]));
-        shard.rate = ratio(calls, course.time_before(bin) / 1e9).max(0.0);
-        let node = shape.routes[route].to as usize;
-        let capacity = Capacity::of(moment.plan, node);
-        for process in shape.topology.nodes[node].processes() {
-            let bins = &moment.recording.processes[process as usize].bins;
-            let busy_time = course.sum(bin, |bin| bins[bin].slot_area);
-            let busy_ratio = capacity
-                .as_ref()
-                .and_then(|capacity| capacity.utilisation(busy_time, 1, course.range_before(bin)));
-            shard.utilisation = shard.utilisation.max(busy_ratio.unwrap_or(0.0));
+        shard.rate = recent_rate(moment, &moment.recording.routes[route].attempts);
+        for process in shape.topology.nodes[shape.routes[route].to as usize].processes() {
+            shard.utilisation = shard.utilisation.max(utilisation(moment, process));
             shard.is_up |= moment.status(process) == Status::Up;
         }
     }

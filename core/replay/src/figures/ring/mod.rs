@@ -106,12 +106,5 @@ pub struct Flow {
 }
 
 fn subjects(plan: &Plan) -> Vec<Subject> {
-    let nodes = (0..).zip(&plan.shape.topology.nodes);
-    let routers = nodes.filter(|(index, _): &(u32, _)| index::is_router(plan, *index));
-    let subjects = routers.map(|(index, node)| Subject {
-        name: node.name.clone(),
-        title: format!("Shards: {}", node.label),
-        index,
-    });
-    subjects.collect()
+    Subject::of_nodes(plan, &|node| index::is_router(plan, node).then_some("Shards"))
 }

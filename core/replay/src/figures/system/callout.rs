@@ -2,7 +2,8 @@
 
 use std::cmp::Reverse;
 
-use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place, words};
+use netsplit_scenario::internal::cause::words::{Extent, locate_extent};
+use netsplit_scenario::internal::cause::{Cause, Delay, Mechanism, Place};
 
 use super::SystemSource;
 use super::clients::retry_percent;
@@ -28,7 +29,9 @@ pub(in crate::figures) enum Symptom {
     WastedWork,
     Killed,
     Rejecting,
+    /// A server is at its connection limit, although most connections may be idle.
     NoConnections,
+    PoolExhausted,
     Partition,
 }
 
@@ -36,25 +39,26 @@ pub(in crate::figures) enum Symptom {
 pub(super) type LocatedSymptom = (Symptom, Place, u32);
 
 impl Symptom {
-    /// The symptom's style and its phrase for [`words::locate`].
+    /// The symptom's style and its phrase for [`locate_extent`].
     pub(super) fn label(self) -> Label {
         let (style, phrase) = match self {
             Self::LongHop(millis) => {
                 return Style::Network.label(format!("One network hop takes {millis} ms"));
             }
             Self::PacketLoss => (Style::Waiting, "The network loses packets"),
-            Self::Slow => (Style::Waiting, "# is slow"),
+            Self::Slow => (Style::Waiting, "* is slow"),
             Self::Errors => (Style::Bad, "# returns errors"),
-            Self::NotReady => (Style::Waiting, "# is not ready"),
-            Self::Paused => (Style::Waiting, "# is paused"),
+            Self::NotReady => (Style::Waiting, "* is not ready"),
+            Self::Paused => (Style::Waiting, "* is paused"),
             Self::CacheMisses => (Style::Bad, "# misses on every read"),
             Self::LongQueue => (Style::Waiting, "Requests queue up at #"),
             Self::Stuck => (Style::Waiting, "Threads are stuck waiting for @"),
-            Self::Down => (Style::Bad, "# is down"),
+            Self::Down => (Style::Bad, "* is down"),
             Self::WastedWork => (Style::Waiting, "# works on requests that have timed out"),
             Self::Killed => (Style::Bad, "# was killed by its liveness probe"),
             Self::Rejecting => (Style::Bad, "Calls to @ are rejected"),
-            Self::NoConnections => (Style::Waiting, "No connection to @ is free"),
+            Self::NoConnections => (Style::Waiting, "@ accepts no more connections"),
+            Self::PoolExhausted => (Style::Waiting, "No connection to @ is free"),
             Self::Partition => (Style::Bad, "The network is partitioned"),
         };
         style.label(phrase)
@@ -106,12 +110,14 @@ impl SystemSource {
         } else if tally.ended_count() == 0 {
             Style::Plain.label("Waiting for responses")
         } else {
+            // A successful request is worth naming only while the picture shows it.
             self.witness_callout(cursor, drawing)
+                .filter(|label| drawing.focus.is_some() || label.style == Style::Bad)
                 .unwrap_or_else(|| Style::Good.label("All requests succeed"))
         };
     }
 
-    /// Names the one replica that has a symptom, or the node if all have it. Several replicas that are down are counted.
+    /// Names the one replica that has a symptom, or the node if all have it. Several replicas in one state are counted.
     fn describe_symptom(
         &self,
         cursor: &Cursor<'_>,
@@ -127,13 +133,9 @@ impl SystemSource {
                 .iter()
                 .any(|&(other, at, _)| (other, at) == (symptom, Place::Process(*process)))
         };
-        let affected = replicas().filter(is_affected).count();
-        let is_whole_node = affected == replicas().count();
+        let extent = Extent::of([replicas().filter(is_affected).count(), replicas().count()], true);
         let mut label = symptom.label();
-        if symptom == Symptom::Down && affected > 1 && !is_whole_node {
-            label.text = format!("{affected} replicas of @ are down");
-        }
-        label.text = words::locate(&label.text, place, !is_whole_node, shape);
+        label.text = locate_extent(&label.text, place, extent, shape);
         label
     }
 

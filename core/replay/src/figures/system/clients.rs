@@ -11,6 +11,7 @@ use super::requests::{DominantHarm, OutcomeTally};
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Content, Style};
 use crate::figures::queue::source::recent_rate;
+use crate::figures::requests_between;
 use crate::replay::retries::RepeatKind;
 
 /// The minimum number of requests from which the window of the charts gives a percentage.
@@ -61,9 +62,7 @@ pub(super) fn retry_percent(moment: &Moment<'_>, client: usize) -> u32 {
     if attempts < 10.0 || recording.sampled > 0 {
         return 0;
     }
-    let [first, last] =
-        [from, to].map(|at| recording.operations.partition_point(|request| request.arrived < at));
-    let requests = recording.operations[first..last]
+    let requests = requests_between(recording, from, to)
         .iter()
         .filter(|request| usize::from(request.client) == client);
     (100.0 - 100.0 * requests.count() as f64 / attempts).round() as u32

@@ -1,6 +1,5 @@
 //! The gates on wires: circuit breakers, limits and pools.
 
-use netsplit_base::panel::Tone;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::vocabulary::BreakerState;
@@ -88,26 +87,27 @@ impl SystemSource {
         let moment = &cursor.sampled_moment();
         let route = edge.route as u16;
         let settings = settings_at(moment.plan, moment.at);
-        let (policy, _) =
+        let (policy, rejection_rate) =
             AdmissionPolicy::shown_for_route(moment, &settings.routes[edge.route], route)
                 .filter(|(policy, _)| *policy != AdmissionPolicy::Breaker)?;
         let gate = self.gates.gate_at(moment, settings, &self.attempts, route)?;
         let has_tokens = matches!(gate.state, GateState::Tokens(left, capacity) if has_tokens_to_spare(left, capacity));
-        let is_rejecting = gate.tone == Tone::Bad && !has_tokens;
+        let is_rejecting = rejection_rate > 0.0 && !has_tokens;
         let is_full =
             matches!(gate.state, GateState::Permits(used, _, capacity) if used >= capacity);
         let (text, part, whole) = match gate.state {
             GateState::Tokens(left, capacity) => (format!("{left} left"), left, capacity),
             GateState::Permits(.., capacity) if is_full => (format!("all {capacity} in use"), 1, 1),
-            GateState::Permits(used, _, capacity) => {
+            // Beside rejections, spare permits would mislead: a burst has just passed, or another caller is at its limit.
+            GateState::Permits(used, _, capacity) if !is_rejecting => {
                 (format!("{used} of {capacity}"), used, capacity)
             }
             _ if is_rejecting => ("rejecting".to_owned(), 1, 1),
             _ => ("passing".to_owned(), 0, 1),
         };
         let style = if is_rejecting || is_full { Style::Bad } else { Style::Plain };
-        if policy == AdmissionPolicy::Pool && style == Style::Bad {
-            show(Symptom::NoConnections);
+        if policy == AdmissionPolicy::Pool && is_full {
+            show(Symptom::PoolExhausted);
         } else if is_rejecting {
             show(Symptom::Rejecting);
         }

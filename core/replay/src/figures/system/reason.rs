@@ -10,7 +10,7 @@ use super::script::AnimationScript;
 use crate::figures::drawing::{Label, Style};
 use crate::figures::queue::attempts::Attempt;
 use crate::figures::replicas::VersionRead;
-use crate::figures::request::packets::is_retransmitted;
+use crate::figures::request::packets::{is_retransmitted, link_condition};
 
 pub(super) enum Reason {
     /// The callee did not admit the attempt.
@@ -95,14 +95,8 @@ pub(super) fn is_delayed_by_loss(
 
 /// Why a packet of an attempt was lost.
 pub(super) fn loss_reason(script: &AnimationScript<'_>, attempt: &Attempt) -> &'static str {
-    let faults = &script.plan.faults;
-    let is_active = |fault: usize| (faults[fault].from..faults[fault].to).contains(&attempt.sent);
-    let conditions = script.plan.conditions(is_active, &script.recording.resolved_targets);
-    if conditions.links[attempt.link as usize].cut {
-        tag(Mechanism::Spent(Delay::Partition))
-    } else {
-        tag(Mechanism::Spent(Delay::Retransmission))
-    }
+    let is_cut = link_condition(script.plan, script.recording, attempt.link, attempt.sent).cut;
+    tag(Mechanism::Spent(if is_cut { Delay::Partition } else { Delay::Retransmission }))
 }
 
 /// How much longer than usual an attempt takes to cross its wire on screen: up to 2.5 times, at a latency of 200 ms.

@@ -14,7 +14,7 @@ use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Bar, Drawing, Label, Lane, Style};
 use crate::figures::episode::Episode;
 use crate::figures::history::{History, ProcessState};
-use crate::figures::{Body, Source};
+use crate::figures::{Body, Source, requests_between};
 
 /// The maximum number of outages on one time axis. Beyond it, the figure shows excerpts of about [`OUTAGES_PER_EXCERPT`] outages.
 const MAX_OUTAGES: usize = 40;
@@ -61,17 +61,15 @@ impl ReplicaTimeline {
         let mut drawing = Drawing::default();
         self.add_lanes(plan, recording, &mut drawing, (from, to));
         self.add_detector_marks(recording, &mut drawing, (from, to));
-        let operations = &recording.operations;
-        let [first, last] =
-            [from, to].map(|at| operations.partition_point(|request| request.arrived < at));
+        let requests = requests_between(recording, from, to);
         // An excerpt compares individual requests with individual outages, so it uses the finest bins.
         let is_excerpt = self.excerpt_length.is_some();
         drawing.histogram =
             vec![
                 (0, 0);
-                if is_excerpt { HISTOGRAM_BINS } else { (last - first).clamp(1, HISTOGRAM_BINS) }
+                if is_excerpt { HISTOGRAM_BINS } else { requests.len().clamp(1, HISTOGRAM_BINS) }
             ];
-        for request in operations[first..last].iter().filter(|request| request.outcome.is_some()) {
+        for request in requests.iter().filter(|request| request.outcome.is_some()) {
             let at = if is_excerpt && request.is_success() {
                 request.completed
             } else {
@@ -82,7 +80,7 @@ impl ReplicaTimeline {
         let range_seconds = (to - from).max(Span(1)).as_secs();
         let peak_rate = f64::from(peak_count(&drawing.histogram)) * drawing.histogram.len() as f64
             / range_seconds;
-        let peak_label = if peak_rate > 5.0 && last - first >= drawing.histogram.len() {
+        let peak_label = if peak_rate > 5.0 && requests.len() >= drawing.histogram.len() {
             format!("{:.0}/s", peak_rate * recording.times() as f64)
         } else {
             String::new()
@@ -90,7 +88,7 @@ impl ReplicaTimeline {
         drawing.histogram_labels = ["Requests".to_owned(), peak_label];
         drawing.ticks = linear_ticks(from.as_secs(), range_seconds, false);
         if is_excerpt {
-            let failed_requests = operations[first..last]
+            let failed_requests = requests
                 .iter()
                 .filter(|request| request.outcome.is_some() && !request.is_success());
             let failure_ranges: Vec<_> = failed_requests
@@ -225,10 +223,7 @@ impl ReplicaTimeline {
             _ => (Style::Plain, format!("{} up", netsplit_base::params::counted(up, "replica"))),
         };
         let (from, to) = moment.recent_time_range();
-        let requests = &moment.recording.operations;
-        let [first, last] =
-            [from, to].map(|at| requests.partition_point(|request| request.arrived < at));
-        if requests[first..last]
+        if requests_between(moment.recording, from, to)
             .iter()
             .any(|request| request.completed <= to && !request.is_success())
         {
@@ -283,26 +278,21 @@ fn highlight_outages(drawing: &mut Drawing, failures: &[[f64; 2]]) -> Label {
             (count + 1, bar.from.max(from), bar.to.min(to))
         })
     };
-    // The fewest outages that fail a request, and the start of their overlap.
-    let mut smallest = (u32::MAX, 0.0);
+    // The fewest outages that fail a request.
+    let mut fewest = u32::MAX;
     for request_span in failures {
         let [start, end] = request_span.map(overlap);
         let (count, from, to) = if start.0 < end.0 { end } else { start };
         let band = Style::Bad.label("").bar_over(from, to);
         if count > 0 && !drawing.bands.contains(&band) {
-            if count < smallest.0 {
-                smallest = (count, from);
-            }
+            fewest = fewest.min(count);
             drawing.bands.push(band);
         }
     }
-    let is_down = |lane: &&Lane| lane.bars.iter().any(|bar| is_outage_at(bar, smallest.1));
-    match (smallest.0, drawing.lanes.iter().find(is_down)) {
+    match fewest {
         _ if failures.is_empty() => Style::Good.label("No outage here fails a request"),
-        (u32::MAX, _) => Style::Bad.label("Requests fail between outages"),
-        (1, Some(lane)) => {
-            Style::Bad.label(format!("An outage of {} alone fails requests", lane.name.text))
-        }
+        u32::MAX => Style::Bad.label("Requests fail between outages"),
+        1 => Style::Bad.label("A single outage is enough to fail requests"),
         _ => Style::Bad.label("Requests fail when outages overlap"),
     }
 }

@@ -55,7 +55,7 @@ impl RetryTimeline {
             add_to_histogram(
                 &mut figure.drawing.histogram,
                 x(attempt.sent),
-                has_succeeded(attempt),
+                attempt.has_succeeded(),
             );
             add_to_histogram(&mut retry_histogram, x(attempt.sent), attempt.number > 1);
         }
@@ -108,10 +108,6 @@ fn empty_client_lanes(plan: &Plan) -> Vec<Lane> {
     let clients = nodes.filter(|(_, traits)| traits.sends).take(MAX_LANES);
     let lane = |(node, _): (&NodeShape, _)| Lane::new(&node.name, &node.label);
     clients.map(lane).collect()
-}
-
-fn has_succeeded(attempt: &Attempt) -> bool {
-    attempt.succeeded == Some(true) && attempt.left <= attempt.ended
 }
 
 /// The retried requests that are in flight in the time bin with the most retries, and the time range of their attempts.
@@ -189,7 +185,7 @@ fn fill_lane(
             && recording.operations[attempt.request as usize].completed <= attempt.ended;
         let shows_outcome = attempt.number + 1 == last.number && x(last.ended) - ended > 0.1;
         let label = match attempt.succeeded {
-            _ if has_succeeded(attempt) => {
+            _ if attempt.has_succeeded() => {
                 Style::Good.label(if lane.rank < 2 { "done" } else { "" })
             }
             None if attempt.ended == Instant::NEVER => Style::Active.label(""),

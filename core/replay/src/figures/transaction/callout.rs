@@ -11,7 +11,7 @@ use super::index::{TransactionIndex, TransactionRecord};
 use super::state::State;
 use super::{Lane, Protocol};
 use crate::figures::causes::effect_with_cause;
-use crate::figures::consensus::outage_label;
+use crate::figures::consensus::{Caption, outage_label};
 use crate::figures::drawing::{Label, Style};
 
 /// Builds the callout. `at` is the instant within the transaction that is nearest to the cursor.
@@ -32,8 +32,15 @@ pub(super) fn build(
     let veto = change(State::Refused)
         .or(change(State::VotedNo))
         .map(|change| Mechanism::Vetoed.at(change.process));
+    let lock_wait_at = |at: Instant| {
+        let wait = index.lock_wait_of(record).filter(|wait| wait.time_queued().contains(&at))?;
+        Some(Mechanism::Spent(Delay::Lock).at(wait.prepare.to))
+    };
     let (style, effect, cause) = match stage {
-        Stage::Preparing => (Style::Bad, "The transaction is stuck", unresponsive_at(at)),
+        Stage::Preparing => match unresponsive_at(at) {
+            None => (Style::Waiting, caption.headline.as_str(), lock_wait_at(at)),
+            outage => (Style::Bad, "The transaction is stuck", outage),
+        },
         Stage::Committing | Stage::Aborting => (
             Style::Bad,
             "The transaction is stuck",
@@ -50,7 +57,10 @@ pub(super) fn build(
         Stage::Aborted => (
             Style::Bad,
             "Aborted",
-            veto.or_else(|| unresponsive_at(change(State::DecidedAbort)?.at)),
+            veto.or_else(|| {
+                let decided = change(State::DecidedAbort)?.at;
+                unresponsive_at(decided).or_else(|| lock_wait_at(decided))
+            }),
         ),
         Stage::PartlyApplied => (Style::Bad, "Saga partly applied", unresponsive_at(at)),
         Stage::Compensating => stuck_compensation(index, moment, record, at),
@@ -61,18 +71,28 @@ pub(super) fn build(
         Stage::Compensated => (Style::Plain, "The saga is undone", veto),
         _ => (Style::Plain, "", None),
     };
-    match (cause, stage) {
-        (Some(_), _) => style.label(effect_with_cause(moment.plan, effect, cause)),
-        (None, Stage::Running) if is_stuck_order(index, record, at) => {
-            Style::Bad.label("Saga stuck: no further step follows")
+    if cause.is_some() {
+        return style.label(effect_with_cause(moment.plan, effect, cause));
+    }
+    match (stage, record.missing_vote()) {
+        (Stage::Aborted, Some((process, _))) => {
+            Style::Bad.label(format!("Aborted: {} did not vote in time", moment.name(process)))
         }
-        (None, Stage::PartlyApplied) if is_stuck_order(index, record, at) => {
+        _ => stage_label(stage, caption, is_stuck_order(index, record, at)),
+    }
+}
+
+/// The callout of a stage without a known cause.
+fn stage_label(stage: Stage, caption: Caption, is_stuck: bool) -> Label {
+    match stage {
+        Stage::Running if is_stuck => Style::Bad.label("Saga stuck: no further step follows"),
+        Stage::PartlyApplied if is_stuck => {
             Style::Bad.label("Saga partly applied: no further step follows")
         }
-        (None, Stage::Preparing | Stage::PreCommitting | Stage::Committing | Stage::Running) => {
+        Stage::Preparing | Stage::PreCommitting | Stage::Committing | Stage::Running => {
             Style::Active.label(caption.headline)
         }
-        (None, _) => Style::from(caption.tone).label(caption.headline),
+        _ => Style::from(caption.tone).label(caption.headline),
     }
 }
 
@@ -163,8 +183,8 @@ impl TransactionIndex {
     }
 
     fn status_at(&self, process: u32, at: Instant) -> Status {
-        let last = self.status_history[process as usize].iter().rfind(|(since, _)| *since <= at);
-        last.map_or(Status::Up, |(_, status)| *status)
+        let last = self.status_history[process as usize].iter().rfind(|state| state.since <= at);
+        last.map_or(Status::Up, |state| state.status)
     }
 
     /// The delay that a process causes while it is not running.

@@ -1,5 +1,7 @@
 //! The transactions of other coordinators that wait for a transaction's locks.
 
+use std::ops::Range;
+
 use netsplit_base::time::Instant;
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
@@ -63,6 +65,13 @@ impl TransactionIndex {
         waiters.collect()
     }
 
+    /// A transaction's own wait for a lock that another transaction holds.
+    pub(super) fn lock_wait_of<'a>(&self, record: &'a TransactionRecord) -> Option<LockWaiter<'a>> {
+        let coordinators = self.peer_coordinators.iter().chain([self]);
+        let mut holders = coordinators.flat_map(|coordinator| &coordinator.records);
+        holders.find_map(|holder| LockWaiter::new(record, holder))
+    }
+
     /// The transaction for whose lock a request at another coordinator waits.
     pub(super) fn blocker_of(&self, request: u32) -> Option<&TransactionRecord> {
         let waiting_record = self
@@ -98,11 +107,27 @@ impl<'a> LockWaiter<'a> {
         (!acquires_lock).then_some(Self { record, prepare, decision: decision.copied() })
     }
 
+    /// The time range in which the participant queues the prepare request: until it votes, or learns of the abort.
+    pub(super) fn time_queued(&self) -> Range<Instant> {
+        let Message { to, arrives, .. } = self.prepare;
+        let changes = self.record.changes.iter().filter(|change| change.process == to);
+        let aborts = self.record.messages.iter().filter(|message| {
+            message.to == to && message.kind == MessageKind::Abort && !message.is_lost
+        });
+        let ends = changes.map(|change| change.at).chain(aborts.map(|abort| abort.arrives));
+        arrives..ends.filter(|end| arrives <= *end).min().unwrap_or(Instant::NEVER)
+    }
+
+    /// The wait, in the lane of the participant.
+    pub(super) fn participant_bar(&self, axis: &Axis) -> Bar {
+        let Range { start, end } = self.time_queued();
+        wait_bar("waits for another transaction's lock", axis.x_at(start), axis.x_at(end))
+    }
+
+    /// The wait and the decision, in the lane of the coordinator.
     pub(super) fn bars(&self, axis: &Axis) -> Vec<Bar> {
         let end = self.decision.map_or(1.0, |decision| axis.x_at(decision.at));
-        let wait_bar =
-            Style::Waiting.label("waits for the lock").bar_over(axis.x_at(self.prepare.sent), end);
-        let mut bars = vec![Bar { short: "waits".to_owned(), ..wait_bar }];
+        let mut bars = vec![wait_bar("waits for the lock", axis.x_at(self.prepare.sent), end)];
         bars.extend(self.decision.map(|decision| match decision.state {
             State::DecidedCommit => Style::Good.label("commits").marker_at(end),
             _ => Style::Bad.label("aborts").marker_at(end),
@@ -117,6 +142,10 @@ impl<'a> LockWaiter<'a> {
         bar.arrow_between(lanes[0], lanes[1])
             .carrying(message.meaning("This other transaction needs the locked account."))
     }
+}
+
+fn wait_bar(text: &str, from: f64, to: f64) -> Bar {
+    Bar { short: "waits".to_owned(), ..Style::Waiting.label(text).bar_over(from, to) }
 }
 
 /// The time axis that covers a whole transaction and its waiters.

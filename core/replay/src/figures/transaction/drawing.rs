@@ -4,15 +4,15 @@ use netsplit_base::panel::Tone;
 use netsplit_base::time::Instant;
 use netsplit_base::unit::Unit;
 use netsplit_engine::plan::Plan;
+use netsplit_engine::vocabulary::RequestKind;
 use netsplit_scenario::internal::cause::{Delay, Mechanism, words};
 
-use super::index::{StateChange, TransactionIndex, TransactionRecord};
+use super::index::{self, StateChange, TransactionIndex, TransactionRecord};
 use super::state::{self, State};
 use super::{Protocol, callout, contention};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::{Cursor, Focus};
 use crate::figures::drawing::{Drawing, Label, Lane, Message, Style};
-use crate::figures::history::ProcessState;
 
 /// Draws the whole transaction. The callout describes the state at the cursor.
 pub(super) fn of(
@@ -28,10 +28,13 @@ pub(super) fn of(
         callout: callout::build(index, cursor, record, &waiters, until),
         ..Drawing::default()
     };
+    let own_wait = index.lock_wait_of(record);
     for (&process, rank) in record.lane_processes.iter().zip(0..) {
         let mut lane = empty_lane(plan, process, rank);
+        let wait = own_wait.as_ref().filter(|wait| wait.prepare.to == process);
+        lane.bars.extend(wait.map(|wait| wait.participant_bar(&axis)));
         add_states(&mut lane, index, record, process, &axis);
-        add_outages(&mut lane, index, process, &axis);
+        lane.add_outages(&index.status_history[process as usize], &axis);
         drawing.lanes.push(lane);
     }
     add_messages(&mut drawing, (index, plan), record, until, &axis);
@@ -51,10 +54,10 @@ pub(super) fn of(
             }
             None => lane.bars[0].label = Style::Plain.label("other transactions"),
         }
-        add_outages(&mut lane, index, process, &axis);
+        lane.add_outages(&index.status_history[process as usize], &axis);
         drawing.lanes.push(lane);
     }
-    drawing.ticks = axis.ticks();
+    drawing.ticks = axis.ticks_until(record.settled());
     let mut waiting_requests = waiters.iter().flatten().map(|waiter| waiter.record.request);
     let focused_waiter =
         waiting_requests.find(|request| Some(*request) == cursor.focused_request());
@@ -81,14 +84,6 @@ fn empty_lane(plan: &Plan, process: u32, rank: u32) -> Lane {
         bars: vec![Style::Plain.label("").bar_over(0.0, 1.0)],
         ..Lane::new(&process_info.name, &process_info.label)
     }
-}
-
-fn add_outages(lane: &mut Lane, index: &TransactionIndex, process: u32, axis: &Axis) {
-    let statuses = index.status_history[process as usize].iter();
-    let history: Vec<_> = statuses
-        .map(|&(since, status)| ProcessState { since, status, ..ProcessState::default() })
-        .collect();
-    lane.add_outages(&history, axis);
 }
 
 fn add_states(
@@ -138,6 +133,9 @@ fn add_states(
             lane.bars.push(change_label(index.protocol, change).bar_over(from, to));
         }
     }
+    if let Some((_, decided)) = record.missing_vote().filter(|(silent, _)| *silent == process) {
+        lane.bars.push(Style::Waiting.label("no vote").marker_at(axis.x_at(decided)));
+    }
     if is_stuck && record.participants.contains(&process) {
         match changes.last().map(|last| last.state) {
             None => lane.bars.push(Style::Bad.label("never acts on it").marker_at(0.99)),
@@ -166,26 +164,26 @@ fn add_messages(
     axis: &Axis,
 ) {
     let lane = |process| record.lane_index(process);
-    let messages: Vec<_> = record.messages.iter().collect();
+    let messages = &record.messages;
     for (position, message) in messages.iter().enumerate() {
         let (word, tone) = state::message_label(message.kind, index.protocol);
         let message_name = message.topic.map_or(word, |topic| plan.shape.topic_name(topic));
         let mut earlier = messages[..position]
             .iter()
             .filter(|other| (other.from, other.to) == (message.from, message.to));
-        let style = match tone {
-            _ if earlier
-                .clone()
-                .any(|other| (other.kind, other.topic) == (message.kind, message.topic)) =>
-            {
-                Style::Repeat
+        let last_copy =
+            earlier.rfind(|other| (other.kind, other.topic) == (message.kind, message.topic));
+        let label = match (last_copy, tone) {
+            // The painter writes a word only a few times, and this copy must not go unnamed.
+            (Some(copy), _) if copy.is_dropped => {
+                Style::Repeat.label(format!("{message_name} again"))
             }
-            Tone::Plain | Tone::Busy => Style::Network,
-            other => other.into(),
+            (Some(_), _) => Style::Repeat.label(message_name),
+            (None, Tone::Plain | Tone::Busy) => Style::Network.label(message_name),
+            (None, _) => Style::from(tone).label(message_name),
         };
         let is_down = index.outage_delay(message.to, message.arrives) == Some(Delay::Downtime);
-        let bar =
-            style.label(message_name).bar_over(axis.x_at(message.sent), axis.x_at(message.arrives));
+        let bar = label.bar_over(axis.x_at(message.sent), axis.x_at(message.arrives));
         let message_info = Message::new(
             plan,
             message_name,
@@ -197,35 +195,41 @@ fn add_messages(
         let mut arrow =
             bar.arrow_between(lane(message.from), lane(message.to)).carrying(message_info);
         arrow.is_lost = message.is_lost || is_down;
-        let is_late = |first: &&&super::index::Message| overtakes(message, first, &messages);
-        if message.topic.is_some()
-            && !arrow.is_lost
-            && lane(message.from) == 0
-            && earlier.clone().all(|copy| copy.topic != message.topic || copy.is_lost)
-            && let Some(first) = earlier.find(is_late).and_then(|first| first.topic)
+        if let Some((topic, due)) = overtaken_event(message, &messages[..position], messages)
+            .filter(|_| !arrow.is_lost && lane(message.from) == 0)
         {
             let mark = Style::Waiting.label("arrives first").marker_at(arrow.bar.to);
             drawing.lanes[arrow.lanes[1] as usize].bars.push(mark);
-            if message.arrives <= until {
-                drawing.callout = Style::Bad.label(format!(
-                    "{}: {message_name} arrives before {}",
-                    words::callouts::title(Mechanism::Reordered),
-                    plan.shape.topic_name(first)
-                ));
+            // If the saga ends consistent all the same, the order matters only until the late event has arrived.
+            let is_stuck = record.ended == Instant::NEVER;
+            if message.arrives <= until && (is_stuck || until < due) {
+                drawing.callout =
+                    if is_stuck { Style::Bad } else { Style::Waiting }.label(format!(
+                        "{}: {message_name} arrives before {}",
+                        words::callouts::title(Mechanism::Reordered),
+                        plan.shape.topic_name(topic)
+                    ));
             }
         }
         drawing.arrows.push(arrow);
     }
 }
 
-/// True if the event `message` arrives before `first`, an earlier event of another topic.
-fn overtakes(
-    message: &super::index::Message,
-    first: &super::index::Message,
-    messages: &[&super::index::Message],
-) -> bool {
-    let mut copies = messages
-        .iter()
-        .filter(|copy| (copy.to, copy.topic) == (first.to, first.topic) && !copy.is_lost);
-    first.topic != message.topic && copies.next().is_some_and(|copy| copy.arrives > message.arrives)
+/// The topic and the arrival of an event that was sent before `event`, but reaches their receiver after it. Only the first copy to arrive counts.
+fn overtaken_event(
+    event: &index::Message,
+    earlier: &[index::Message],
+    all: &[index::Message],
+) -> Option<(RequestKind, Instant)> {
+    let first_arrival = |topic| {
+        all.iter()
+            .find(|copy| (copy.to, copy.topic) == (event.to, Some(topic)) && !copy.is_lost)
+            .map(|copy| copy.arrives)
+    };
+    first_arrival(event.topic?).filter(|arrives| *arrives == event.arrives)?;
+    let topics =
+        earlier.iter().filter(|other| other.to == event.to).filter_map(|other| other.topic);
+    topics
+        .filter_map(|topic| Some((topic, first_arrival(topic)?)))
+        .find(|(_, arrives)| event.arrives < *arrives)
 }

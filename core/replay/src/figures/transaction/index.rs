@@ -6,9 +6,9 @@ use netsplit_base::sort;
 use netsplit_base::time::{Instant, SECOND, Span};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::protocols::saga::ParticipantSettings;
-use netsplit_engine::recording::{Entry, Observation, Recording, What};
+use netsplit_engine::recording::{Observation, Recording, What};
 use netsplit_engine::vocabulary::{
-    CommitmentChange, MessageKind, Observed, RequestKind, SagaChange, Status,
+    CommitmentChange, MessageKind, Observed, RequestKind, SagaChange,
 };
 use netsplit_machines::events::EventChange;
 
@@ -16,7 +16,8 @@ use super::state::State;
 use super::{Protocol, ledger_processes};
 use crate::figures::axis::Axis;
 use crate::figures::cursor::Focus;
-use crate::figures::message::is_dropped_at;
+use crate::figures::history::ProcessState;
+use crate::figures::traffic::Transit;
 use netsplit_scenario::internal::CoordinatorSettings;
 
 /// The maximum time for which an open transaction is shown in preference to newer transactions.
@@ -42,7 +43,7 @@ pub(super) struct TransactionIndex {
     /// By process: the number of locks from an instant on.
     pub(super) lock_history: Vec<Vec<(Instant, u32)>>,
     /// By process: its status from an instant on.
-    pub(super) status_history: Vec<Vec<(Instant, Status)>>,
+    pub(super) status_history: Vec<Vec<ProcessState>>,
 }
 
 /// One transaction.
@@ -52,7 +53,7 @@ pub(super) struct TransactionRecord {
     /// The request's key, which selects the accounts.
     pub(super) key: Option<u32>,
     pub(super) started: Instant,
-    /// The end time; [`Instant::NEVER`] if the transaction stays open.
+    /// The time of the last change or message; [`Instant::NEVER`] if the transaction stays open.
     pub(super) ended: Instant,
     /// The transaction's processes, the coordinator first.
     pub(super) lane_processes: Vec<u32>,
@@ -86,6 +87,8 @@ pub(super) struct Message {
     pub(super) kind: MessageKind,
     pub(super) topic: Option<RequestKind>,
     pub(super) is_lost: bool,
+    /// See [`Transit::is_dropped`].
+    pub(super) is_dropped: bool,
 }
 
 impl TransactionIndex {
@@ -321,16 +324,14 @@ impl TransactionIndex {
                 requests.insert(u64::from(record.request), next);
                 next += 1;
             }
-            match entry.what {
-                What::Status { process, status } => {
-                    self.status_history[process as usize].push((entry.at, status));
-                }
-                What::Sent { request, .. } | What::Lost { request, .. } => {
-                    if let Some(position) = requests.get(&request.into()) {
-                        self.records[*position].record_message(plan, entry, self.protocol);
-                    }
-                }
-                _ => {}
+            if let What::Status { process, status } = entry.what {
+                let state = ProcessState { since: entry.at, status, ..ProcessState::default() };
+                self.status_history[process as usize].push(state);
+            } else if let Some(transit) = Transit::of(plan, recording, entry)
+                && !transit.is_delivered
+                && let Some(position) = requests.get(&transit.request.into())
+            {
+                self.records[*position].record_message(plan, transit, self.protocol);
             }
         }
         for record in &mut self.records {
@@ -416,6 +417,24 @@ impl TransactionRecord {
         Axis::new(times, (0.02, 0.16))
     }
 
+    /// When the outcome stands: the orchestrator has ended the saga, or else the last process has changed its state. Messages may follow.
+    /// [`Instant::NEVER`] if the transaction stays open.
+    pub(super) fn settled(&self) -> Instant {
+        let saga_end = self.changes.iter().rfind(|change| {
+            matches!(change.state, State::Completed | State::RolledBack | State::GivenUp)
+        });
+        let last = saga_end.or(self.changes.last()).filter(|_| self.ended != Instant::NEVER);
+        last.map_or(self.ended, |change| change.at)
+    }
+
+    /// A participant that had not voted when the coordinator decided to abort, and that time. `None` if another one voted no.
+    pub(super) fn missing_vote(&self) -> Option<(u32, Instant)> {
+        let decided = self.changes.iter().find(|change| change.state == State::DecidedAbort)?.at;
+        let silent =
+            self.participants.iter().find(|process| self.state_at(**process, decided).is_none())?;
+        (!self.has_reached(State::VotedNo, decided)).then_some((*silent, decided))
+    }
+
     /// The position of a process among the lanes.
     pub(super) fn lane_index(&self, process: u32) -> u32 {
         self.lane_processes.iter().take_while(|other| **other != process).count() as u32
@@ -432,16 +451,8 @@ impl TransactionRecord {
     }
 
     /// Records a traced message of the request, if it runs between the transaction's processes.
-    fn record_message(&mut self, plan: &Plan, entry: &Entry, protocol: Protocol) {
-        let (link, kind, arrives, is_lost) = match entry.what {
-            What::Sent { link, kind, arrives, .. } => (link, kind, arrives, false),
-            What::Lost { link, kind, .. } => (link, kind, entry.at, true),
-            _ => return,
-        };
-        let link = &plan.shape.topology.links[link as usize];
-        let from = link.from;
-        let to = link.to;
-        let sent = entry.at;
+    fn record_message(&mut self, plan: &Plan, transit: Transit, protocol: Protocol) {
+        let Transit { ends: [from, to], kind, sent, arrives, is_lost, is_dropped, .. } = transit;
         let node = |process: u32| plan.shape.processes[process as usize].node;
         // Another replica of the coordinator has taken over.
         if node(from) == node(self.lane_processes[0])
@@ -462,13 +473,12 @@ impl TransactionRecord {
             earlier.rfind(|message| is_lost && is_same(message) && message.arrives == sent)
         {
             lost.is_lost = true;
+            lost.is_dropped = is_dropped;
             return;
         }
         let topic = self.event_topic(from == self.lane_processes[0], sent, arrives);
-        let is_dropped =
-            |message: &Message| message.is_lost && is_dropped_at(plan, message.arrives);
         self.limit_retries(&|message| {
-            is_same(message) && message.topic == topic && !is_dropped(message)
+            is_same(message) && message.topic == topic && !message.is_dropped
         });
         // Neither a no vote nor a presumed abort is logged, so only their messages show them.
         let implied_state = match (kind, self.state_at(from, sent)) {
@@ -488,7 +498,7 @@ impl TransactionRecord {
             state,
             balance_change: None,
         }));
-        self.messages.push(Message { from, to, sent, arrives, kind, topic, is_lost });
+        self.messages.push(Message { from, to, sent, arrives, kind, topic, is_lost, is_dropped });
     }
 
     /// Makes room for another copy of a message. The first copy that arrives is always kept.

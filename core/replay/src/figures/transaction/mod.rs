@@ -22,7 +22,8 @@ use super::consensus::{Caption, format_elapsed, outage_label, time_fraction};
 use super::drawing::{Drawing, Style};
 use super::{Body, FigureFamily, Source, Subject};
 use crate::figures::cursor::{Cursor, Focus};
-use crate::figures::episode::{Ending, Episode};
+use crate::figures::episode::{Ending, Episode, FinalState};
+use crate::figures::history::ProcessState;
 use index::{TransactionIndex, TransactionRecord};
 use netsplit_scenario::internal::CoordinatorSettings;
 use netsplit_scenario::internal::LedgerSettings;
@@ -199,18 +200,18 @@ impl Source for TransactionIndex {
 impl TransactionIndex {
     fn ending(&self, record: &TransactionRecord) -> Ending {
         let (noun, success, rollback) = match self.protocol {
-            Protocol::Commit(_) => ("transaction", "committed", "aborted"),
+            Protocol::Commit(_) => ("transaction", FinalState::Committed, FinalState::Aborted),
             Protocol::Orchestration | Protocol::Choreography => {
-                ("saga", "completed", "rolled back")
+                ("saga", FinalState::Completed, FinalState::RolledBack)
             }
         };
-        let verb = match self.outcome_tone(record, Instant::NEVER) {
+        let state = match self.outcome_tone(record, Instant::NEVER) {
             _ if record.ended == Instant::NEVER => None,
             Tone::Good => Some(success),
-            Tone::Bad => Some("ended inconsistent"),
+            Tone::Bad => Some(FinalState::Inconsistent),
             _ => Some(rollback),
         };
-        Ending { noun, result: verb.map(|verb| (verb, record.ended - record.started)) }
+        Ending { noun, result: state.map(|state| (state, record.settled() - record.started)) }
     }
 
     fn fill_figure(
@@ -242,11 +243,11 @@ impl TransactionIndex {
                 lane.states.push(period(change.at, end, change.state.label()));
             }
             let statuses = &self.status_history[process as usize];
-            let first = statuses.partition_point(|(time, _)| *time <= record.started);
-            let last = statuses.partition_point(|(time, _)| *time <= until);
+            let first = statuses.partition_point(|state| state.since <= record.started);
+            let last = statuses.partition_point(|state| state.since <= until);
             for index in first.saturating_sub(1)..last {
-                let (from, status) = statuses[index];
-                let end = statuses[..last].get(index + 1).map(|(time, _)| *time);
+                let ProcessState { since: from, status, .. } = statuses[index];
+                let end = statuses[..last].get(index + 1).map(|next| next.since);
                 let outage_period =
                     outage_label(status).map(|word| period(from, end, (word, Tone::Bad)));
                 lane.outages.extend(outage_period);
