@@ -2,8 +2,7 @@
 
 use std::sync::Arc;
 
-use netsplit_analysis::experiment;
-use netsplit_analysis::internal::Profile;
+use netsplit_analysis::internal::{Detail, Profile, RunKey, RunStore};
 use netsplit_base::summary::{FaultSpan, Summary};
 use netsplit_base::time::{Instant, Span};
 use netsplit_base::unit::Unit;
@@ -12,7 +11,7 @@ use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::Recording;
 use netsplit_model::internal::cause::stale_reads;
 use netsplit_model::internal::drawing::{self, Delivery, Drawing, Message};
-use netsplit_model::internal::{Ending, Episode, Focus, Query, counted, episode};
+use netsplit_model::internal::{Ending, Episode, FinalState, Focus, Query, counted, episode};
 use netsplit_model::replay::Replay;
 use netsplit_model::scenario::Document;
 use serde_json::Value;
@@ -159,11 +158,16 @@ impl<'a> Action<'a> {
     }
 
     /// What happened to the operation, compared with the run without the fault. `None` if a fault without a message has not changed it.
-    pub(super) fn statement(&self, figure: &str, scene: &ActionScene) -> Option<String> {
+    pub(super) fn statement(
+        &self,
+        figure: &str,
+        scene: &ActionScene,
+        store: &RunStore,
+    ) -> Option<String> {
         if self.timing.is_none() && !scene.episode.is_excerpt {
             return None;
         }
-        let (plan, other_replay) = self.run_without_fault()?;
+        let (plan, other_replay) = self.run_without_fault(store)?;
         let has_stale_reads = self.profile.summary().metric("stale_reads").is_some();
         let runs = [(self.profile.plan(), self.replay), (&*plan, &other_replay)];
         let endings_of = |focus: Focus| {
@@ -172,7 +176,7 @@ impl<'a> Action<'a> {
         };
         // A quorum figure also draws a later read, which a write's fault may have made stale.
         let drawn = scene.drawing.focus.and_then(endings_of);
-        let changed = drawn.filter(|(with, without)| verb(with) != verb(without));
+        let changed = drawn.filter(|(with, without)| final_state(with) != final_state(without));
         let effect = match changed.or_else(|| endings_of(self.focus?)) {
             Some((with, without)) if self.timing.is_some() || with != without => {
                 describe_endings(with, without)
@@ -186,14 +190,19 @@ impl<'a> Action<'a> {
         Some(scene.describe_loss(has_request).unwrap_or_default() + &effect)
     }
 
-    fn run_without_fault(&self) -> Option<(Arc<Plan>, Replay)> {
-        let mut document = self.document.clone();
-        document.set(&format!("faults.{}.enabled", self.index), false.into()).ok()?;
-        let plan = Arc::new(experiment::plan(&document).ok()?);
+    /// The store usually has the design before the fault. Otherwise the fault is only switched off, because a control may refer to it.
+    fn run_without_fault(&self, store: &RunStore) -> Option<(Arc<Plan>, Replay)> {
         let seed = self.replay.recording().seed()?.0 as u32;
-        let recording = experiment::simulation(&plan, seed, None).run();
-        let is_complete = recording.truncated.is_none();
-        is_complete.then(|| (Arc::clone(&plan), Replay::new(plan, Arc::new(recording))))
+        let mut faults = faults_of(self.document).to_vec();
+        faults.remove(self.index as usize);
+        let mut document = self.document.clone();
+        document.set("faults", if faults.is_empty() { Value::Null } else { faults.into() }).ok()?;
+        if store.peek(&RunKey::of(&document, seed), Detail::Recording).is_none() {
+            document = self.document.clone();
+            document.set(&format!("faults.{}.enabled", self.index), false.into()).ok()?;
+        }
+        let (plan, recording) = store.recording(&document, seed)?;
+        recording.truncated.is_none().then(|| (Arc::clone(&plan), Replay::new(plan, recording)))
     }
 }
 
@@ -226,33 +235,46 @@ fn ending(
     let facts = Facts::new(plan, recording);
     let mut stores = (0..plan.shape.traits.len()).filter(|node| plan.shape.traits[*node].is_store);
     let is_stale = |store| stale_reads(&facts, store).iter().any(|(read, _)| *read == id);
-    let verb = if !request.is_success() {
-        "failed"
+    let state = if !request.is_success() {
+        FinalState::Failed
     } else if has_stale_reads && stores.any(is_stale) {
-        "returned stale data"
+        FinalState::Stale
     } else {
-        "succeeded"
+        FinalState::Succeeded
     };
-    Some(Ending { noun: request.kind.word(), result: request.latency().map(|span| (verb, span)) })
+    Some(Ending { noun: request.kind.word(), result: request.latency().map(|span| (state, span)) })
 }
 
-fn verb(ending: &Ending) -> Option<&'static str> {
-    ending.result.map(|(verb, _)| verb)
+fn final_state(ending: &Ending) -> Option<FinalState> {
+    ending.result.map(|(state, _)| state)
+}
+
+fn verb(state: FinalState) -> &'static str {
+    match state {
+        FinalState::Succeeded => "succeeded",
+        FinalState::Failed => "failed",
+        FinalState::Stale => "returned stale data",
+        FinalState::Committed => "committed",
+        FinalState::Aborted => "aborted",
+        FinalState::Completed => "completed",
+        FinalState::RolledBack => "rolled back",
+        FinalState::Inconsistent => "ended inconsistent",
+    }
 }
 
 fn describe_endings(with: Ending, without: Ending) -> String {
     let noun = with.noun;
     let time = |span: Span| Unit::Seconds.print(span.as_secs());
     let phrase = |ending: Ending| match ending.result {
-        Some((verb, span)) => format!("{verb} after {}", time(span)),
+        Some((state, span)) => format!("{} after {}", verb(state), time(span)),
         None => "did not finish".to_owned(),
     };
     match with.result.zip(without.result) {
         _ if phrase(with) == phrase(without) => {
             format!("This {noun} {}, with or without the fault.", phrase(with))
         }
-        Some(((verb, span), (other_verb, other_span))) if verb == other_verb => {
-            format!("This {noun} {verb} after {} instead of {}.", time(span), time(other_span))
+        Some(((state, _), (other_state, other_span))) if state == other_state => {
+            format!("This {noun} {} instead of {}.", phrase(with), time(other_span))
         }
         _ => format!("This {noun} {}. Without the fault, it {}.", phrase(with), phrase(without)),
     }

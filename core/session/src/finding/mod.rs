@@ -228,7 +228,7 @@ impl FindingJob {
             profile.annotate(replay);
         }
         let search = FindingSearch::new(inputs, replay, profiles, study.focus.first());
-        let finding = search.build_finding(change, study.focus.clone());
+        let finding = search.build_finding(change, study.focus.clone(), store);
         // In a few steps of the labs, a chance difference on one seed hides the cause that the step teaches.
         let is_lab = inputs.document.get("family").is_some();
         if inputs.brief.is_answered && is_lab && finding.cause != study.taught_cause {

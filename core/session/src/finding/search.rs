@@ -1,6 +1,6 @@
 //! Selects the cause that a screen shows, among the causes of the change and of the screen's metrics.
 
-use netsplit_analysis::internal::{Attribution, Change, Profile, unset_defaults};
+use netsplit_analysis::internal::{Attribution, Change, Profile, RunStore, unset_defaults};
 use netsplit_base::sort;
 use netsplit_base::summary::{Better, Holds, Summary};
 use netsplit_base::time::Instant;
@@ -77,7 +77,12 @@ impl<'a> FindingSearch<'a> {
         self.shown_profile.map(Profile::summary)
     }
 
-    pub(super) fn build_finding(&self, change: Change, mut metrics: Vec<String>) -> Finding {
+    pub(super) fn build_finding(
+        &self,
+        change: Change,
+        mut metrics: Vec<String>,
+        store: &RunStore,
+    ) -> Finding {
         let FindingInputs { document, brief, .. } = self.inputs;
         let location = self.cause_location();
         let action = self
@@ -107,7 +112,8 @@ impl<'a> FindingSearch<'a> {
             None => self.slo_result_text().unwrap_or_default(),
         };
         let acted = action.and_then(|action| action.scene(&picker).map(|scene| (action, scene)));
-        let statement = acted.as_ref().and_then(|acted| self.action_statement(acted, &figure));
+        let statement =
+            acted.as_ref().and_then(|acted| self.action_statement(acted, &figure, store));
         let is_better = change.is_better.filter(|_| statement.is_none());
         let says = statement.unwrap_or(explanation);
         let clip = acted
@@ -143,12 +149,13 @@ impl<'a> FindingSearch<'a> {
         &self,
         (action, scene): &(Action<'_>, ActionScene),
         figure: &str,
+        store: &RunStore,
     ) -> Option<String> {
         let baseline = self.baseline_profile.filter(|_| self.inputs.is_comparison);
         if baseline.is_some_and(|profile| action.is_in(profile.summary())) {
             return None;
         }
-        action.statement(figure, scene)
+        action.statement(figure, scene, store)
     }
 
     fn has_symptoms(&self) -> bool {

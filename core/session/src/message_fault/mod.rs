@@ -7,9 +7,7 @@ mod reference;
 #[cfg(test)]
 mod tests;
 
-use std::sync::Arc;
-
-use netsplit_analysis::experiment;
+use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::Issues;
 use netsplit_base::time::{Instant, Span};
 use netsplit_model::internal::drawing::{Drawing, Message};
@@ -68,7 +66,12 @@ pub(crate) fn faults_of(document: &Document) -> &[Value] {
 }
 
 /// Brings the message faults of an edited document up to date with its run. Returns false if there are none.
-pub(crate) fn update(before: &Document, edited: &mut Document, seed: u32) -> Result<bool, Issues> {
+pub(crate) fn update(
+    before: &Document,
+    edited: &mut Document,
+    seed: u32,
+    store: &RunStore,
+) -> Result<bool, Issues> {
     let is_aimed = |fault: &Value| is_message_fault(fault) || fault.get(MESSAGE_KEY).is_some();
     if !faults_of(edited).iter().any(is_aimed) {
         return Ok(false);
@@ -76,7 +79,7 @@ pub(crate) fn update(before: &Document, edited: &mut Document, seed: u32) -> Res
     let mut faults = faults_of(edited).to_vec();
     for fault in &mut faults {
         if let Some(message) = take(fault, MESSAGE_KEY) {
-            if let Some(reference) = refer_to(&message, before, seed) {
+            if let Some(reference) = refer_to(&message, before, seed, store) {
                 reference.write_to(fault);
             }
         } else if has_new_time(fault, before) {
@@ -85,7 +88,7 @@ pub(crate) fn update(before: &Document, edited: &mut Document, seed: u32) -> Res
     }
     edited.set("faults", faults.clone().into())?;
     // The caller reports an invalid document.
-    if let Some(retimed) = with_current_times(edited.clone(), faults, seed) {
+    if let Some(retimed) = with_current_times(edited.clone(), faults, seed, store) {
         *edited = retimed;
     }
     Ok(true)
@@ -102,14 +105,20 @@ fn has_new_time(fault: &Value, before: &Document) -> bool {
 }
 
 /// The reference to the message that [`MessageTiming::aim`] has described; `None` if that message does not arrive.
-fn refer_to(message: &Value, document: &Document, seed: u32) -> Option<MessageRef> {
+fn refer_to(
+    message: &Value,
+    document: &Document,
+    seed: u32,
+    store: &RunStore,
+) -> Option<MessageRef> {
     let number = |index: usize| message[index].as_u64();
     let timing = *MessageTiming::ALL.get(number(0)? as usize)?;
     let ends = [number(1)? as u32, number(2)? as u32];
     let request = number(4).map(|request| request as u32);
     let serials = faults_of(document).iter().filter_map(MessageRef::of).map(|other| other.serial);
     let serial = serials.max().map_or(0, |last| last.saturating_add(1));
-    let reference = simulate(document, seed)?.reference(ends, Instant(number(3)?), request)?;
+    let (plan, recording) = store.recording(document, seed)?;
+    let reference = TracedRun { plan, recording }.reference(ends, Instant(number(3)?), request)?;
     Some(MessageRef { timing, serial, ..reference })
 }
 
@@ -119,6 +128,7 @@ fn with_current_times(
     mut document: Document,
     mut faults: Vec<Value>,
     seed: u32,
+    store: &RunStore,
 ) -> Option<Document> {
     let mut pending = Vec::new();
     for (index, fault) in faults.iter_mut().enumerate() {
@@ -133,7 +143,8 @@ fn with_current_times(
         if pending.is_empty() {
             return Some(document);
         }
-        let run = simulate(&document, seed)?;
+        let (plan, recording) = store.recording(&document, seed)?;
+        let run = TracedRun { plan, recording };
         let starts = pending.iter().enumerate().filter_map(|(position, (_, reference))| {
             Some((reference.timing.start(&run.message(reference)?), position))
         });
@@ -144,10 +155,4 @@ fn with_current_times(
         MessageRef { is_missing: false, ..reference }.write_to(&mut faults[index]);
         faults[index]["at"] = Span(start.0).to_string().into();
     }
-}
-
-fn simulate(document: &Document, seed: u32) -> Option<TracedRun> {
-    let plan = Arc::new(experiment::plan(document).ok()?);
-    let recording = experiment::simulation(&plan, seed, None).run();
-    Some(TracedRun { plan, recording })
 }

@@ -1,5 +1,8 @@
 //! A fault stays with its message: in the figure, after a change of the settings, and in a link.
 
+use std::sync::Arc;
+
+use netsplit_analysis::experiment;
 use netsplit_model::internal::drawing::{self, Delivery, Stop};
 use netsplit_model::link::Link;
 use netsplit_model::presets;
@@ -7,7 +10,7 @@ use netsplit_model::replay::Replay;
 
 use super::*;
 use crate::finding::clip::Clip;
-use crate::finding::{Brief, Finding};
+use crate::finding::{Brief, Finder, Finding};
 
 const PROTOCOL_FIGURES: [&str; 3] = ["consensus", "transaction", "replicas"];
 
@@ -83,8 +86,10 @@ impl Screen {
     fn act(&self, timing: MessageTiming, fault: Value, (message, drawing): &Drawn) -> Self {
         let at = message.stop().as_secs();
         let drawn = message.request.or(drawing.focus);
-        let document =
-            timing.aim(fault, message, drawing).apply_for_seed(&self.document, 1).unwrap();
+        let document = timing
+            .aim(fault, message, drawing)
+            .apply_for_seed(&self.document, 1, &RunStore::default())
+            .unwrap();
         Self::of(document, Brief { fault: Some((at, drawn)), ..Brief::default() })
     }
 
@@ -97,7 +102,9 @@ impl Screen {
     }
 
     fn changed(&self, name: &str, text: &str) -> Document {
-        Intention::Set(name.to_owned(), text.to_owned()).apply_for_seed(&self.document, 1).unwrap()
+        Intention::Set(name.to_owned(), text.to_owned())
+            .apply_for_seed(&self.document, 1, &RunStore::default())
+            .unwrap()
     }
 
     fn set(&self, name: &str, text: &str) -> Self {
@@ -227,6 +234,18 @@ fn the_statement_compares_the_operation_with_the_run_without_the_fault() {
             drawn.0.title()
         )
     );
+}
+
+#[test]
+fn the_statement_is_the_same_with_the_stored_run_before_the_fault() {
+    for (id, message) in [("saga-orchestration", "compensate"), ("two-phase-commit", "commit")] {
+        let lab = Screen::lab(id);
+        let acted = lab.lose(&lab.message(message));
+        let mut finder = Finder::default();
+        finder.find(&lab.document, &lab.run, None, &lab.brief).unwrap();
+        let finding = finder.find(&acted.document, &acted.run, None, &acted.brief).unwrap();
+        assert_eq!(finding, acted.finding);
+    }
 }
 
 #[test]

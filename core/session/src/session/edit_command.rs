@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_analysis::experiment;
+use netsplit_analysis::internal::RunStore;
 use netsplit_base::params::{Issue, Issues};
 use netsplit_base::time::Span;
 use netsplit_model::internal::linked_step;
@@ -74,6 +75,7 @@ impl Intention {
         original: &str,
         seed: u32,
         documents: &Documents,
+        store: &RunStore,
     ) -> Result<Amended, Issues> {
         let read_current = || documents.read(scenario);
         let read_original = || documents.read(original);
@@ -100,7 +102,8 @@ impl Intention {
             }
             Self::Open(source) => Ok(Amended::Opened(Box::new(source.open()?))),
             Self::Set(..) | Self::Change(_) | Self::Intervene(..) | Self::Remove(_) => {
-                design_of(self.apply_for_seed(&*read_current()?, seed)?).map(Amended::Changed)
+                design_of(self.apply_for_seed(&*read_current()?, seed, store)?)
+                    .map(Amended::Changed)
             }
             Self::Try(index) => {
                 let apply_edit =
@@ -115,7 +118,8 @@ impl Intention {
             Self::Edit(edit) => {
                 let current = read_current()?;
                 let (mut edited, plan) = editor::edit_and_plan(&current, edit)?;
-                let is_retimed = message_fault::update(&current, &mut edited.document, seed)?;
+                let is_retimed =
+                    message_fault::update(&current, &mut edited.document, seed, store)?;
                 Ok(Amended::Edited {
                     design: design_with_plan(edited.document, plan.filter(|_| !is_retimed))?,
                     new: edited.new,
@@ -130,9 +134,14 @@ impl Intention {
     }
 
     /// Like [`Self::apply_to`], and moves each fault that is aimed at a message to that message in the run with this seed.
-    pub(crate) fn apply_for_seed(&self, before: &Document, seed: u32) -> Result<Document, Issues> {
+    pub(crate) fn apply_for_seed(
+        &self,
+        before: &Document,
+        seed: u32,
+        store: &RunStore,
+    ) -> Result<Document, Issues> {
         let mut document = self.apply_to(before)?;
-        message_fault::update(before, &mut document, seed)?;
+        message_fault::update(before, &mut document, seed, store)?;
         Ok(document)
     }
 

@@ -225,7 +225,7 @@ impl Session {
                 self.query_run(run, |entry| replies::figure(run, entry, &id, at));
             }
             Request::Read(reading) => {
-                self.prepare_next_run(&reading, reading.answer(&self.documents));
+                self.prepare_next_run(&reading, reading.answer_with(&self.documents, &self.store));
             }
             Request::Why { run, wanted } => self.start_tracing_rerun(run, wanted, latency_response),
             Request::Explain { run, wanted } => {

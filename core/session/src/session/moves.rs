@@ -106,7 +106,7 @@ pub trait PageSession {
 
 impl PageSession for Session {
     fn make_move(&mut self, request: &Move) {
-        let response = request.edit.answer(&self.documents);
+        let response = request.edit.answer_with(&self.documents, &self.store);
         let (Reading::Amend { intention, seed, .. }, Response::Amended(amended)) =
             (&request.edit, &response)
         else {

@@ -173,7 +173,7 @@ impl Prefetcher {
         let unchanged = documents.read(&self.scenario).ok()?;
         let changed = goal
             .change()
-            .map(|change| change.apply_for_seed(&unchanged, self.seed))
+            .map(|change| change.apply_for_seed(&unchanged, self.seed, store))
             .transpose()
             .ok()?;
         let document = changed.as_ref().unwrap_or(&unchanged);

@@ -1,5 +1,6 @@
 //! Messages between the page and its worker.
 
+use netsplit_analysis::internal::RunStore;
 use netsplit_analysis::views::{
     Explanation, Operations, SpaceTime, WantedOperations, WantedRequests, WantedSpaceTime, Why,
 };
@@ -160,9 +161,14 @@ pub enum Reading {
 impl Reading {
     /// Computes the response to this request.
     pub fn answer(&self, documents: &Documents) -> Response {
+        self.answer_with(documents, &RunStore::default())
+    }
+
+    /// Like [`Self::answer`]. A fault that is aimed at a message looks for that message in the runs of `store`.
+    pub(super) fn answer_with(&self, documents: &Documents, store: &RunStore) -> Response {
         match self {
             Self::Amend { intention, scenario, original, seed } => {
-                let amended = intention.execute(scenario, original, *seed, documents);
+                let amended = intention.execute(scenario, original, *seed, documents, store);
                 Response::Amended(amended.unwrap_or_else(Amended::Refused))
             }
             Self::Link { run, wanted } => Response::Linked {

@@ -33,7 +33,8 @@ fn scenario_with(path: &str, value: Value) -> Value {
 
 fn edited_design(before: &Value, intention: &Intention) -> Result<Design, Issues> {
     let text = before.to_string();
-    let amended = intention.execute(&text, &text, 1, &Documents::default())?;
+    let amended =
+        intention.execute(&text, &text, 1, &Documents::default(), &RunStore::default())?;
     Ok(amended.next_run().unwrap().0.clone())
 }
 

@@ -57,6 +57,23 @@ fn a_run_has_the_same_summary_without_its_trace() {
 }
 
 #[test]
+fn a_recording_is_shared_if_stored_and_otherwise_leaves_the_store_alone() {
+    let [stored, other] =
+        ["5/s", "6/s"].map(|rate| Document::parse(&scenario_with_rate(rate)).unwrap());
+    let mut store = RunStore::default();
+    let run = plan(&store, "5/s");
+    let recorded = store.complete(&run, Detail::Recording).recorded.as_ref().unwrap();
+    let recording = Arc::clone(&recorded.recording);
+    let unfinished = run.with_seed(1);
+    store.advance(&unfinished, Detail::Recording, 1);
+
+    assert!(Arc::ptr_eq(&store.recording(&stored, 0).unwrap().1, &recording));
+    let expected = experiment::run(&other, 0).unwrap().recording.digest();
+    assert_eq!(store.recording(&other, 0).unwrap().1.digest(), expected);
+    assert!(store.simulation(&unfinished.key).is_some());
+}
+
+#[test]
 fn a_hit_needs_the_same_scenario_seed_cursor_and_figure() {
     let mut session = Session::new();
     let mut is_hit = |rate, seed, at, figure: &str| {
