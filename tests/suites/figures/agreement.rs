@@ -196,3 +196,25 @@ fn retries_are_not_linked_to_an_unrelated_queue() {
         assert_eq!(callout.text, "Requests queue up at audit");
     }
 }
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn no_replica_is_singled_out_if_the_outage_of_any_one_fails_requests() {
+    for (replicas, text) in [
+        ("2", "A single outage is enough to fail requests"),
+        ("5", "Requests fail when outages overlap"),
+    ] {
+        let (run, replay) = run_lab("two-is-not-enough", &[("replicas", replicas)]);
+        let failed =
+            (0..).zip(&run.recording.operations).filter(|(_, request)| !request.is_success());
+        let callouts: Vec<_> = failed
+            .take(3)
+            .map(|(id, request)| {
+                let focus = Focus::request(&run.recording, id);
+                let query = Query { id: "timeline:replicas", is_playing: false, focus };
+                drawing_at(&replay, &query.to_string(), request.arrived.as_secs()).callout.text
+            })
+            .collect();
+        assert_eq!(callouts, [text; 3]);
+    }
+}

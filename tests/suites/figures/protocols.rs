@@ -6,6 +6,7 @@ use netsplit_core::internal::drawing::{Delivery, Drawing, Lane, Style};
 use netsplit_core::internal::{Focus, Query, episode, measure_causes};
 use netsplit_core::replay::Replay;
 use netsplit_core::scenario::Document;
+use netsplit_core::vocabulary::Observed;
 use netsplit_tests::labs;
 use serde_json::{Value, json};
 
@@ -96,6 +97,25 @@ fn servers_keep_their_places_in_a_partition() {
 }
 
 #[test]
+#[ignore = "slow: cargo xtask test"]
+fn an_entry_is_counted_only_on_voters() {
+    let replay = run_lab("raft-membership", &[]).1;
+    let mut with_non_voters = 0;
+    for millis in (0..8000).step_by(7) {
+        let drawing = drawing_at(&replay, "consensus", f64::from(millis) / 1e3);
+        let servers = drawing.cards.iter().filter(|card| !card.rows.is_empty());
+        let non_voters = servers.clone().filter(|card| card.tag.text == "non-voter").count();
+        if let Some((_, count)) = &drawing.logs.marked {
+            with_non_voters += usize::from(
+                non_voters > 0
+                    && count.text.ends_with(&format!(" of {}", servers.count() - non_voters)),
+            );
+        }
+    }
+    assert!(with_non_voters > 0);
+}
+
+#[test]
 fn a_leader_without_followers_names_the_measured_cause() {
     let crashes = json!([{ "fault": "crash", "at": "1s", "target": "db/1" }, { "fault": "crash", "at": "1s", "target": "db/2" }]);
     let partitions = json!([{ "fault": "cut", "at": "1s", "from": ["db/1"] }, { "fault": "cut", "at": "1s", "from": ["db/2"] }]);
@@ -157,6 +177,136 @@ fn a_read_is_stale_only_if_its_set_misses_the_write_set() {
         }
         assert!(reads > 20 && (stale > 0) == (write == 1), "{replication}: {stale} of {reads}");
     }
+}
+
+#[test]
+fn a_read_that_waits_for_its_write_back_shows_it() {
+    for write_back in [false, true] {
+        let replication = json!({ "mode": "quorum", "replicas": 5, "write": 3, "read": 3, "write_back": write_back });
+        let stills =
+            still_frames(&run_store(&replication, "exp(40ms)", "60%", &json!([])), "replicas");
+        let mut write_backs = 0;
+        for drawing in stills {
+            let is_drawn = has_bar_label(drawing.lanes.last().unwrap(), "write-back");
+            assert_eq!(drawing.callout.text.ends_with("after a write-back"), is_drawn);
+            assert_eq!(
+                drawing.messages.iter().any(|message| message.name == "write-back"),
+                is_drawn
+            );
+            write_backs += u32::from(is_drawn);
+        }
+        assert_eq!(write_backs > 3, write_back, "{write_backs}");
+    }
+}
+
+/// Transfers between two banks. For three seconds, some packets to `b` arrive late or never.
+fn run_transfers(protocol: &str, keys: u32, transport: &str, attempts: u32) -> (Run, Replay) {
+    let bank = json!({ "kind": "participant", "accounts": keys, "balance": 1_000_000 });
+    let scenario = json!({
+        "v": 1, "duration": "6s", "warm_up": "0s", "cool_down": "0s",
+        "nodes": {
+            "users": { "kind": "client" }, "a": bank, "b": bank,
+            "transfer": { "kind": "orchestrator", "protocol": protocol, "steps": [{ "debit": "a" }, { "credit": "b" }], "timeout": "80ms", "attempts": attempts },
+        },
+        "network": { "latency": "5ms", "links": { "transfer->b": { "transport": transport } } },
+        "faults": [{ "fault": "loss", "at": "0s", "duration": "3s", "from": ["transfer"], "to": ["b"], "ratio": "25%" }],
+        "workload": { "users": { "loop": "open", "to": "transfer", "rate": "15/s", "mix": { "reads": "0%", "keys": keys } } },
+    });
+    let run = labs::run(&Document::from_value(scenario).expect("valid"), 1);
+    let replay = Replay::new(run.plan.clone(), run.recording.clone());
+    (run, replay)
+}
+
+#[test]
+fn the_last_tick_marks_the_end_of_a_saga_although_messages_follow() {
+    let mut late_messages = 0;
+    for drawing in still_frames(&run_transfers("saga", 1000, "stream", 5), "transaction") {
+        let last_state = drawing.lanes[0].bars.last().unwrap();
+        if ["completed", "compensated"].contains(&last_state.label.text.as_str()) {
+            assert!((drawing.ticks[1].0 - last_state.from).abs() < 1e-9, "{drawing:?}");
+            late_messages +=
+                drawing.arrows.iter().filter(|arrow| arrow.bar.to > last_state.from).count();
+        }
+    }
+    assert!(late_messages > 0);
+}
+
+#[test]
+fn an_abort_shows_the_participant_that_did_not_vote_and_its_wait_for_a_lock() {
+    for (keys, has_contention) in [(1, true), (100_000, false)] {
+        let stills = still_frames(&run_transfers("two-phase", keys, "datagram", 1), "transaction");
+        let mut callouts = Vec::new();
+        for drawing in &stills {
+            for lane in drawing.lanes.iter().filter(|lane| has_bar_label(lane, "no vote")) {
+                let name = &lane.name.text;
+                let callout = &drawing.callout.text;
+                let is_waiting = *callout == format!("Aborted: {name} waits for a lock");
+                assert!(!is_waiting || has_bar_label(lane, "waits for a lock"), "{drawing:?}");
+                callouts.push(callout);
+            }
+        }
+        let has_callout = |end| callouts.iter().any(|callout| callout.ends_with(end));
+        assert_eq!(has_callout("waits for a lock"), has_contention, "{callouts:?}");
+        assert!(has_contention || has_callout("b did not vote in time"), "{callouts:?}");
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn events_out_of_order_are_red_only_if_they_leave_the_order_inconsistent() {
+    for (settings, is_cured) in [
+        (&[("rule", "skips events it knows")][..], false),
+        (&[("rule", "waits for the one before")], true),
+        (&[("rule", "looks at the order's state"), ("takes", "when it is paid")], true),
+    ] {
+        let mut stills = still_frames(&run_lab("out-of-order-events", settings), "transaction");
+        stills.retain(|drawing| {
+            drawing.lanes.iter().any(|lane| has_bar_label(lane, "arrives first"))
+        });
+        let red = stills.iter().filter(|drawing| drawing.callout.style == Style::Bad).count();
+        assert!(
+            stills.len() > 20 && (red == 0) == is_cured,
+            "{settings:?}: {red} of {}",
+            stills.len()
+        );
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_saga_that_keeps_a_duplicate_reservation_is_not_undone() {
+    let run = run_lab("out-of-order-events", &[]);
+    let stills = still_frames(&run, "transaction");
+    let has_label =
+        |drawing: &Drawing, text| drawing.lanes.iter().any(|lane| has_bar_label(lane, text));
+    let doubled: Vec<_> =
+        stills.iter().filter(|drawing| has_label(drawing, "reserved twice")).collect();
+    assert!(
+        doubled
+            .iter()
+            .any(|drawing| drawing.callout.text == "Stock has reserved twice for one order")
+    );
+    for drawing in doubled.iter().filter(|drawing| !has_label(drawing, "released")) {
+        assert_eq!(drawing.callout.style, Style::Bad, "{:?}", drawing.callout);
+    }
+}
+
+#[test]
+#[ignore = "slow: cargo xtask test"]
+fn a_snapshot_overwrites_no_entry() {
+    let document = netsplit_core::presets::find("raft-replication").unwrap().document();
+    let mut snapshots = 0;
+    for step in &document.scenario().unwrap().story.tries.0 {
+        let run = labs::run(&netsplit_core::scenario::changed(&document, &step.set).unwrap(), 1);
+        let replay = Replay::new(run.plan, run.recording.clone());
+        let observations = run.recording.observations.iter();
+        for seen in observations.filter(|seen| matches!(seen.what, Observed::Installed { .. })) {
+            let callout = drawing_at(&replay, "consensus", seen.at.as_secs() + 0.001).callout.text;
+            assert!(!callout.contains("overwritten"), "{callout}");
+            snapshots += 1;
+        }
+    }
+    assert!(snapshots > 0);
 }
 
 #[test]

@@ -80,6 +80,10 @@ impl AppendHistory {
                     let removed = appends.latest_append(process, after + 1, at);
                     appends.overwritten.extend(removed.map(|entry| Append { at, ..entry }));
                 }
+                // A follower makes room for a snapshot, which may well hold the same entries.
+                Observed::Installed { .. } => {
+                    appends.overwritten.pop_if(|entry| (entry.process, entry.at) == (process, at));
+                }
                 _ => {}
             }
         }

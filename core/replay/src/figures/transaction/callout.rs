@@ -74,12 +74,27 @@ pub(super) fn build(
     if cause.is_some() {
         return style.label(effect_with_cause(moment.plan, effect, cause));
     }
-    match (stage, record.missing_vote()) {
-        (Stage::Aborted, Some((process, _))) => {
-            Style::Bad.label(format!("Aborted: {} did not vote in time", moment.name(process)))
-        }
-        _ => stage_label(stage, caption, is_stuck_order(index, record, at)),
+    participant_label(moment, record, stage, at)
+        .unwrap_or_else(|| stage_label(stage, caption, is_stuck_order(index, record, at)))
+}
+
+/// The callout for a participant that holds a duplicate reservation, or whose missing vote has aborted the transaction.
+fn participant_label(
+    moment: &Moment<'_>,
+    record: &TransactionRecord,
+    stage: Stage,
+    at: Instant,
+) -> Option<Label> {
+    let mut ledgers = record.participants.iter();
+    if let Some(ledger) =
+        ledgers.find(|ledger| record.state_at(**ledger, at) == Some(State::Duplicated))
+    {
+        return Some(
+            Style::Bad.label(format!("{} has reserved twice for one order", moment.name(*ledger))),
+        );
     }
+    let (silent, _) = record.missing_vote().filter(|_| stage == Stage::Aborted)?;
+    Some(Style::Bad.label(format!("Aborted: {} did not vote in time", moment.name(silent))))
 }
 
 /// The callout of a stage without a known cause.

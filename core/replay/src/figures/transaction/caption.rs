@@ -186,7 +186,7 @@ impl TransactionView<'_> {
     }
 
     fn saga_caption(&self, protocol: Protocol) -> CaptionParts {
-        let done = self.names_in_states(&[Some(State::Done)]);
+        let done = self.names_in_states(&[Some(State::Done), Some(State::Duplicated)]);
         let pending = self.names_in_states(&[None]);
         let refused = self.names_in_states(&[Some(State::Refused)]);
         let cause = if refused.is_empty() {

@@ -121,7 +121,7 @@ impl<'a> LockWaiter<'a> {
     /// The wait, in the lane of the participant.
     pub(super) fn participant_bar(&self, axis: &Axis) -> Bar {
         let Range { start, end } = self.time_queued();
-        wait_bar("waits for another transaction's lock", axis.x_at(start), axis.x_at(end))
+        wait_bar("waits for a lock", axis.x_at(start), axis.x_at(end))
     }
 
     /// The wait and the decision, in the lane of the coordinator.

@@ -136,7 +136,11 @@ fn add_states(
     if let Some((_, decided)) = record.missing_vote().filter(|(silent, _)| *silent == process) {
         lane.bars.push(Style::Waiting.label("no vote").marker_at(axis.x_at(decided)));
     }
-    if is_stuck && record.participants.contains(&process) {
+    // An order with a duplicate reservation may have succeeded otherwise, and then no release is due.
+    let mut states =
+        record.participants.iter().map(|ledger| record.state_at(*ledger, Instant::NEVER));
+    let is_fulfilled = states.all(|state| matches!(state, Some(State::Done | State::Duplicated)));
+    if is_stuck && !is_fulfilled && record.participants.contains(&process) {
         match changes.last().map(|last| last.state) {
             None => lane.bars.push(Style::Bad.label("never acts on it").marker_at(0.99)),
             Some(State::Done) => lane.bars.push(Style::Bad.label("never released").marker_at(0.99)),

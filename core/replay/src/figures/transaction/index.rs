@@ -65,6 +65,8 @@ pub(super) struct TransactionRecord {
     coordinator_incarnation: u16,
     /// The steps that hold a lock, as a bit mask.
     locked_step_mask: u32,
+    /// The ledger of each unit that is reserved for an order.
+    reservations: Vec<u32>,
     /// When each of its events was published (true) or delivered (false).
     events: Vec<(Instant, RequestKind, bool)>,
 }
@@ -263,6 +265,8 @@ impl TransactionIndex {
             }
         }
         let record = &mut self.records[position];
+        let is_order = matches!(what, Observed::Order { .. });
+        let state = if is_order { record.count_reservation(process, state) } else { state };
         if record.state_at(process, at) != Some(state) {
             record.changes.push(StateChange { at, process, state, balance_change: money });
         }
@@ -298,7 +302,11 @@ impl TransactionIndex {
         let is_late = record.ended == Instant::NEVER
             && matches!(
                 record.changes[..],
-                [StateChange { state: State::Refused, .. }, StateChange { state: State::Done, .. }]
+                [
+                    StateChange { state: State::Refused, .. },
+                    StateChange { state: State::Done, .. },
+                    ..
+                ]
             );
         (is_broken || is_late, record.ended.since(record.started))
     }
@@ -433,6 +441,21 @@ impl TransactionRecord {
         let silent =
             self.participants.iter().find(|process| self.state_at(**process, decided).is_none())?;
         (!self.has_reached(State::VotedNo, decided)).then_some((*silent, decided))
+    }
+
+    /// Counts a step of a ledger, and returns the ledger's state. A duplicate event may reserve a second unit, which one release leaves behind.
+    fn count_reservation(&mut self, ledger: u32, step: State) -> State {
+        let units = &mut self.reservations;
+        match (step, units.iter().position(|holder| *holder == ledger)) {
+            (State::Done, _) => units.push(ledger),
+            (State::Compensated, Some(unit)) => drop(units.remove(unit)),
+            _ => return step,
+        }
+        match units.iter().filter(|holder| **holder == ledger).count() {
+            0 => step,
+            1 => State::Done,
+            _ => State::Duplicated,
+        }
     }
 
     /// The position of a process among the lanes.

@@ -30,6 +30,8 @@ pub(super) enum State {
     GivenUp,
     // States of a saga participant.
     Done,
+    /// A ledger holds several units for one order.
+    Duplicated,
     Refused,
     Compensated,
 }
@@ -105,6 +107,7 @@ impl State {
             Self::RolledBack | Self::Compensated => ("compensated", Tone::Plain),
             Self::GivenUp => ("abandoned", Tone::Bad),
             Self::Done => ("step committed", Tone::Good),
+            Self::Duplicated => ("reserved twice", Tone::Bad),
             Self::Refused => ("rejected", Tone::Bad),
         }
     }
