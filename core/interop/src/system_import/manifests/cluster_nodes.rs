@@ -5,7 +5,7 @@ use serde_json::{Value, json};
 use super::images::Product;
 use crate::products::node_defaults;
 
-/// The replication of one cluster's node.
+/// The replication settings of the node that simulates an imported cluster.
 pub(super) struct ClusterNode {
     /// The node's key for `settings`.
     pub(super) key: &'static str,
