@@ -90,8 +90,19 @@ pub fn name(text: &str) -> String {
 
 /// Sanitises a text for display: one line, no invisible characters, and at most `limit` characters.
 pub fn shown(text: &str, limit: usize) -> String {
-    if text.len() <= limit && text.bytes().all(|byte| byte.is_ascii_graphic()) {
-        return text.to_owned();
+    sanitised(text, limit).into_owned()
+}
+
+/// Like [`shown`], but borrows a text that needs no change, as nearly all do.
+pub(crate) fn sanitised(text: &str, limit: usize) -> Cow<'_, str> {
+    let mut previous = ' ';
+    let is_kept = |letter: char| match (std::mem::replace(&mut previous, letter), letter) {
+        (_, '!'..='~') => true,
+        (' ', ' ') => false,
+        _ => visible_char(letter) == Some(letter) && !is_combining_mark(letter),
+    };
+    if text.len() <= limit && text.chars().all(is_kept) {
+        return Cow::Borrowed(text.trim_end());
     }
     // Untrusted text may be very long, so the scan is bounded.
     let mut visible_chars: Vec<char> = Vec::new();
@@ -103,7 +114,7 @@ pub fn shown(text: &str, limit: usize) -> String {
             visible_chars.push(letter);
         }
     }
-    truncate(&visible_chars, text, limit)
+    Cow::Owned(truncate(&visible_chars, text, limit))
 }
 
 fn truncate(visible_chars: &[char], original: &str, limit: usize) -> String {
@@ -190,6 +201,7 @@ mod tests {
         assert_eq!(name("a\u{202e}b\u{0}c\nd  e "), "abc d e");
         assert_eq!(name("e\u{301}\u{301}\u{301}\u{301}"), "e\u{301}\u{301}");
         assert_eq!(name("\u{200b}\u{200b}"), "");
+        assert_eq!([" a", "a  b", "a \u{d7} b "].map(name), ["a", "a b", "a \u{d7} b"]);
     }
 
     #[test]

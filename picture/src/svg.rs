@@ -132,6 +132,9 @@ fn write_attributes(out: &mut String, pairs: &[(&'static str, String)]) {
 
 /// Escapes text for XML, and drops the characters that XML forbids.
 fn write_escaped(out: &mut String, text: &str) {
+    if text.bytes().all(|byte| matches!(byte, b' ' | b'('..=b';' | b'?'..=b'~')) {
+        return out.push_str(text);
+    }
     for letter in text.chars() {
         match letter {
             '&' => out.push_str("&amp;"),

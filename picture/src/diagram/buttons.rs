@@ -41,9 +41,9 @@ impl Buttons<'_> {
             )
         });
         let calls = calls.collect();
-        let nodes = topology.nodes.iter().enumerate().filter_map(|(index, node)| {
+        let nodes = topology.nodes.iter().zip(words::describe_nodes(topology, frame));
+        let nodes = nodes.filter_map(|(node, label)| {
             let shapes = shapes_of(&mut targets.processes, |card| card.node() == node.name);
-            let label = words::describe_node(topology, frame, index);
             self.button(
                 ("data-node", node.name.clone()),
                 &Selected::Node(node.name.clone()),

@@ -1,7 +1,7 @@
 //! The descriptions of the diagram for screen readers and tooltips.
 
 use netsplit_base::frame::{Frame, ProcessFrame, RouteFrame};
-use netsplit_base::topology::{RouteShape, Topology};
+use netsplit_base::topology::{NodeShape, RouteShape, Topology};
 use netsplit_base::unit::Unit;
 
 use crate::lettering::{name, shown};
@@ -26,7 +26,13 @@ fn joined(mut parts: Vec<String>) -> String {
     parts.join(", ")
 }
 
-pub(super) fn describe_node(topology: &Topology, frame: &Frame, index: usize) -> String {
+/// The description of each node. It names the node's zones unless the whole design runs in one.
+pub(super) fn describe_nodes(topology: &Topology, frame: &Frame) -> Vec<String> {
+    let has_zones = topology.processes.windows(2).any(|pair| pair[0].zone != pair[1].zone);
+    (0..topology.nodes.len()).map(|node| describe_node(topology, frame, node, has_zones)).collect()
+}
+
+fn describe_node(topology: &Topology, frame: &Frame, index: usize, has_zones: bool) -> String {
     let node = &topology.nodes[index];
     let states = frame.processes.iter().skip(node.first as usize).take(node.members() as usize);
     let absent = states.clone().filter(|state| state.status == "absent").count();
@@ -48,16 +54,16 @@ pub(super) fn describe_node(topology: &Topology, frame: &Frame, index: usize) ->
     let queued: u64 = states.map(|state| u64::from(state.queued)).sum();
     parts.extend((queued > 0).then(|| format!("{queued} waiting")));
     parts.extend((up < count).then(|| format!("{up} of {count} up")));
-    parts.extend(zones_text(topology, index));
+    if has_zones {
+        parts.extend(zones_text(topology, node));
+    }
     joined(parts)
 }
 
-/// The zones of a node; `None` if the whole design runs in one.
-fn zones_text(topology: &Topology, node: usize) -> Option<String> {
-    let processes = &topology.processes;
-    processes.iter().find(|process| process.zone != processes[0].zone)?;
+fn zones_text(topology: &Topology, node: &NodeShape) -> Option<String> {
     let mut zones = Vec::new();
-    for process in processes.iter().filter(|process| process.node as usize == node) {
+    for process in topology.processes.iter().skip(node.first as usize).take(node.replicas as usize)
+    {
         let zone = name(&process.zone);
         if !zone.is_empty() && !zones.contains(&zone) {
             zones.push(zone);
@@ -104,7 +110,7 @@ pub fn describe(topology: &Topology, frame: &Frame) -> String {
         if process_count == 1 { "process" } else { "processes" },
         plural(frame.messages.len(), "message"),
     )];
-    sentences.extend((0..topology.nodes.len()).map(|node| describe_node(topology, frame, node)));
+    sentences.extend(describe_nodes(topology, frame));
     let routes = topology.routes.iter().zip(&frame.routes);
     sentences.extend(routes.map(|(route, state)| describe_route(topology, route, state)));
     sentences.join(". ") + "."

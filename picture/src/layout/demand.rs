@@ -6,7 +6,7 @@ use netsplit_model::internal::drawing::{Card, Cell, Content, GateRoom, Row, Styl
 
 use crate::figure::card::ICON_WIDTH_EMS;
 use crate::figure::{replicas, rows};
-use crate::lettering::{Face, name};
+use crate::lettering::{Face, NAME_LIMIT, sanitised};
 
 /// The height of a card with two lines, and with one.
 pub(super) const SMALL_HEIGHT: f64 = 3.3;
@@ -73,7 +73,7 @@ pub(super) fn distribute(lengths: &[Flex], room: f64) -> Vec<f64> {
 }
 
 fn text_width(face: Face, text: &str) -> f64 {
-    face.width(&name(text)) / face.size()
+    face.width(&sanitised(text, NAME_LIMIT)) / face.size()
 }
 
 /// The width of a card's name beside its icon.
