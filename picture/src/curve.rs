@@ -53,6 +53,11 @@ impl Curve {
             / self.length().max(1e-9)
     }
 
+    /// Straight lines that approximate the curve.
+    pub(crate) fn chords(&self) -> impl Iterator<Item = [Point; 2]> {
+        self.samples.windows(2).map(|pair| [pair[0].1, pair[1].1])
+    }
+
     /// The segments that have a length.
     pub(crate) fn segments(&self) -> impl DoubleEndedIterator<Item = &[Point; 4]> {
         self.segments.iter().filter(|segment| segment[0].distance(segment[3]) > 0.01)

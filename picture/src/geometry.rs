@@ -24,6 +24,11 @@ pub struct Rect {
     pub height: f64,
 }
 
+/// Several times faster than `hypot`, whose guard against overflow pixels do not need.
+fn length(dx: f64, dy: f64) -> f64 {
+    (dx * dx + dy * dy).sqrt()
+}
+
 impl Point {
     /// The point at these coordinates.
     pub const fn new(x: f64, y: f64) -> Self {
@@ -38,7 +43,7 @@ impl Point {
 
     /// Distance to another point.
     pub fn distance(self, other: Self) -> f64 {
-        libm::hypot(other.x - self.x, other.y - self.y)
+        length(other.x - self.x, other.y - self.y)
     }
 
     /// Interpolates linearly: a `share` of 0 gives this point, and 1 gives `other`.
@@ -118,7 +123,7 @@ impl Rect {
     pub fn distance(&self, point: Point) -> f64 {
         let dx = (self.x - point.x).max(point.x - self.right()).max(0.0);
         let dy = (self.y - point.y).max(point.y - self.bottom()).max(0.0);
-        libm::hypot(dx, dy)
+        length(dx, dy)
     }
 
     /// True if a point lies inside or on the border.

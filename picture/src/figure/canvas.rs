@@ -84,6 +84,8 @@ pub(crate) struct Canvas {
     pub taken: Vec<Rect>,
     /// The box of each line of text, which no token may cover.
     pub texts: Vec<Rect>,
+    /// The boxes around the queues, threads and values of cards, which no label of a request may cover.
+    pub contents: Vec<Rect>,
     /// The lines that must not cross a label.
     pub segments: Vec<[Point; 2]>,
     /// The number of words so far.
@@ -105,6 +107,7 @@ impl Canvas {
             segments: Vec::new(),
             words: 0,
             texts: Vec::new(),
+            contents: Vec::new(),
             layers: Default::default(),
         }
     }

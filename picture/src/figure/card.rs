@@ -1,6 +1,6 @@
 //! Draws one card: its name and state above its content, and notes below. A low card has them side by side.
 
-use netsplit_model::internal::drawing::{Card, Content, Label, Row, Stop, Style};
+use netsplit_model::internal::drawing::{Card, Content, Label, Row, Stop, Style, Token};
 
 use super::canvas::{Canvas, Paint, Path};
 use super::replicas;
@@ -11,6 +11,9 @@ use crate::scene::Anchor;
 
 /// The width of the icon before a card's name, in ems.
 pub(crate) const ICON_WIDTH_EMS: f64 = 1.4;
+
+/// The largest radius of a marker among the dots of a queue, in ems.
+const QUEUED_RADIUS: f64 = 0.72;
 
 /// The parts of a card. They depend on its box and not on its state, so nothing jumps.
 pub(super) struct CardLayout<'a> {
@@ -98,7 +101,7 @@ impl CardAreas {
         Self { name, side_label_area: beside_body, body, footer_lines }
     }
 
-    /// The name above the content, and up to two lines of notes below it.
+    /// The name above the content, and up to three lines of notes below it.
     fn stacked(em: f64, card: &Card, inner: Rect, aside: Rect) -> Self {
         let line_height = aside.height;
         let wraps = aside.width < 0.0
@@ -112,7 +115,10 @@ impl CardAreas {
         let is_divided = card.rows.iter().any(|row| row.content == Content::Compartment);
         let has_two_lines = !(is_tight || needs_line || is_divided)
             && (inner.width < em * 11.0 || spare_height > line_height * 4.0);
-        let lines = (spare_height / line_height).floor().clamp(0.0, 1.0 + f64::from(has_two_lines));
+        let has_three_lines =
+            has_two_lines && inner.width < em * 7.0 && spare_height > line_height * 4.2;
+        let max_lines = 1.0 + f64::from(has_two_lines) + f64::from(has_three_lines);
+        let lines = (spare_height / line_height).floor().clamp(0.0, max_lines);
         let body = Rect {
             y: name.bottom() + 1.0,
             height: inner.height - name.height - lines * line_height - 2.0,
@@ -210,10 +216,8 @@ impl<'a> CardLayout<'a> {
         }
     }
 
-    /// The point of a stop. The serial number of a request selects its thread, and its callee selects the row.
-    pub(super) fn stop_position(&self, stop: Stop, serial: u32, callee: Option<u32>) -> Point {
-        let rect = self.rect;
-        let center = self.rect.center();
+    /// The row of a stop: that of a request's callee, or else the last row that all callees share.
+    fn row_at(&self, stop: Stop, callee: Option<u32>) -> Option<(&Row, &RowLayout)> {
         let rows = || self.card.rows.iter().zip(&self.rows);
         let is_queued = matches!(stop, Stop::QueueTail | Stop::QueueHead);
         let chosen = rows().find(|(row, _)| {
@@ -221,11 +225,31 @@ impl<'a> CardLayout<'a> {
                 stop != Stop::Entrance && !(is_queued && row.content == Content::Compartment);
             is_inside && callee.is_some_and(|callee| row.callees.contains(&callee))
         });
-        let last = chosen.or_else(|| rows().rfind(|(row, _)| row.callees.is_empty()));
+        chosen.or_else(|| rows().rfind(|(row, _)| row.callees.is_empty()))
+    }
+
+    /// The radius of a request at a stop. It shrinks to the size of its thread, unless the figure follows it.
+    pub(super) fn marker_radius(&self, canvas: &Canvas, stop: Stop, token: &Token) -> f64 {
+        let queued = QUEUED_RADIUS * canvas.em;
+        let radius = match (stop, self.row_at(stop, token.callee)) {
+            (Stop::QueueTail | Stop::QueueHead, _) => queued,
+            (Stop::Middle, Some((_, places))) if places.slots.count > 0 => {
+                (places.slots.pitch * 0.45).max(queued * f64::from(token.is_followed))
+            }
+            _ => self.radius,
+        };
+        radius.min(self.radius)
+    }
+
+    /// The point of a stop. The serial number of a request selects its thread, and its callee selects the row.
+    pub(super) fn stop_position(&self, stop: Stop, serial: u32, callee: Option<u32>) -> Point {
+        let rect = self.rect;
+        let center = self.rect.center();
+        let last = self.row_at(stop, callee);
         // Wires meet the middle of a card, unless they continue through a row.
         let is_bare = |row: &Row| row.content == Content::Work && row.places + row.queue_scale == 0;
-        let y = chosen
-            .or(last.filter(|(row, _)| is_bare(row)))
+        let y = last
+            .filter(|(row, _)| !row.callees.is_empty() || is_bare(row))
             .map_or(center.y, |(_, places)| places.rect.center().y);
         match (stop, last) {
             (Stop::Entrance, _) if self.is_vertical => Point::new(center.x, rect.y),
@@ -238,11 +262,6 @@ impl<'a> CardLayout<'a> {
             (Stop::Exit, _) => Point::new(rect.right(), y),
             (Stop::QueueTail | Stop::QueueHead, Some((row, places))) => {
                 places.queue_position(row, (self.radius, serial), stop == Stop::QueueHead)
-            }
-            (Stop::Middle, Some((_, places))) if places.slots.count > 8 => {
-                let cell = places.slots.cell_center(serial % places.slots.count);
-                let inner = places.rect.grown(-self.radius.min(places.rect.height / 2.0));
-                Point::new(cell.x.min(inner.right()), cell.y.max(inner.y).min(inner.bottom()))
             }
             (Stop::Middle, Some((_, places))) if places.slots.count > 0 => {
                 places.slots.cell_center(serial % places.slots.count)
@@ -329,69 +348,72 @@ impl<'a> CardLayout<'a> {
         }
     }
 
-    /// Draws either the styled labels or the plain ones. An important label that does not fit is placed beside the card, well away
-    /// from the other `cards`.
+    /// The places for a label, best first. A note prefers the lines below the content.
+    fn label_places(&self, is_note: bool) -> Vec<(Rect, Anchor)> {
+        let lines = &self.footer_lines;
+        let mut places: Vec<_> = lines.iter().map(|line| (*line, Anchor::Start)).collect();
+        let pairs = lines.windows(2).filter(|pair| pair[0].y < pair[1].y);
+        places.extend(pairs.map(|pair| (pair[0].united(pair[1]), Anchor::Start)));
+        places.extend(lines.iter().map(|line| (line.grown(1.0), Anchor::End)));
+        places.insert(if is_note { places.len() } else { 0 }, (self.side_label_area, Anchor::End));
+        let aside = self.side_label_area;
+        let indent = aside.height * 0.6;
+        places.push((
+            Rect { x: aside.x + indent, width: aside.width - indent, ..aside },
+            Anchor::Start,
+        ));
+        places
+    }
+
+    /// Draws either the styled labels or the plain ones. An urgent label that does not fit is written beside the card, well away from the other `cards`.
     pub(super) fn draw_labels(&self, canvas: &mut Canvas, is_important: bool, cards: &[Rect]) {
         let card = self.card;
+        if self.is_absent() {
+            return;
+        }
         for (row, places) in card.rows.iter().zip(&self.rows) {
-            if (row.content == Content::Compartment) == is_important
-                && self.keeps_content()
-                && !self.is_absent()
-            {
+            if (row.content == Content::Compartment) == is_important && self.keeps_content() {
                 places.draw_captions(canvas, row);
             }
         }
-
+        // The dots of a queue say enough about it.
+        let may_overflow = |label: &Label| {
+            label.style != Style::Network
+                && card.rows.iter().all(|row| row.queue.iter().all(|run| run.0 == 0))
+        };
         let labels = [&card.status].into_iter().chain(&card.notes).chain([&card.tag]);
-        for (index, label) in labels
-            .enumerate()
-            .filter(|(_, label)| (label.style != Style::Plain) == is_important && !self.is_absent())
-        {
-            let mut places: Vec<_> =
-                self.footer_lines.iter().map(|line| (*line, Anchor::Start)).collect();
-            if let [first, second] = self.footer_lines[..]
-                && first.y < second.y
-            {
-                places.push((first.united(second), Anchor::Start));
+        for (index, label) in labels.enumerate() {
+            if label.text.is_empty() || (label.style != Style::Plain) != is_important {
+                continue;
             }
-            places.extend(self.footer_lines.iter().map(|line| (line.grown(1.0), Anchor::End)));
-            let is_note = (1..=card.notes.len()).contains(&index);
-            places.insert(
-                if is_note { places.len() } else { 0 },
-                (self.side_label_area, Anchor::End),
-            );
+            let mut places = self.label_places((1..=card.notes.len()).contains(&index));
             if index == 0 && !self.keeps_content() {
                 places.insert(0, (self.body.grown(2.0), Anchor::Middle));
             }
-            // A tag that is too long loses its last clause.
-            let short = label.text.rsplit_once(", ").filter(|_| index > card.notes.len());
-            let short = short.map(|(start, _)| Label { text: start.to_owned(), ..*label });
-            let versions = [label].into_iter().chain(&short);
-            let mut attempts =
-                versions.flat_map(|label| places.iter().map(move |place| (label, *place)));
-            let is_placed = attempts.any(|(label, place)| {
-                // Two labels on a line keep their distance.
-                let is_placed = canvas.try_draw_label(label, place);
-                if let Some(last) =
-                    canvas.taken.last_mut().filter(|_| is_placed && !label.text.is_empty())
-                {
-                    *last = Rect::around(last.center(), last.width + canvas.em, last.height);
-                }
-                is_placed
-            });
-            if !is_placed && is_important && index < 2 {
-                let others = cards
-                    .iter()
-                    .filter(|other| **other != self.rect && other.width * other.height > 0.0);
-                let others: Vec<_> = others.map(|other| other.grown(3.0)).collect();
-                canvas.draw_avoiding(&others, &|canvas| {
-                    canvas.try_label_beside(
-                        label,
-                        self.rect,
-                        &[SIDES[1], SIDES[0], SIDES[2], SIDES[3]],
-                    );
-                });
+            let mut write = |label: &Label| {
+                !label.text.is_empty()
+                    && places.iter().any(|place| canvas.try_draw_label(label, *place))
+            };
+            let is_tag = index > card.notes.len();
+            if write(label)
+                || is_tag && write(&Label { style: Style::Plain, text: card.protocol.clone() })
+            {
+                canvas.pad_last_label();
+            } else if is_important && (index == 0 || index == 1 && may_overflow(label)) {
+                self.draw_label_outside(canvas, label, cards);
             }
         }
+    }
+
+    fn draw_label_outside(&self, canvas: &mut Canvas, label: &Label, cards: &[Rect]) {
+        let others =
+            cards.iter().filter(|other| **other != self.rect && other.width * other.height > 0.0);
+        let others: Vec<_> = others.map(|other| other.grown(3.0)).collect();
+        let sides = [SIDES[1], SIDES[0], SIDES[2], SIDES[3]];
+        canvas.draw_avoiding(&others, &|canvas| {
+            canvas.place_label_over_lines(None, &mut |canvas| {
+                canvas.try_label_beside(label, self.rect, &sides)
+            });
+        });
     }
 }

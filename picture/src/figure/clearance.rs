@@ -12,7 +12,15 @@ impl Canvas {
     }
 
     pub(super) fn is_crossed(&self, rect: Rect) -> bool {
-        self.segments.iter().any(|ends| crosses(*ends, rect.grown(1.0)))
+        let rect = rect.grown(1.0);
+        self.segments.iter().any(|ends| crosses(*ends, rect))
+    }
+
+    /// Keeps later labels at a distance from the last one, so that the two do not read as a phrase.
+    pub(super) fn pad_last_label(&mut self) {
+        if let Some(last) = self.taken.last_mut() {
+            *last = Rect::around(last.center(), last.width + self.em, last.height);
+        }
     }
 
     /// Places a non-empty label with `place`. If only lines obstruct the label, a background patch hides them. `tint` is the colour of the shape under
@@ -43,12 +51,18 @@ impl Canvas {
 
 /// True if a segment meets a rectangle: their bounds overlap, and the corners are not all on one side of the segment.
 fn crosses([from, to]: [Point; 2], rect: Rect) -> bool {
+    if from.x.max(to.x) <= rect.x
+        || from.x.min(to.x) >= rect.right()
+        || from.y.max(to.y) <= rect.y
+        || from.y.min(to.y) >= rect.bottom()
+    {
+        return false;
+    }
     let dx = to.x - from.x;
     let dy = to.y - from.y;
     let center = rect.center();
     let distance = (center.x - from.x) * dy - (center.y - from.y) * dx;
-    Rect::around(from.towards(to, 0.5), dx.abs(), dy.abs()).overlaps(&rect)
-        && 2.0 * distance.abs() < rect.width * dy.abs() + rect.height * dx.abs()
+    2.0 * distance.abs() < rect.width * dy.abs() + rect.height * dx.abs()
 }
 
 #[cfg(test)]

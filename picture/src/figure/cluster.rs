@@ -5,9 +5,9 @@
 use netsplit_model::internal::drawing::{Card, Drawing, Label, Style, Token};
 
 use super::canvas::{Canvas, Layer, Paint, Path, on_circle};
-use super::symbols::{self, SIDES};
+use super::markers::{self, Marker};
 use super::text::{self, Font};
-use super::{flow, logs};
+use super::{flow, logs, symbols};
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
@@ -68,15 +68,17 @@ pub(super) fn draw(canvas: &mut Canvas, drawing: &Drawing, area: Rect) {
     }
     // The names of clients come first, because they cannot be left out.
     for (card, disc) in cards.iter().zip(&discs).rev() {
-        draw_caption(canvas, card, is_cut_off(card, cards), *disc, ring);
+        draw_caption(canvas, card, *disc, ring);
     }
     draw_partition(canvas, cards, &discs, server_count, ring.center());
     let token_position = |token: &Token| {
         let [from, to] = token.way.map(flow::stop_fraction);
         wire_point(token.place, from + (to - from) * token.progress)
     };
-    let boxes = symbols::tokens(canvas, &drawing.tokens, &token_position);
-    draw_message_labels(canvas, &drawing.tokens, &boxes);
+    let marker = |token| Marker::new(canvas, token, token_position(token), canvas.token_radius());
+    let markers: Vec<_> = drawing.tokens.iter().map(marker).collect();
+    markers::draw(canvas, &markers);
+    markers::draw_labels(canvas, &markers);
 }
 
 /// The areas of the ellipse and of the logs.
@@ -233,17 +235,8 @@ fn draw_client(canvas: &mut Canvas, disc: Disc) {
     canvas.draw_path(Paint::Solid(Style::Active), person);
 }
 
-/// True on a smaller side of a partition, unless a leader on that side can commit.
-fn is_cut_off(card: &Card, cards: &[Card]) -> bool {
-    let can_commit = |other: &Card| {
-        other.tag.style == Style::Good
-            && other.notes.get(1).is_some_and(|note| note.style == Style::Good)
-    };
-    card.side > 1 && !cards.iter().any(|other| other.side == card.side && can_commit(other))
-}
-
 /// The name of a client, or the role of a server and its note, on the side that faces outwards.
-fn draw_caption(canvas: &mut Canvas, card: &Card, is_cut_off: bool, disc: Disc, ring: Rect) {
+fn draw_caption(canvas: &mut Canvas, card: &Card, disc: Disc, ring: Rect) {
     let halo = disc.rect().grown(canvas.em * (HALO_WIDTH + 0.25));
     let line = canvas.em * 1.2;
     let (x, width, anchor) = if disc.center.x < ring.center().x - disc.radius * 0.3 {
@@ -271,31 +264,12 @@ fn draw_caption(canvas: &mut Canvas, card: &Card, is_cut_off: bool, disc: Disc, 
         }
     }
     let note = Some(&card.notes[1]).filter(|note| !note.text.is_empty());
-    labels.extend(note.or(is_cut_off.then_some(&cut_off)));
+    labels.extend(note.or(card.is_cut_off.then_some(&cut_off)));
     let region = Label { style: Style::Network, text: card.region.clone() };
     labels.extend(Some(&region).filter(|region| !region.text.is_empty()));
     let top = disc.center.y - labels.len() as f64 * line / 2.0;
     for (label, index) in labels.into_iter().zip(0..) {
         let place = (Rect::new(x, top + f64::from(index) * line, width, line), anchor);
         canvas.place_label_over_lines(None, &mut |canvas| canvas.try_draw_label(label, place));
-    }
-}
-
-/// Writes each distinct message name once, beside a message with that name.
-fn draw_message_labels(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
-    canvas.layer = Layer::Labels;
-    canvas.taken.extend(boxes);
-    let mut drawn_names = vec![""];
-    for Token { label, .. } in tokens {
-        if !drawn_names.contains(&label.text.as_str()) {
-            drawn_names.push(&label.text);
-            let matching_tokens =
-                tokens.iter().zip(boxes).filter(|(token, _)| token.label == *label);
-            canvas.place_label_over_lines(None, &mut |canvas| {
-                matching_tokens
-                    .clone()
-                    .any(|(_, rect)| canvas.try_label_beside(label, *rect, &SIDES))
-            });
-        }
     }
 }

@@ -1,12 +1,13 @@
 //! Draws cards, the wires between them, and the requests on their way.
 
 use netsplit_model::figures::ring::Ring;
-use netsplit_model::internal::drawing::{Content, Drawing, Stop, Token};
+use netsplit_model::internal::drawing::{Content, Drawing, Stop, Token, Wire};
 
 use super::canvas::{Canvas, Layer};
 use super::card::CardLayout;
+use super::markers::{self, Marker};
 use super::{keys, places, symbols, wires};
-use crate::geometry::Rect;
+use crate::geometry::{Point, Rect};
 use crate::layout::{Placement, Sheet, Track};
 
 /// The number of cards that the word limit of a figure allows for, and the words that each further card adds.
@@ -36,8 +37,6 @@ pub(crate) fn paint_cards(drawing: &Drawing, ring: Option<&Ring>, sheet: &Sheet)
         * usize::from(drawing.is_dense);
     canvas.draw_latencies(drawing);
     places::draw_frames(&mut canvas, drawing, &placement);
-    // The words so far never change, so they do not count as clutter.
-    canvas.reserve_callout_area(&drawing.callout);
     let cards = drawing.cards.iter().zip(&placement.cards);
     let cards: Vec<_> = cards.map(|(card, rect)| CardLayout::new(&canvas, card, *rect)).collect();
     let tracks = drawing.wires.iter().map(|wire| {
@@ -50,6 +49,10 @@ pub(crate) fn paint_cards(drawing: &Drawing, ring: Option<&Ring>, sheet: &Sheet)
     });
     let tracks: Vec<_> = tracks.collect();
     wires::draw(&mut canvas, drawing, &cards, &tracks);
+    canvas.layer = Layer::Shapes;
+    places::draw_zone_names(&mut canvas, drawing, &placement);
+    // The words so far never change, so they do not count as clutter.
+    canvas.reserve_callout_area(&drawing.callout);
     draw_cards(&mut canvas, (drawing, ring), &placement, &cards, &tracks);
     draw_tokens(&mut canvas, drawing, &cards, &tracks);
     canvas.taken.extend(&placement.cards);
@@ -79,7 +82,6 @@ fn draw_cards(
     tracks: &[Track],
 ) {
     let boxes = &placement.cards;
-    canvas.layer = Layer::Shapes;
     let longest_log = super::logs::longest_log(&drawing.cards);
     for frame in frames {
         frame.draw(canvas, longest_log);
@@ -102,10 +104,7 @@ fn draw_cards(
     let partitioned_wires = wire_curves.filter(|(wire, _)| wire.is_cut);
     partition_points.extend(partitioned_wires.map(|(_, track)| track.curve.point_at(track.middle)));
     canvas.draw_avoiding(boxes, &|canvas| {
-        // On this layer, wires pass behind a label.
-        canvas.layer = Layer::Labels;
         symbols::label_partition(canvas, &partition_points);
-        canvas.layer = Layer::Shapes;
         wires::draw_labels(canvas, drawing, tracks);
     });
     // Reserve part of the word budget for the labels beside requests.
@@ -116,40 +115,70 @@ fn draw_cards(
     canvas.words -= 6;
 }
 
-/// Draws the requests on their wires and cards, with their reasons.
+/// Draws the requests on their wires and cards, with their reasons. A queue has a marker for one request of each style; its dots stand for the rest.
 fn draw_tokens(
     canvas: &mut Canvas,
     drawing: &Drawing,
     frames: &[CardLayout<'_>],
     tracks: &[Track],
 ) {
-    let lane_offset = canvas.token_radius() * 1.15;
-    let is_vertical = canvas.is_vertical;
-    let token_position = |token: &Token| {
+    let mut markers = Vec::new();
+    let mut queued = Vec::new();
+    for token in markers::by_importance(&drawing.tokens) {
         let progress = symbols::ease_in_out(token.progress);
-        if !token.is_on_wire {
-            let [from, to] = token.way.map(|stop| {
-                frames[token.place as usize].stop_position(stop, token.serial, token.callee)
-            });
-            return from.towards(to, progress);
+        let place = token.place as usize;
+        if token.is_on_wire {
+            let at =
+                position_on_wire(canvas, (&drawing.wires[place], &tracks[place]), token, progress);
+            markers.push(Marker::new(canvas, token, at, canvas.token_radius()));
+            continue;
         }
-        // A rejected request turns back in front of its gate.
-        let track = &tracks[token.place as usize];
-        let has_gate = drawing.wires[token.place as usize].gate.is_some();
-        let gate_clearance = (lane_offset * 1.4 / track.curve.length()).min(track.middle * 0.8);
-        let [from, to] = token.way.map(|stop| match stop {
-            Stop::Middle => track.middle - gate_clearance * f64::from(has_gate),
-            stop => stop_fraction(stop),
-        });
-        // Responses are offset sideways from requests.
-        let side_offset = lane_offset
-            * f64::from(to < from && token.attempt > 0)
-            * libm::sin(progress * std::f64::consts::PI).sqrt();
-        let point = track.curve.point_at(from + (to - from) * progress);
-        if is_vertical { point.shifted(side_offset, 0.0) } else { point.shifted(0.0, side_offset) }
-    };
-    let tokens = symbols::tokens(canvas, &drawing.tokens, &token_position);
-    symbols::draw_token_labels(canvas, &drawing.tokens, &tokens);
+        let frame = &frames[place];
+        if token.way == [Stop::QueueTail, Stop::QueueHead] {
+            let key = (frame.stop_position(Stop::QueueHead, 0, token.callee), token.label.style);
+            if queued.contains(&key) {
+                continue;
+            }
+            queued.push(key);
+        }
+        let [from, to] =
+            token.way.map(|stop| frame.stop_position(stop, token.serial, token.callee));
+        let [start, end] = token.way.map(|stop| frame.marker_radius(canvas, stop, token));
+        let marker = Marker::new(
+            canvas,
+            token,
+            from.towards(to, progress),
+            start + (end - start) * progress,
+        );
+        markers.extend(marker.clear_of(&markers));
+    }
+    markers::draw(canvas, &markers);
+    markers::draw_labels(canvas, &markers);
+}
+
+fn position_on_wire(
+    canvas: &Canvas,
+    (wire, track): (&Wire, &Track),
+    token: &Token,
+    progress: f64,
+) -> Point {
+    let lane_offset = canvas.token_radius() * 1.15;
+    // A rejected request turns back in front of its gate.
+    let gate_clearance = (lane_offset * 1.4 / track.curve.length()).min(track.middle * 0.8);
+    let [from, to] = token.way.map(|stop| match stop {
+        Stop::Middle => track.middle - gate_clearance * f64::from(wire.gate.is_some()),
+        stop => stop_fraction(stop),
+    });
+    // Responses are offset sideways from requests.
+    let side_offset = lane_offset
+        * f64::from(to < from && token.attempt > 0)
+        * libm::sin(progress * std::f64::consts::PI).sqrt();
+    let point = track.curve.point_at(from + (to - from) * progress);
+    if canvas.is_vertical {
+        point.shifted(side_offset, 0.0)
+    } else {
+        point.shifted(0.0, side_offset)
+    }
 }
 
 /// The position of a stop along a wire.

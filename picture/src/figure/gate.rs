@@ -1,9 +1,9 @@
-//! Draws a gate (a circuit breaker, limit or pool): a bar across its wire, with the name and states on one side, and counts and timers on the other.
+//! Draws a gate (a circuit breaker, limit or pool): a bar across its wire, and beside it as much of its name, states and gauges as the wires leave room for.
 
 use netsplit_model::internal::drawing::{Gate, Label, Style};
 
 use super::canvas::{Canvas, Paint, Path};
-use super::text::{self, Font};
+use super::text;
 use crate::geometry::{Point, Rect};
 use crate::scene::Anchor;
 
@@ -12,8 +12,15 @@ const LINE_HEIGHT: f64 = 1.3;
 const STATE_HEIGHT: f64 = 1.7;
 const GAUGE_HEIGHT: f64 = 2.0;
 
+/// A form of a gate's heading: the lines of its name, above its states.
+#[derive(Clone, Copy)]
+struct Heading<'a> {
+    name: &'a [String],
+    states: &'a [Label],
+    states_per_line: usize,
+}
+
 struct Painter<'a> {
-    canvas: &'a mut Canvas,
     gate: &'a Gate,
     center: Point,
     /// Half the length of the bar.
@@ -25,21 +32,19 @@ struct Painter<'a> {
 /// Draws gates, given each wire's midpoint and length between the cards. Gates that reject calls are labelled first.
 pub(super) fn draw(canvas: &mut Canvas, gates: &[(&Gate, Point, f64)]) {
     for placed in gates {
-        Painter::new(canvas, *placed).draw_bar();
+        Painter::new(canvas, *placed).draw_bar(canvas);
     }
     for is_rejecting in [true, false] {
         for placed @ (gate, ..) in gates {
             if (gate.style == Style::Bad) == is_rejecting && !gate.name.is_empty() {
-                let mut painter = Painter::new(canvas, *placed);
-                let heading = painter.draw_heading();
-                painter.draw_gauges(heading);
+                Painter::new(canvas, *placed).draw_labels(canvas);
             }
         }
     }
 }
 
 impl<'a> Painter<'a> {
-    fn new(canvas: &'a mut Canvas, (gate, center, length): (&'a Gate, Point, f64)) -> Self {
+    fn new(canvas: &Canvas, (gate, center, length): (&'a Gate, Point, f64)) -> Self {
         let em = canvas.em;
         let is_vertical = canvas.is_vertical;
         let bar_half_length = canvas.token_radius() * if is_vertical { 1.2 } else { 1.7 };
@@ -48,21 +53,21 @@ impl<'a> Painter<'a> {
         } else {
             length - em * 0.5
         };
-        Self { canvas, gate, center, bar_half_length, available_width }
+        Self { gate, center, bar_half_length, available_width }
     }
 
     /// The bar is shut while the gate rejects calls.
-    fn draw_bar(&mut self) {
+    fn draw_bar(&self, canvas: &mut Canvas) {
         let (style, opening) = match self.gate.style {
             Style::Bad => (Style::Bad, 0.0),
             Style::Waiting => (Style::Waiting, 0.35),
             Style::Plain => (Style::Idle, 0.7),
             style => (style, 0.7),
         };
-        let em = self.canvas.em;
+        let em = canvas.em;
         let mut path = Path::default();
         let at = |part: f64| {
-            if self.canvas.is_vertical {
+            if canvas.is_vertical {
                 self.center.shifted(part * self.bar_half_length * 0.75, 0.0)
             } else {
                 self.center.shifted(0.0, part * self.bar_half_length)
@@ -72,124 +77,167 @@ impl<'a> Painter<'a> {
             path.add_polyline(&[at(side * opening), at(side)]);
         }
         let bounds = Rect::around(at(-1.0), 2.0, 2.0).united(Rect::around(at(1.0), 2.0, 2.0));
-        self.canvas.taken.push(bounds);
-        self.canvas.stroke(Paint::Line(style), path, em * 0.45);
+        canvas.taken.push(bounds);
+        canvas.stroke(Paint::Line(style), path, em * 0.45);
     }
 
-    /// A free box on the preferred side of the wire, or else on the other. The side -1 is above, or left in a vertical figure.
-    fn find_free_box(&self, width: f64, height: f64, side: f64) -> Option<Rect> {
-        let em = self.canvas.em;
-        let boxes = [side, -side].map(|side| {
-            let center = if self.canvas.is_vertical {
-                self.center.shifted(side * (self.bar_half_length + em * 0.3 + width / 2.0), 0.0)
+    /// A free box on one side of the bar, with no wire between them. The side -1 is above, or left in a vertical figure.
+    fn find_free_box(&self, canvas: &Canvas, size: Point, side: f64) -> Option<Rect> {
+        let em = canvas.em;
+        let offset = |across: f64, along: f64| {
+            if canvas.is_vertical {
+                self.center.shifted(side * (self.bar_half_length + em * 0.3 + across), along * 0.4)
             } else {
-                self.center.shifted(0.0, side * (self.bar_half_length + em * 0.6 + height / 2.0))
-            };
-            Rect::around(center, width, height)
+                self.center.shifted(along, side * (self.bar_half_length + em * 0.6 + across))
+            }
+        };
+        let depth = if canvas.is_vertical { size.x } else { size.y };
+        let dot = |across| Rect::around(offset(across, 0.0), 0.0, 0.0);
+        let distances = [0.0, em, 2.0 * em, 3.0 * em].into_iter();
+        let reachable = distances.take_while(|across| {
+            size.x <= self.available_width && !canvas.is_crossed(dot(0.0).united(dot(*across)))
         });
-        boxes
-            .into_iter()
-            .find(|rect| width <= self.available_width && self.canvas.is_free(*rect, ""))
+        let centers = reachable.flat_map(|across| {
+            [0.0, -1.5, 1.5, -3.0, 3.0].map(|along| offset(across + depth / 2.0, along * em))
+        });
+        centers
+            .map(|center| Rect::around(center, size.x, size.y))
+            .find(|rect| canvas.is_free(*rect, ""))
     }
 
-    /// Draws the name above the states. Depending on the space, the states form a row or a stack, or only the current state is shown.
-    fn draw_heading(&mut self) -> Option<Rect> {
-        let em = self.canvas.em;
-        let font = self.canvas.label_font(Style::Plain);
+    /// The boxes of a heading and of the gauges: on opposite sides of the wire, or else one above the other.
+    fn find_free_boxes(&self, canvas: &Canvas, heading: Point, gauges: Point) -> Option<[Rect; 2]> {
+        let opposite = |side: f64| {
+            Some([
+                self.find_free_box(canvas, heading, side)?,
+                self.find_free_box(canvas, gauges, -side)?,
+            ])
+        };
+        let stacked = |side: f64| {
+            let size = Point::new(heading.x.max(gauges.x), heading.y + gauges.y);
+            let rect = self.find_free_box(canvas, size, side)?;
+            Some([
+                Rect { height: heading.y, ..rect },
+                Rect { y: rect.y + heading.y, height: gauges.y, ..rect },
+            ])
+        };
+        opposite(-1.0).or_else(|| opposite(1.0)).or_else(|| stacked(-1.0)).or_else(|| stacked(1.0))
+    }
+
+    /// Draws the fullest form that no wire crosses. Only the smallest forms may hide a wire.
+    fn draw_labels(&self, canvas: &mut Canvas) {
         let gate = self.gate;
-        let padding = em * if self.canvas.is_vertical { 0.7 } else { 1.4 };
-        let width_of = |state: &Label| font.width(&state.text) + padding;
+        let name = canvas.label_font(Style::Plain).wrap(&gate.name, self.available_width);
         let current = gate.states.iter().position(|state| state.style != Style::Idle);
-        let current = current.map_or(&[][..], |index| &gate.states[index..=index]);
-        let name = font.wrap(&gate.name, self.available_width);
-        let name_height = em * LINE_HEIGHT * name.len() as f64;
-        for (states, per_line, top) in [
-            (&gate.states[..], 3, name_height),
-            (&gate.states[..], 1, name_height),
-            (current, 1, name_height),
-            (current, 1, 0.0),
-        ] {
-            let lines =
-                states.chunks(per_line).map(|line| (line, line.iter().map(width_of).sum::<f64>()));
-            let width = lines
-                .clone()
-                .map(|(_, width)| width)
-                .fold(font.max_line_width(&name) * f64::from(top > 0.0), f64::max);
-            let Some(rect) =
-                self.find_free_box(width, top + em * STATE_HEIGHT * lines.len() as f64, -1.0)
-            else {
-                continue;
-            };
-            if top > 0.0 {
-                self.canvas.draw_text_lines(
-                    font,
-                    "f-text",
-                    (Rect { height: top, ..rect }, Anchor::Middle),
-                    &name,
-                );
-            }
-            for ((line, width), row) in lines.zip(0..) {
-                let mut cell = Rect::new(
-                    rect.center().x - width / 2.0,
-                    rect.y + top + f64::from(row) * em * STATE_HEIGHT,
-                    0.0,
-                    em * STATE_HEIGHT,
-                );
-                for state in line {
-                    (cell.x, cell.width) = (cell.right(), width_of(state));
-                    self.draw_state(font, state, cell.grown(-em * 0.1));
-                }
-            }
-            self.canvas.taken.push(rect);
-            return Some(rect);
-        }
-        None
-    }
-
-    fn draw_state(&mut self, font: Font, state: &Label, rect: Rect) {
-        let (paint, class) = match state.style {
-            Style::Idle => (Paint::Class("f-tray"), text::color_class(Style::Idle)),
-            // White text would be illegible on the amber of shapes.
-            Style::Waiting => (Paint::Class("f-text-busy"), "f-text-inverse"),
-            style => (Paint::Solid(style), "f-text-inverse"),
-        };
-        self.canvas.draw_rect(paint, rect, rect.height * 0.3);
-        self.canvas.draw_text(
-            font,
-            class,
-            (rect.center(), Anchor::Middle),
-            rect.width,
-            &state.text,
+        let row = Heading { name: &name, states: &gate.states, states_per_line: 3 };
+        let stack = Heading { states_per_line: 1, ..row };
+        let short =
+            Heading { states: current.map_or(&[], |index| &gate.states[index..=index]), ..row };
+        let nameless = Heading { name: &[], ..short };
+        let gauges = Point::new(
+            self.available_width.min(canvas.em * 9.5),
+            canvas.em * GAUGE_HEIGHT * gate.gauges.len() as f64,
         );
+        let with_gauges = |canvas: &mut Canvas, heading: Heading<'_>| {
+            let boxes = self.find_free_boxes(canvas, heading.size(canvas), gauges);
+            boxes
+                .inspect(|[above, below]| {
+                    heading.draw(canvas, *above);
+                    self.draw_gauges(canvas, Rect::around(below.center(), gauges.x, gauges.y));
+                })
+                .is_some()
+        };
+        let alone = |canvas: &mut Canvas, heading: Heading<'_>| {
+            let size = heading.size(canvas);
+            let rect =
+                [-1.0, 1.0].into_iter().find_map(|side| self.find_free_box(canvas, size, side));
+            rect.filter(|_| size.y > 0.0).inspect(|rect| heading.draw(canvas, *rect)).is_some()
+        };
+        let is_drawn = [row, stack, short].into_iter().any(|heading| with_gauges(canvas, heading))
+            || [row, short].into_iter().any(|heading| alone(canvas, heading))
+            || with_gauges(canvas, nameless);
+        if !is_drawn {
+            canvas.place_label_over_lines(None, &mut |canvas| {
+                alone(canvas, short) || alone(canvas, nameless)
+            });
+        }
     }
 
-    /// Draws the gauges across the wire from the heading, or else beyond the heading.
-    fn draw_gauges(&mut self, heading: Option<Rect>) {
-        let em = self.canvas.em;
-        let gauges = &self.gate.gauges;
-        let width = self.available_width.min(em * 9.5);
-        let height = em * GAUGE_HEIGHT * gauges.len() as f64;
-        let fallback_box = heading.map(|heading| {
-            let side = (heading.center().y - self.center.y).signum();
-            let distance = f64::midpoint(heading.height, height) + 1.0;
-            Rect::around(heading.center().shifted(0.0, side * distance), width, height)
-        });
-        let fallback_box = fallback_box.filter(|rect| self.canvas.is_free(*rect, ""));
-        let Some(rect) = self.find_free_box(width, height, 1.0).or(fallback_box) else {
-            return;
-        };
-        for ((label, level), row) in gauges.iter().zip(0..) {
+    fn draw_gauges(&self, canvas: &mut Canvas, rect: Rect) {
+        let em = canvas.em;
+        for ((label, level), row) in self.gate.gauges.iter().zip(0..) {
             let line = Rect {
                 height: em * LINE_HEIGHT,
                 ..rect.shifted(0.0, f64::from(row) * em * GAUGE_HEIGHT)
             };
-            if self.canvas.try_draw_label(label, (line, Anchor::Middle)) {
-                let track = Rect::new(line.x + em * 0.5, line.bottom(), width - em, em * 0.36);
-                self.canvas.draw_rect(Paint::Class("f-tray"), track, em * 0.18);
+            if canvas.try_draw_label(label, (line, Anchor::Middle)) {
+                let track = Rect::new(line.x + em * 0.5, line.bottom(), rect.width - em, em * 0.36);
+                canvas.draw_rect(Paint::Class("f-tray"), track, em * 0.18);
                 let filled = Rect { width: track.width * level.clamp(0.0, 1.0), ..track };
-                self.canvas.draw_rect(Paint::Solid(label.style), filled, em * 0.18);
+                canvas.draw_rect(Paint::Solid(label.style), filled, em * 0.18);
             }
         }
-        self.canvas.taken.push(rect);
+        canvas.taken.push(rect);
     }
+}
+
+impl Heading<'_> {
+    fn name_height(self, canvas: &Canvas) -> f64 {
+        canvas.em * LINE_HEIGHT * self.name.len() as f64
+    }
+
+    fn size(self, canvas: &Canvas) -> Point {
+        let lines = self.states.chunks(self.states_per_line);
+        let height = self.name_height(canvas) + canvas.em * STATE_HEIGHT * lines.len() as f64;
+        let name_width = canvas.label_font(Style::Plain).max_line_width(self.name);
+        Point::new(lines.map(|line| states_width(canvas, line)).fold(name_width, f64::max), height)
+    }
+
+    fn draw(self, canvas: &mut Canvas, rect: Rect) {
+        let em = canvas.em;
+        let name = Rect { height: self.name_height(canvas), ..rect };
+        canvas.draw_text_lines(
+            canvas.label_font(Style::Plain),
+            "f-text",
+            (name, Anchor::Middle),
+            self.name,
+        );
+        for (line, row) in self.states.chunks(self.states_per_line).zip(0..) {
+            let x = rect.center().x - states_width(canvas, line) / 2.0;
+            let mut cell = Rect::new(
+                x,
+                name.bottom() + f64::from(row) * em * STATE_HEIGHT,
+                0.0,
+                em * STATE_HEIGHT,
+            );
+            for state in line.chunks(1) {
+                cell.x = cell.right();
+                cell.width = states_width(canvas, state);
+                draw_state(canvas, &state[0], cell.grown(-em * 0.1));
+            }
+        }
+        canvas.taken.push(rect);
+    }
+}
+
+fn states_width(canvas: &Canvas, states: &[Label]) -> f64 {
+    let padding = canvas.em * if canvas.is_vertical { 0.7 } else { 1.4 };
+    states.iter().map(|state| canvas.label_font(Style::Plain).width(&state.text) + padding).sum()
+}
+
+fn draw_state(canvas: &mut Canvas, state: &Label, rect: Rect) {
+    let (paint, class) = match state.style {
+        Style::Idle => (Paint::Class("f-tray"), text::color_class(Style::Idle)),
+        // White text would be illegible on the amber of shapes.
+        Style::Waiting => (Paint::Class("f-text-busy"), "f-text-inverse"),
+        style => (Paint::Solid(style), "f-text-inverse"),
+    };
+    canvas.draw_rect(paint, rect, rect.height * 0.3);
+    canvas.draw_text(
+        canvas.label_font(Style::Plain),
+        class,
+        (rect.center(), Anchor::Middle),
+        rect.width,
+        &state.text,
+    );
 }

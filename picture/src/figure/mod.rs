@@ -11,6 +11,7 @@ mod gate;
 mod keys;
 mod lanes;
 mod logs;
+mod markers;
 mod places;
 pub(crate) mod replicas;
 pub(crate) mod rows;

@@ -13,13 +13,19 @@ pub(super) fn zone_paint(zone: &Label) -> Paint {
     Paint::Class(if zone.style == Style::Bad { "f-zone is-down" } else { "f-zone" })
 }
 
-/// Draws the frames of the regions or zones, with their names.
+/// Draws the frames of the regions or zones.
 pub(super) fn draw_frames(canvas: &mut Canvas, drawing: &Drawing, placement: &Placement) {
-    let em = canvas.em;
     canvas.layer = Layer::Wires;
     for &(zone, frame) in &placement.frames {
+        canvas.draw_rect(zone_paint(&drawing.zones[zone]), frame, canvas.em * 0.8);
+    }
+}
+
+/// Writes the name of each frame along its top, as far left as the wires allow.
+pub(super) fn draw_zone_names(canvas: &mut Canvas, drawing: &Drawing, placement: &Placement) {
+    let em = canvas.em;
+    for &(zone, frame) in &placement.frames {
         let zone = &drawing.zones[zone];
-        canvas.draw_rect(zone_paint(zone), frame, em * 0.8);
         let line =
             Rect::new(frame.x + em * 0.6, frame.y + em * 0.15, frame.width - em * 1.2, em * 1.3);
         let font = canvas.label_font(zone.style);
@@ -29,7 +35,22 @@ pub(super) fn draw_frames(canvas: &mut Canvas, drawing: &Drawing, placement: &Pl
         } else {
             zone.text.clone()
         };
-        canvas.draw_text_lines(font, color_class(zone.style), (line, Anchor::Start), &[text]);
+        let width = font.width(&text).min(line.width);
+        let steps = 0..=((line.width - width) / em) as u32;
+        let places = steps.map(|step| Rect { x: line.x + f64::from(step) * em, width, ..line });
+        let lines = [text];
+        canvas.place_label_over_lines(None, &mut |canvas| {
+            let place = places.clone().find(|place| !canvas.is_crossed(*place));
+            if let Some(place) = place {
+                canvas.draw_text_lines(
+                    font,
+                    color_class(zone.style),
+                    (place, Anchor::Start),
+                    &lines,
+                );
+            }
+            place.is_some()
+        });
         if let Some(name) = canvas.taken.last() {
             canvas.targets.zones.push((zone.text.clone(), name.grown(3.0)));
         }

@@ -74,6 +74,13 @@ impl Grid {
     }
 
     fn draw_dots(&self, canvas: &mut Canvas, paint: Paint, cells: std::ops::Range<u32>) {
+        if cells.is_empty() {
+            return;
+        }
+        let corners =
+            [cells.start - cells.start % self.rows, cells.end.next_multiple_of(self.rows) - 1];
+        let [first, last] = corners.map(|index| Rect::around(self.cell_center(index), 0.0, 0.0));
+        canvas.contents.push(first.united(last).grown(self.pitch.abs() / 2.0));
         let mut path = Path::default();
         cells.for_each(|index| path.add_dot(self.cell_center(index)));
         canvas.stroke(paint, path, self.pitch.abs() * 0.78);
@@ -125,8 +132,11 @@ impl RowLayout {
         ];
         for (caption, (x, anchor)) in row.captions.iter().zip(starts).rev() {
             let above = Rect { x, width: line.right() - x, ..line };
-            if !canvas.try_draw_label(caption, (above, Anchor::Start)) {
-                canvas.try_draw_label(caption, (line, anchor));
+            if !caption.text.is_empty()
+                && (canvas.try_draw_label(caption, (above, Anchor::Start))
+                    || canvas.try_draw_label(caption, (line, anchor)))
+            {
+                canvas.pad_last_label();
             }
         }
     }
@@ -248,6 +258,7 @@ pub(super) fn draw(
             let width =
                 (canvas.label_font(Style::Plain).width("served v000") + canvas.em).min(rect.width);
             let rect = Rect::around(rect.center(), width, rect.height.min(canvas.em * 2.0));
+            canvas.contents.push(rect);
             for label in &row.chips {
                 draw_chip(canvas, label, rect);
             }

@@ -1,14 +1,21 @@
 //! Symbols for requests and their outcomes. Each style has a symbol, so no meaning relies on colour alone.
 
-use netsplit_model::internal::drawing::{Label, Style, Token};
+use netsplit_model::internal::drawing::{Label, Style};
 
-use super::canvas::{Canvas, Layer, Paint, Path};
+use super::canvas::{Canvas, Paint, Path};
 use crate::geometry::{Point, Rect};
-use crate::scene::Anchor;
 
-/// Above, below, right and left.
-pub(super) const SIDES: [(f64, f64); 6] =
-    [(0.0, -1.0), (0.0, 1.0), (1.0, 0.0), (-1.0, 0.0), (-1.0, -1.0), (-1.0, 1.0)];
+/// Above, below, right and left, and then the corners.
+pub(super) const SIDES: [(f64, f64); 8] = [
+    (0.0, -1.0),
+    (0.0, 1.0),
+    (1.0, 0.0),
+    (-1.0, 0.0),
+    (-1.0, -1.0),
+    (-1.0, 1.0),
+    (1.0, -1.0),
+    (1.0, 1.0),
+];
 
 /// A disc with the symbol of its style: a tick, a cross, a clock or a dash.
 pub(crate) fn draw_status_disc(canvas: &mut Canvas, style: Style, center: Point, radius: f64) {
@@ -47,71 +54,6 @@ pub(super) fn disc_avoiding_text(canvas: &Canvas, center: Point, radius: f64) ->
         .unwrap_or((center, min_radius))
 }
 
-/// Draws tokens at their places, and returns the box of each.
-pub(super) fn tokens(
-    canvas: &mut Canvas,
-    tokens: &[Token],
-    place: &dyn Fn(&Token) -> Point,
-) -> Vec<Rect> {
-    canvas.layer = Layer::Tokens;
-    let mut boxes = Vec::new();
-    let discs = tokens.iter().map(|token| {
-        let size = canvas.token_radius() * if token.attempt == 0 { 0.5 } else { 1.0 };
-        let ring_scale = if token.timer.is_some() { 1.28 } else { 1.0 };
-        let (center, reach) = disc_avoiding_text(canvas, place(token), size * ring_scale);
-        (center, reach / ring_scale)
-    });
-    let discs: Vec<_> = discs.collect();
-    for (index, (token, &(center, radius))) in tokens.iter().zip(&discs).enumerate() {
-        let style = token.label.style;
-        let is_covered = discs[index + 1..]
-            .iter()
-            .any(|(other, reach)| other.distance(center) < reach + radius * 0.7);
-        canvas.draw_circle(Paint::Class("p-ground"), center, radius + 2.0);
-        draw_status_disc(canvas, style, center, radius);
-        if radius >= canvas.em * 0.6 && !is_covered {
-            let symbol = if style == Style::Repeat {
-                token.attempt.to_string()
-            } else {
-                token.initial.clone()
-            };
-            canvas.draw_text(
-                canvas.name_font(),
-                "f-text-inverse",
-                (center, Anchor::Middle),
-                radius * 3.0,
-                &symbol,
-            );
-        }
-        if let Some(message) = &token.message {
-            canvas.targets.add_token(message, center, radius);
-        }
-        if let Some(left) = token.timer {
-            draw_timer(canvas, center, radius * 1.28, left);
-        }
-        boxes.push(Rect::around(center, radius * 2.3, radius * 2.3));
-    }
-    boxes
-}
-
-/// Writes each reason beside one of the tokens that have it, failures first.
-pub(super) fn draw_token_labels(canvas: &mut Canvas, tokens: &[Token], boxes: &[Rect]) {
-    canvas.layer = Layer::Labels;
-    canvas.taken.extend(boxes);
-    let mut labelled: Vec<&String> = Vec::new();
-    for is_failure in [true, false] {
-        for (token, rect) in tokens.iter().zip(boxes) {
-            let label = &token.label;
-            if (label.style == Style::Bad) == is_failure
-                && !labelled.contains(&&label.text)
-                && canvas.try_label_beside(label, *rect, &SIDES)
-            {
-                labelled.push(&label.text);
-            }
-        }
-    }
-}
-
 /// Draws a network partition along a line.
 pub(crate) fn wall(canvas: &mut Canvas, points: &[Point]) {
     let mut zigzag = Vec::new();
@@ -136,7 +78,11 @@ pub(super) fn label_partition(canvas: &mut Canvas, points: &[Point]) {
     let text = if canvas.is_narrow() { "partition" } else { "network partition" };
     let label = Label { style: Style::Bad, text: text.to_owned() };
     let size = canvas.em * 0.6;
-    points.iter().any(|at| canvas.try_label_beside(&label, Rect::around(*at, size, size), &SIDES));
+    canvas.place_label_over_lines(None, &mut |canvas| {
+        points
+            .iter()
+            .any(|at| canvas.try_label_beside(&label, Rect::around(*at, size, size), &SIDES))
+    });
 }
 
 /// An ease-in-out curve for a progress from 0 to 1.

@@ -23,7 +23,7 @@ impl Font {
     }
 
     pub(crate) fn width(self, text: &str) -> f64 {
-        self.face().width(&lettering::shown(text, LABEL_LIMIT)) * self.size / self.face().size()
+        self.face().width(&lettering::sanitised(text, LABEL_LIMIT)) * self.size / self.face().size()
     }
 
     pub(crate) fn line_height(self) -> f64 {
@@ -32,8 +32,11 @@ impl Font {
 
     /// Breaks a text into lines at spaces and hyphens. A word that is too long stays whole.
     pub(crate) fn wrap(self, text: &str, width: f64) -> Vec<String> {
+        if !text.is_empty() && self.width(text) <= width {
+            return vec![lettering::shown(text, LABEL_LIMIT)];
+        }
         let mut lines: Vec<String> = Vec::new();
-        for word in lettering::shown(text, LABEL_LIMIT).split_inclusive([' ', '-']) {
+        for word in lettering::sanitised(text, LABEL_LIMIT).split_inclusive([' ', '-']) {
             match lines.last_mut() {
                 Some(line) if self.width(&[line, word].concat()) <= width => line.push_str(word),
                 _ => lines.push(word.to_owned()),
@@ -117,7 +120,7 @@ impl Canvas {
         text: &str,
     ) {
         let face = font.face();
-        let text = lettering::shown(text, LABEL_LIMIT);
+        let text = lettering::sanitised(text, LABEL_LIMIT);
         let text = face.fit(&text, (width + 0.01) * face.size() / font.size);
         if !text.is_empty() {
             self.words += word_count(&text);
@@ -227,9 +230,9 @@ impl Canvas {
     pub(crate) fn is_free(&self, rect: Rect, text: &str) -> bool {
         let is_inside = self.sheet.united(rect.grown(1.0)) == self.sheet;
         is_inside
-            && !self.is_crossed(rect)
             && word_count(text) <= self.max_words.saturating_sub(self.words)
             && !self.taken.iter().any(|other| other.overlaps(&rect))
+            && !self.is_crossed(rect)
     }
 
     /// Draws a label in a box if it fits there, wrapped if need be. True if it is drawn or empty.
@@ -279,7 +282,7 @@ impl Canvas {
                     rect.x = rect.x.min(self.sheet.width - width - 3.0).max(3.0);
                 }
                 if width > 0.0 && self.is_free(rect.grown(-0.5), &label.text) {
-                    // A request's label may stand on the dots of a queue.
+                    // A moving label may pass over the edge of a card.
                     if self.layer == Layer::Labels {
                         self.draw_rect(
                             Paint::Class("p-ground"),

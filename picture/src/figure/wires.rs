@@ -94,6 +94,7 @@ pub(super) fn draw(
             from.card.node != to.card.node && !is_migration,
         );
         if !is_migration {
+            canvas.segments.extend(track.curve.chords());
             let mut path = Path::default();
             add_curve(&mut path, &track.curve);
             canvas.targets.add_connection(
@@ -106,31 +107,44 @@ pub(super) fn draw(
     strokes.draw(canvas);
 }
 
-/// Writes the labels of the wires, problems first. A latency or packet loss is written once for each column that its wires leave.
+/// Writes the labels of the wires, problems first. A latency or packet loss is written once for each column that its wires leave. A plain
+/// label is left out if it would hide a wire.
 pub(super) fn draw_labels(canvas: &mut Canvas, drawing: &Drawing, tracks: &[Track]) {
-    let mut labelled = Vec::new();
-    for is_plain in [false, true] {
-        for (wire, track) in drawing.wires.iter().zip(tracks) {
-            let key = (drawing.column_of(wire.ends[0]), &wire.label);
-            let is_listed = wire.label.style == Style::Network
-                && !drawing.latencies.is_empty()
-                && wire.junctions != [false; 2];
-            if (wire.label.style == Style::Plain) != is_plain
-                || wire.emphasis == Emphasis::Hidden
-                || is_listed
-                || labelled.contains(&key)
-            {
-                continue;
-            }
-            let size = canvas.token_radius() * if is_plain { 0.6 } else { 1.4 };
-            let is_drawn = canvas.try_label_beside(
-                &wire.label,
-                Rect::around(track.curve.point_at(track.middle), size, size),
-                &SIDES,
-            );
-            if is_drawn && matches!(wire.label.style, Style::Network | Style::Waiting) {
-                labelled.push(key);
-            }
+    let has_label = |(wire, _): &(&Wire, &Track)| {
+        let is_listed = wire.label.style == Style::Network
+            && !drawing.latencies.is_empty()
+            && wire.junctions != [false; 2];
+        !wire.label.text.is_empty() && wire.emphasis != Emphasis::Hidden && !is_listed
+    };
+    let labelled: Vec<_> = drawing.wires.iter().zip(tracks).filter(has_label).collect();
+    let shares_label = |wire: &Wire, other: &Wire| {
+        matches!(wire.label.style, Style::Network | Style::Waiting)
+            && wire.label == other.label
+            && drawing.column_of(wire.ends[0]) == drawing.column_of(other.ends[0])
+    };
+    for (index, (wire, track)) in labelled.iter().enumerate() {
+        if wire.label.style == Style::Plain
+            || labelled[..index].iter().any(|(other, _)| shares_label(wire, other))
+        {
+            continue;
         }
+        let others = labelled[index + 1..].iter().filter(|(other, _)| shares_label(wire, other));
+        canvas.place_label_over_lines(None, &mut |canvas| {
+            try_label(canvas, wire, track)
+                || others.clone().any(|(wire, track)| try_label(canvas, wire, track))
+        });
     }
+    for (wire, track) in labelled.iter().filter(|(wire, _)| wire.label.style == Style::Plain) {
+        try_label(canvas, wire, track);
+    }
+}
+
+/// Writes a wire's label beside its middle, or else a little before or after it.
+fn try_label(canvas: &mut Canvas, wire: &Wire, track: &Track) -> bool {
+    let size = canvas.token_radius() * if wire.label.style == Style::Plain { 0.6 } else { 1.4 };
+    [0.0, 0.25, -0.25].into_iter().any(|shift| {
+        let at =
+            track.curve.point_at(track.middle + shift * track.gap / track.curve.length().max(1.0));
+        canvas.try_label_beside(&wire.label, Rect::around(at, size, size), &SIDES)
+    })
 }

@@ -96,6 +96,8 @@ impl Grid {
                     *height = FLAT_HEIGHT;
                 } else if *width > 2.0 * share {
                     *height += 4.0;
+                } else if *width > 1.4 * share {
+                    *height += 1.3;
                 }
             }
         }
@@ -335,7 +337,7 @@ impl Grid {
         let vertices = || segment.iter().map(|vertex| &self.vertices[*vertex]);
         // Stacked cards have no height to spare, so their content spreads out.
         let widening =
-            if self.is_vertical && !drawing.is_dense && !self.is_canvas { 2.1 } else { 1.0 };
+            if self.is_vertical && !drawing.is_dense && !self.is_canvas { 2.6 } else { 1.0 };
         let layer = &self.layers[self.vertices[segment[0]].layer];
         let thickness = layer.end - layer.start;
         let wanted_breadth = |card: usize| {

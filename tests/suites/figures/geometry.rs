@@ -15,6 +15,7 @@ use netsplit_tests::{labs, seeds};
 use rayon::prelude::*;
 use serde_json::{Value, json};
 
+use super::drawings::playback_query;
 use super::shapes;
 use super::text_boxes;
 
@@ -90,11 +91,15 @@ impl Pictures {
         Self { run, replay, positions: document.positions() }
     }
 
+    fn sheet(&self, width: f64) -> Sheet {
+        Sheet::document((width, 380.0), &self.run.summary.topology, &self.positions)
+    }
+
     /// The system figure and the diagram, as `netsplit render` draws them for a width.
     fn at(&self, seconds: f64, width: f64) -> [Scene; 2] {
         let at = Instant::from_secs(seconds);
         let topology = &self.run.summary.topology;
-        let sheet = Sheet::document((width, 380.0), topology, &self.positions);
+        let sheet = self.sheet(width);
         let figure = self.replay.figure(SYSTEM, at).expect("the design has a client");
         let diagram = Diagram::new(topology.clone(), latencies(&self.run.plan, at));
         let marks = Marks { interactive: true, ..Marks::default() };
@@ -106,18 +111,24 @@ impl Pictures {
 
     fn problems(&self, name: &str, seconds: f64) -> Vec<String> {
         let nodes = self.run.summary.topology.nodes.len();
+        let playing = self
+            .replay
+            .figure(&playback_query(SYSTEM), Instant::from_secs(seconds))
+            .expect("offered");
         let mut problems = Vec::new();
         for (width, max_height) in
             [(390.0, f64::MAX), (624.0, if nodes <= 5 { 400.0 } else { f64::MAX }), (840.0, 900.0)]
         {
-            for (kind, scene) in ["figure", "diagram"].into_iter().zip(self.at(seconds, width)) {
+            let frame = draw_figure(&playing, &self.sheet(width), true).scene;
+            let scenes = ["figure", "diagram"].into_iter().zip(self.at(seconds, width));
+            for (kind, scene) in scenes.chain([("playback", frame)]) {
                 let mut found = shapes::problems(&scene);
                 if nodes <= 20 && (scene.width > width || scene.height > max_height) {
                     found.push(format!("it is {} by {}", scene.width, scene.height));
                 }
-                problems.extend(
-                    found.iter().map(|problem| format!("{name}, {kind} at {width}: {problem}")),
-                );
+                problems.extend(found.iter().map(|problem| {
+                    format!("{name}, {kind} at {seconds} s and {width} px: {problem}")
+                }));
             }
         }
         problems
@@ -144,8 +155,12 @@ fn has_text(scene: &Scene, wanted: &str) -> bool {
 fn every_lab_fits_its_column() {
     let check = |preset: &presets::Preset| {
         let document = preset.document();
-        Pictures::of(&document)
-            .problems(preset.id, document.scenario().expect("a lab").first_moment())
+        let pictures = Pictures::of(&document);
+        let duration = pictures.run.summary.duration;
+        let opening = document.scenario().expect("a lab").first_moment();
+        [opening, duration * 0.37, duration * 0.71]
+            .map(|at| pictures.problems(preset.id, at))
+            .concat()
     };
     let problems: Vec<_> = presets::all().par_iter().flat_map(check).collect();
     assert!(problems.is_empty(), "{}", problems.join("\n"));

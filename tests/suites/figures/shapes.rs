@@ -106,7 +106,7 @@ pub(super) fn crossings(lines: &[Line]) -> usize {
     pairs.len()
 }
 
-/// Text that is clipped, too small or on other text, cards that overlap or are clipped, and wires through cards.
+/// Text that is clipped, too small or on other text, cards that overlap or are clipped, wires through cards or text, and misplaced requests.
 pub(super) fn problems(scene: &Scene) -> Vec<String> {
     let sheet = Rect::new(0.0, 0.0, scene.width, scene.height);
     let min_size = if scene.width < 480.0 { 11.0 } else { 13.0 };
@@ -117,7 +117,8 @@ pub(super) fn problems(scene: &Scene) -> Vec<String> {
         if sheet.united(*rect) != sheet || rect.height < min_size {
             problems.push(format!("{text:?} is clipped or small: {rect:?}"));
         }
-        let covered = texts[..index].iter().find(|(_, other)| other.overlaps(&rect.grown(-1.0)));
+        let padded = Rect::around(rect.center(), rect.width + 3.0, rect.height - 2.0);
+        let covered = texts[..index].iter().find(|(_, other)| other.overlaps(&padded));
         problems.extend(covered.map(|(other, _)| format!("{text:?} overlaps {other:?}")));
     }
     for (index, card) in cards.iter().enumerate() {
@@ -128,6 +129,88 @@ pub(super) fn problems(scene: &Scene) -> Vec<String> {
     for line in lines(scene) {
         if cards.iter().any(|card| line.points.iter().any(|point| card.grown(-1.5).holds(*point))) {
             problems.push(format!("{:?} runs through a card", line.ends));
+        }
+    }
+    [problems, crossed_texts(scene), request_problems(scene)].concat()
+}
+
+fn layer<'a>(scene: &'a Scene, class: &str) -> &'a [Element] {
+    let elements = all_elements(&scene.elements);
+    elements.iter().find(|element| element.class == class).expect("a layer").children()
+}
+
+/// All text except the letters on markers.
+fn labels(scene: &Scene) -> Vec<(&str, Rect)> {
+    ["f-words", "f-labels", "f-callout"].map(|class| text_boxes(layer(scene, class))).concat()
+}
+
+/// The texts that a wire runs through. It may pass behind the background of a label that has no other place.
+fn crossed_texts(scene: &Scene) -> Vec<String> {
+    let backgrounds = boxes(scene, "p-ground");
+    let lines = lines(scene);
+    let crosses = |line: &Line, rect: Rect| {
+        line.points.windows(2).any(|pair| {
+            let steps = (pair[0].distance(pair[1]) / 3.0).ceil().max(1.0);
+            (0..=steps as u32).map(|step| pair[0].towards(pair[1], f64::from(step) / steps)).any(
+                |point| rect.holds(point) && !backgrounds.iter().any(|patch| patch.holds(point)),
+            )
+        })
+    };
+    let problem = |(text, rect): (&str, Rect)| {
+        let line = lines.iter().find(|line| crosses(line, rect.grown(-1.0)))?;
+        Some(format!("{:?} runs through {text:?}", line.ends))
+    };
+    labels(scene).into_iter().filter_map(problem).collect()
+}
+
+/// The centre and radius of each dot of a queue or thread pool.
+fn dots(scene: &Scene) -> Vec<(Point, f64)> {
+    let mut dots = Vec::new();
+    for element in layer(scene, "f-shapes") {
+        if let Shape::Path { data, stroke: Some(width) } = &element.shape
+            && data.ends_with("h0")
+        {
+            dots.extend(data.split_terminator("h0").map(|dot| (path_points(dot)[0], width / 2.0)));
+        }
+    }
+    dots
+}
+
+/// The centre and radius of each request or message.
+fn markers(scene: &Scene) -> Vec<(Point, f64)> {
+    let disc = |element: &Element| match element.shape {
+        Shape::Circle { center, radius } if element.class != "p-ground" => Some((center, radius)),
+        _ => None,
+    };
+    layer(scene, "f-tokens").iter().filter_map(disc).collect()
+}
+
+/// Text on dots or under markers, a reason that is written twice, and markers that pile up within a card.
+fn request_problems(scene: &Scene) -> Vec<String> {
+    let mut problems = Vec::new();
+    let mut markers = markers(scene);
+    let discs = [dots(scene), markers.clone()].concat();
+    for (text, rect) in labels(scene) {
+        if discs.iter().any(|(center, radius)| rect.distance(*center) < radius - 1.5) {
+            problems.push(format!("{text:?} touches a dot or a marker"));
+        }
+    }
+    let mut reasons = Vec::new();
+    for (text, _) in text_boxes(layer(scene, "f-labels")) {
+        let reason = text.trim_start_matches(|letter: char| !letter.is_alphabetic());
+        if reason.len() > 5 && reasons.contains(&reason) {
+            problems.push(format!("{reason:?} is written twice"));
+        }
+        reasons.push(reason);
+    }
+    let cards = boxes(scene, "f-card");
+    markers.retain(|(center, radius)| cards.iter().any(|card| card.grown(-radius).holds(*center)));
+    for (index, (center, radius)) in markers.iter().enumerate() {
+        if markers[..index]
+            .iter()
+            .any(|(other, reach)| other.distance(*center) < radius + reach - 1.5)
+        {
+            problems.push(format!("markers overlap at {center:?}"));
         }
     }
     problems

@@ -170,6 +170,8 @@ pub struct Card {
     pub region: String,
     /// The card's side of a network partition, from 1; 0 if it is on neither side.
     pub side: u8,
+    /// True for a cluster's member on a smaller side of a partition, unless a leader on that side can commit.
+    pub is_cut_off: bool,
     /// The card's shard index in the ring figure.
     pub shard: Option<u16>,
     /// The active fault, if any.
@@ -178,6 +180,8 @@ pub struct Card {
     pub is_down: bool,
     /// The role or version of the process.
     pub tag: Label,
+    /// The replication protocol, which replaces a tag that has no room.
+    pub protocol: String,
     pub rows: Vec<Row>,
     /// Annotations, the most important first.
     pub notes: Vec<Label>,
@@ -307,6 +311,8 @@ pub enum Stop {
 pub struct Token {
     /// Identifies the token among those of a drawing.
     pub serial: u32,
+    /// True for the request that the figure follows. Its label starts with its serial number.
+    pub is_followed: bool,
     pub is_on_wire: bool,
     /// The index of the wire or card that the token is on.
     pub place: u32,

@@ -8,7 +8,7 @@ use super::bands::{self, Part};
 use super::order::{self, Item};
 use super::rank;
 
-/// The number of passages allowed for each node and each call. It keeps the cost linear.
+/// A call that skips columns needs a dummy node, or passage, in each. This limit per node and call keeps the layout's cost linear.
 const PASSAGE_BUDGET: usize = 8;
 
 /// A larger system gets only one assignment of columns.

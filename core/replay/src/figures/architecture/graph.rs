@@ -5,7 +5,7 @@ use netsplit_base::topology::{RouteShape, Topology};
 
 use super::arrangement::Arrangement;
 use super::bands::Part;
-use super::replicas::{protocol, zone_style};
+use super::replicas::zone_style;
 use crate::figures::drawing::{Card, Cell, Drawing, Emphasis, Style, Wire};
 
 /// With more nodes than this, only those on the path to a problem show their queues and threads.
@@ -23,6 +23,8 @@ pub(in crate::figures) struct Vertex {
     pub node: usize,
     pub processes: Vec<u32>,
     pub cell: u32,
+    /// The name of the protocol between the node's replicas; empty if they exchange no messages.
+    pub protocol: String,
 }
 
 /// A wire, which stands for all links between the processes of two cards.
@@ -166,25 +168,24 @@ impl Graph {
         replicas.retain(|process| (selection.is_replica)(*process));
         let has_room = !self.is_dense
             && (1..=if has_room { MAX_COLUMN_CARDS } else { 1 }).contains(&replicas.len());
-        let is_leaf = topology
-            .routes
-            .iter()
-            .all(|route| route.from as usize != part.node || route.is_between_peers());
-        cell.may_queue = is_leaf
-            || topology.nodes[part.node]
-                .concurrency
-                .is_some_and(|threads| threads <= MAX_QUEUEING_THREADS);
+        let node = &topology.nodes[part.node];
+        let mut routes = topology.routes.iter().filter(|route| route.from as usize == part.node);
+        let has_peers = node.replicas > 1 && routes.clone().any(RouteShape::is_between_peers);
+        cell.may_queue = routes.all(RouteShape::is_between_peers)
+            || node.concurrency.is_some_and(|threads| threads <= MAX_QUEUEING_THREADS);
         cell.room = if has_room { replicas.len() as u32 } else { 1 };
-        cell.has_arcs = cell.room > 1 && protocol(topology, part.node).is_some();
+        cell.has_arcs = cell.room > 1 && has_peers;
+        // A topology names the protocol only in a node's summary, after the number of replicas.
+        let protocol = node.detail.split(", ").nth(1).filter(|_| has_peers).unwrap_or_default();
         if has_room && (replicas.len() == 1 || (selection.is_split)(part.node)) {
-            replicas.chunks(1).for_each(|replica| self.add_vertex(part.node, replica));
+            replicas.chunks(1).for_each(|replica| self.add_vertex(part.node, replica, protocol));
         } else {
-            self.add_vertex(part.node, &part.processes);
+            self.add_vertex(part.node, &part.processes, protocol);
         }
     }
 
     /// Adds a card to the next cell.
-    fn add_vertex(&mut self, node: usize, processes: &[u32]) {
+    fn add_vertex(&mut self, node: usize, processes: &[u32], protocol: &str) {
         let index = self.vertices.len() as u32;
         for process in processes {
             self.vertex_by_process[*process as usize] = Some(index);
@@ -194,6 +195,7 @@ impl Graph {
             node,
             processes: processes.to_vec(),
             cell: self.cells.len() as u32,
+            protocol: protocol.to_owned(),
         });
     }
 

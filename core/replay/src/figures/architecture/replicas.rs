@@ -98,24 +98,14 @@ impl Graph {
         } else if total > MAX_COUNTABLE {
             card.tag = Style::Plain.label(format!("\u{d7}{total}"));
         }
-        if let Some(protocol) = protocol(topology, vertex.node) {
+        if !vertex.protocol.is_empty() {
+            card.protocol.clone_from(&vertex.protocol);
             card.tag = match row.leader.map(|chip| &row.chips[chip as usize].text) {
                 Some(_) if total == 1 => Style::Good.label("leader"),
-                Some(number) => Style::Plain.label(format!("{protocol}, leader {number}")),
-                None => Style::Plain.label(protocol),
+                Some(number) => Style::Plain.label(format!("{}, leader {number}", card.protocol)),
+                None => Style::Plain.label(&card.protocol),
             };
         }
         card.rows.insert(0, row);
     }
-}
-
-/// The protocol that a node's replicas speak, which follows their count in its summary.
-pub(in crate::figures) fn protocol(topology: &Topology, node: usize) -> Option<&str> {
-    let has_peers =
-        topology.routes.iter().any(|route| route.is_between_peers() && route.from as usize == node);
-    topology.nodes[node]
-        .detail
-        .split(", ")
-        .nth(1)
-        .filter(|_| has_peers && topology.nodes[node].replicas > 1)
 }

@@ -45,7 +45,7 @@ pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus)
             .elections
             .latest_started(at)
             .filter(|_| view.role_mask(ReplicaRole::Candidate) != 0),
-        leader: leaders.max_by_key(|leader| store.elections.state_at(*leader, at).term),
+        leader: leaders.clone().max_by_key(|leader| store.elections.state_at(*leader, at).term),
         max_commit_index: store.logs.commit_index(at),
     };
     let path = cursor
@@ -62,6 +62,12 @@ pub(super) fn draw(view: &StoreView<'_>, cursor: &Cursor<'_>, state: &Consensus)
     };
     let votes: Vec<_> = view.replicas().map(|voter| cluster.voted_for(voter)).collect();
     network::add_to_drawing(&mut drawing, cursor, &store.processes, &votes, active_write);
+    let committers =
+        leaders.filter(|leader| view.check_can_commit(*leader, &state.members).is_ok());
+    let sides: Vec<_> = committers.map(|leader| drawing.cards[leader as usize].side).collect();
+    for card in &mut drawing.cards {
+        card.is_cut_off = card.side > 1 && !sides.contains(&card.side);
+    }
     // A stuck write has no messages to step through, so the election or catch-up messages are kept instead.
     if let Some(path) =
         active_write.filter(|path| path.committed.since(path.entry.at) < store.max_timeout)
@@ -151,11 +157,10 @@ impl ClusterPainter<'_> {
             marked: marked_entry.map(|entry| {
                 let is_committed = path.is_some_and(|path| path.committed <= self.cursor.at);
                 let style = if is_committed { Style::Good } else { Style::Active };
-                let replication_text = format!(
-                    "on {} of {}",
-                    self.replicas_with_entry(entry).count_ones(),
-                    state.members.len()
-                );
+                let voters = self.view.known_voters(entry.process - self.process_of(0));
+                let holders = self.replicas_with_entry(entry) & voters;
+                let replication_text =
+                    format!("on {} of {}", holders.count_ones(), voters.count_ones());
                 (entry.index, style.label(replication_text))
             }),
         }

@@ -102,8 +102,7 @@ impl SystemSource {
                 }
                 if Some(token.serial) == witness {
                     drawing.focus = cursor.focus;
-                    let text = format!("#{} {}", token.serial, token.label.text);
-                    token.label = token.label.style.label(text.trim_end());
+                    token.is_followed = true;
                 }
                 drawing.tokens.push(token);
             }

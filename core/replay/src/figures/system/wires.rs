@@ -10,7 +10,6 @@ use super::SystemSource;
 use super::callout::{LocatedSymptom, Symptom};
 use super::cards::is_down;
 use crate::figures::architecture::graph::Edge;
-use crate::figures::architecture::replicas::protocol;
 use crate::figures::consensus::time_fraction;
 use crate::figures::cursor::{Cursor, playback_second};
 use crate::figures::drawing::{Drawing, Emphasis, Label, Stop, Style, Token, Wire};
@@ -56,11 +55,8 @@ impl SystemSource {
                 WireCondition::Slow(millis @ 30.., _) => add_symptom(Symptom::LongHop(millis)),
                 WireCondition::Slow(..) | WireCondition::Usual => {}
             }
-            // One wire of a route carries its gate.
-            let same_route = |other: &&Edge| other.route == edge.route;
-            if edges[..index].iter().filter(same_route).count()
-                == edges.iter().filter(same_route).count() / 2
-            {
+            // The first wire of a route carries its gate, because it has a free side.
+            if edges[..index].last().is_none_or(|previous| previous.route != edge.route) {
                 wire.gate = self.route_gate(
                     moment,
                     edge,
@@ -91,7 +87,7 @@ impl SystemSource {
             wire.emphasis = Emphasis::Hidden;
         }
         if wire.label.style != Style::Waiting && !wire.is_cut {
-            let protocol = protocol(&moment.plan.shape.topology, vertex.node).unwrap_or_default();
+            let protocol = &vertex.protocol;
             // The latencies between zones are listed below the figure.
             let has_frame =
                 !drawing.zones[drawing.cells[vertex.cell as usize].zone as usize].text.is_empty();
