@@ -378,7 +378,8 @@ mod tests {
             for _ in 0..20_000 {
                 while oracle.len() <= pending_count {
                     let at = now + Span(mixed(event_id) % (1 << delay_bits));
-                    let class = if event_id % 97 == 0 { Class::Fault } else { Class::Normal };
+                    let class =
+                        if event_id.is_multiple_of(97) { Class::Fault } else { Class::Normal };
                     queue.schedule(at, class, event_id);
                     oracle.push(Reverse((at, class, event_id)));
                     event_id += 1;
