@@ -128,7 +128,8 @@ impl Draft<'_> {
     /// The text, and the causes of its effects. The cause that a step teaches, or else the first cause, is always kept.
     ///
     /// A long text loses, in this order: the values beside the causes or else the lesser causes, the values beside the main
-    /// cause, the second effect in the same direction (a far smaller trade-off goes first), and the main cause's reason.
+    /// cause, the second effect in the same direction (a far smaller trade-off goes first), the main cause's reason, and an improvement
+    /// that precedes the main cause.
     pub(super) fn finish(mut self) -> Change {
         let count = self.statements.len();
         let taught = self.statements.iter().position(|statement| {
@@ -159,6 +160,10 @@ impl Draft<'_> {
             }
         }
         self.shorten(key, Detail::Cause);
+        if has_companion && key == 1 && self.statements[0].effect.is_better() && !self.fits() {
+            self.statements[0].detail = Detail::Omitted;
+            self.statements[1].connective = Connective::None;
+        }
         Change {
             says: self.text(),
             causes: self.statements.iter().filter_map(Statement::attribution).collect(),
