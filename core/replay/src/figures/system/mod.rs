@@ -17,6 +17,7 @@ mod threads;
 mod tokens;
 pub(super) mod wires;
 
+use std::ops::Range;
 use std::sync::OnceLock;
 
 use netsplit_base::sort;
@@ -67,6 +68,8 @@ pub(super) struct SystemSource {
     pub history: History,
     pub graph: Graph,
     requests: RequestIndex,
+    /// By request: the range of `attempts` that holds all of its attempts.
+    attempt_ranges: Vec<Range<u32>>,
     legs: Vec<Leg>,
     /// The time and target of each request sent to a process that no longer existed, in time order.
     misdirected_requests: Vec<(Instant, u32)>,
@@ -125,7 +128,14 @@ impl SystemSource {
                 || plan.settings[0].routes[route].has_pool
                 || breaker_count <= MAX_IDLE_BREAKERS && plan.has_breaker(route)
         };
+        let mut attempt_ranges = vec![0..0; recording.operations.len()];
+        for (index, attempt) in (0..).zip(&attempts.all) {
+            if let Some(range) = attempt_ranges.get_mut(attempt.request as usize) {
+                *range = if range.end == 0 { index } else { range.start }..index + 1;
+            }
+        }
         let mut system = Self {
+            attempt_ranges,
             requests: RequestIndex::of(plan, recording, &attempts, &nodes),
             gates: GateHistory::new(recording),
             gated: (0..recording.routes.len()).map(is_gated).collect(),

@@ -18,28 +18,24 @@ use crate::figures::episode::Episode;
 const MAX_IN_FLIGHT: usize = 3;
 
 impl SystemSource {
-    /// The animation moves of requests, which must be sorted by id. Short moves are slowed to fractions of `playback_second`.
+    /// The animation moves of requests. Short moves are slowed to fractions of `playback_second`.
     pub(super) fn request_legs(
         &self,
         run: (&Plan, &Recording),
         requests: &[u32],
         playback_second: Span,
     ) -> Vec<Leg> {
-        let mut attempts = vec![Vec::new(); requests.len()];
-        for (index, attempt) in self.attempts.all.iter().enumerate() {
-            if let Ok(position) = requests.binary_search(&attempt.request)
-                && !attempt.is_handshake()
-            {
-                attempts[position].push((index, *attempt));
-            }
+        let mut legs = Vec::new();
+        for &request in requests.iter().filter(|request| self.requests.is_traced(**request)) {
+            let indices = self.attempt_ranges[request as usize].clone();
+            let attempts =
+                indices.map(|index| (index as usize, &self.attempts.all[index as usize]));
+            let attempts = attempts
+                .filter(|(_, attempt)| attempt.request == request && !attempt.is_handshake());
+            let attempts: Vec<_> = attempts.map(|(index, attempt)| (index, *attempt)).collect();
+            legs.extend(script::request_legs(self, run, (request, playback_second), &attempts));
         }
-        let traced_requests =
-            requests.iter().zip(attempts).filter(|(request, _)| self.requests.is_traced(**request));
-        traced_requests
-            .flat_map(|(request, attempts)| {
-                script::request_legs(self, run, (*request, playback_second), &attempts)
-            })
-            .collect()
+        legs
     }
 
     /// The episode of a request. Its still frame shows the last move that takes time, when the outcome is known.
