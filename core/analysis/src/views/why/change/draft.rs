@@ -160,7 +160,8 @@ impl Draft<'_> {
             }
         }
         self.shorten(key, Detail::Cause);
-        if has_companion && key == 1 && self.statements[0].effect.is_better() && !self.fits() {
+        let is_lead_minor = key == 1 && self.statements[0].effect.is_better() == Some(true);
+        if has_companion && is_lead_minor && !self.fits() {
             self.statements[0].detail = Detail::Omitted;
             self.statements[1].connective = Connective::None;
         }
