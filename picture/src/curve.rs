@@ -55,7 +55,14 @@ impl Curve {
 
     /// Straight lines that approximate the curve.
     pub(crate) fn chords(&self) -> impl Iterator<Item = [Point; 2]> {
-        self.samples.windows(2).map(|pair| [pair[0].1, pair[1].1])
+        self.samples.chunks(SAMPLES_PER_SEGMENT + 1).flat_map(|samples| {
+            let is_all = |axis: fn(Point) -> f64| {
+                samples.iter().all(|sample| axis(sample.1) == axis(samples[0].1))
+            };
+            let is_straight = is_all(|point| point.x) || is_all(|point| point.y);
+            let step = if is_straight { SAMPLES_PER_SEGMENT } else { 1 };
+            samples.windows(step + 1).map(move |run| [run[0].1, run[step].1])
+        })
     }
 
     /// The segments that have a length.

@@ -105,23 +105,28 @@ impl<'a> Painter<'a> {
             .find(|rect| canvas.is_free(*rect, ""))
     }
 
-    /// The boxes of a heading and of the gauges: on opposite sides of the wire, or else one above the other.
-    fn find_free_boxes(&self, canvas: &Canvas, heading: Point, gauges: Point) -> Option<[Rect; 2]> {
-        let opposite = |side: f64| {
-            Some([
-                self.find_free_box(canvas, heading, side)?,
-                self.find_free_box(canvas, gauges, -side)?,
-            ])
+    /// The boxes of a heading and of the gauges: on opposite sides of the wire, or else one above the other. `room` holds the free box
+    /// for the gauges on the sides 1 and -1.
+    fn find_free_boxes(
+        &self,
+        canvas: &Canvas,
+        heading: Point,
+        room: [Option<Rect>; 2],
+    ) -> Option<[Rect; 2]> {
+        let sides =
+            [1.0, -1.0].into_iter().zip(room).filter_map(|(side, rect)| Some((side, rect?)));
+        let opposite = |(side, gauges): (f64, Rect)| {
+            Some([self.find_free_box(canvas, heading, -side)?, gauges])
         };
-        let stacked = |side: f64| {
-            let size = Point::new(heading.x.max(gauges.x), heading.y + gauges.y);
+        let stacked = |(side, gauges): (f64, Rect)| {
+            let size = Point::new(heading.x.max(gauges.width), heading.y + gauges.height);
             let rect = self.find_free_box(canvas, size, side)?;
             Some([
                 Rect { height: heading.y, ..rect },
-                Rect { y: rect.y + heading.y, height: gauges.y, ..rect },
+                Rect { y: rect.y + heading.y, height: gauges.height, ..rect },
             ])
         };
-        opposite(-1.0).or_else(|| opposite(1.0)).or_else(|| stacked(-1.0)).or_else(|| stacked(1.0))
+        sides.clone().find_map(opposite).or_else(|| sides.rev().find_map(stacked))
     }
 
     /// Draws the fullest form that no wire crosses. Only the smallest forms may hide a wire.
@@ -138,8 +143,9 @@ impl<'a> Painter<'a> {
             self.available_width.min(canvas.em * 9.5),
             canvas.em * GAUGE_HEIGHT * gate.gauges.len() as f64,
         );
+        let room = [1.0, -1.0].map(|side| self.find_free_box(canvas, gauges, side));
         let with_gauges = |canvas: &mut Canvas, heading: Heading<'_>| {
-            let boxes = self.find_free_boxes(canvas, heading.size(canvas), gauges);
+            let boxes = self.find_free_boxes(canvas, heading.size(canvas), room);
             boxes
                 .inspect(|[above, below]| {
                     heading.draw(canvas, *above);
