@@ -218,3 +218,22 @@ fn no_replica_is_singled_out_if_the_outage_of_any_one_fails_requests() {
         assert_eq!(callouts, [text; 3]);
     }
 }
+
+#[test]
+fn each_cache_instance_shows_its_own_keys() {
+    let (_, replay) = run_lab("load-balancing", &[("cache", "on"), ("balance", "consistent-hash")]);
+    let drawing = drawing_at(&replay, "system", 18.0);
+    let chips = drawing.cards.iter().flat_map(|card| &card.rows).flat_map(|row| &row.chips);
+    let mut keys: Vec<_> = chips.map(|chip| &chip.text).filter(|key| !key.is_empty()).collect();
+    keys.sort();
+    keys.dedup();
+    assert_eq!(keys.len(), 5 * 4, "{keys:?}");
+}
+
+#[test]
+fn a_replica_that_serves_stale_data_shows_the_stale_version() {
+    let (_, replay) = run_lab("flash-sale", &[("lag", "10ms")]);
+    let drawing = drawing_at(&replay, "system", 2.1);
+    let stale = drawing.cards.iter().find(|card| card.name.style == Style::Bad).unwrap();
+    assert_eq!(stale.rows[0].chips[0].text, "served v0");
+}

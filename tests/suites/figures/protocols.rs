@@ -335,7 +335,8 @@ fn lost_writes_differ_from_the_new_writes_at_their_positions() {
 #[test]
 #[ignore = "slow: cargo xtask test"]
 fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
-    let drawing = drawing_at(&run_lab("two-phase-commit", &[]).1, "transaction:transfer", 15.0);
+    let (_, replay) = run_lab("two-phase-commit", &[]);
+    let drawing = drawing_at(&replay, "transaction:transfer", 9.3);
     let lane_names: Vec<_> = drawing.lanes.iter().map(|lane| &lane.name.text).collect();
     assert_eq!(lane_names, ["Coordinator 1", "Service A", "Service B", "Coordinator 2"]);
     assert!(
@@ -343,6 +344,8 @@ fn the_healthy_coordinator_waits_for_the_locks_of_the_crashed_one() {
             && has_bar_label(&drawing.lanes[3], "waits for the lock")
     );
     assert!(drawing.callout.text.ends_with("Coordinator 2 waits for a lock"));
+    let after_abort = drawing_at(&replay, "transaction:transfer", 15.0);
+    assert_eq!(after_abort.callout.text, "Blocked: in doubt, holding locks");
 
     let (run, _) = run_lab("two-phase-commit", &[("protocol", "the same, three coordinators")]);
     assert!(run.summary.topology.processes.iter().any(|process| process.label == "Coordinator 1b"));

@@ -18,6 +18,9 @@ use netsplit_scenario::internal::cache_of;
 /// The number of keys that are shown.
 const MAX_SHOWN_KEYS: usize = 6;
 
+/// The number of a cache's instances that are indexed. Each takes a pass over the recording.
+const MAX_INSTANCES: u32 = 8;
+
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]
 enum Change {
     Read,
@@ -28,9 +31,11 @@ enum Change {
     Cleared,
 }
 
+/// The contents of one instance of a cache.
 #[derive(Debug)]
 pub(in crate::figures) struct CacheIndex {
     pub node: usize,
+    pub process: u32,
     /// The hottest keys, each with its changes in order.
     hot_key_histories: Vec<(u32, Vec<(Instant, Change)>)>,
     /// The time of every lookup, with the cumulative hit count.
@@ -43,8 +48,8 @@ fn operations(
     recording: &Recording,
     attempts: &Attempts,
     node: usize,
+    process: u32,
 ) -> Vec<(Instant, u32, Change)> {
-    let process = plan.shape.topology.nodes[node].first;
     let mut ops = plan.settings[0].nodes[node].handlers.all().flat_map(Program::ops);
     let writes_around = ops.any(|op| matches!(op, Op::Consult(Deed::Drop)));
     let served_accesses = attempts.received_by(process, Instant::NEVER).map(|(_, attempt)| {
@@ -130,14 +135,28 @@ fn key_histories(
 }
 
 impl CacheIndex {
-    pub(in crate::figures) fn new(
+    /// Indexes a node's first instances, if it is a cache.
+    pub(in crate::figures) fn of_instances(
         plan: &Plan,
         recording: &Recording,
         attempts: &Attempts,
         node: usize,
+    ) -> Vec<Self> {
+        let shape = &plan.shape.topology.nodes[node];
+        let processes = shape.first..shape.first + shape.members().min(MAX_INSTANCES);
+        processes
+            .filter_map(|process| Self::new(plan, recording, attempts, node, process))
+            .collect()
+    }
+
+    fn new(
+        plan: &Plan,
+        recording: &Recording,
+        attempts: &Attempts,
+        node: usize,
+        process: u32,
     ) -> Option<Self> {
         let settings = cache_of(&plan.settings[0].nodes[node])?;
-        let process = plan.shape.topology.nodes[node].first;
         let mut lookups = Vec::new();
         let mut hits = 0;
         for observation in
@@ -151,9 +170,9 @@ impl CacheIndex {
         let keys = if plan.tracing.share < 1.0 {
             Vec::new()
         } else {
-            key_histories(&operations(plan, recording, attempts, node), settings.capacity)
+            key_histories(&operations(plan, recording, attempts, node, process), settings.capacity)
         };
-        Some(Self { node, hot_key_histories: keys, cumulative_hits: lookups })
+        Some(Self { node, process, hot_key_histories: keys, cumulative_hits: lookups })
     }
 
     /// The hit ratio in a time range that ends at an instant.
@@ -192,20 +211,20 @@ impl CacheIndex {
             };
             (*key, ttl_fraction, state.to_owned())
         };
-        let entries = moment.report(node.first, ReportName::Keys).unwrap_or(0);
+        let entries = moment.report(self.process, ReportName::Keys).unwrap_or(0);
         let ratio = self.recent_hit_ratio(moment);
-        let is_running = moment.condition(node.first).is_running();
+        let is_running = moment.condition(self.process).is_running();
         let is_degraded = !is_running || ratio.is_some_and(|ratio| ratio < 0.5);
         Some(Gate {
             title: if node.members() > 1 {
-                format!("{}, instance 1", node.label)
+                format!("{}, instance {}", node.label, self.process - node.first + 1)
             } else {
                 node.label.clone()
             },
             status: if is_running {
                 format!("{entries} of {} entries used", cache.capacity)
             } else {
-                moment.status(node.first).word().to_owned()
+                moment.status(self.process).word().to_owned()
             },
             effect: match ratio {
                 Some(ratio) => format!("hit ratio now {:.0} %", ratio * 100.0),
@@ -218,8 +237,7 @@ impl CacheIndex {
 
     /// The hit ratio of recent lookups; `None` if the cache is down or has served none.
     pub(in crate::figures) fn recent_hit_ratio(&self, moment: &Moment<'_>) -> Option<f64> {
-        let process = moment.plan.shape.topology.nodes[self.node].first;
         self.hit_ratio(moment.at, Course::of(moment.recording).window().scaled(0.25))
-            .filter(|_| moment.condition(process).is_running())
+            .filter(|_| moment.condition(self.process).is_running())
     }
 }

@@ -132,7 +132,7 @@ impl CardBuilder<'_> {
         let recent =
             reads[..reads.partition_point(|read| read.request < since)].iter().rev().take(1000);
         let recent = recent.take_while(|read| from <= read.at);
-        let mut served = recent.filter(|read| read.process == process && read.at <= at);
+        let served = recent.filter(|read| read.process == process && read.at <= at);
         let (stale, count) =
             served.clone().fold((0, 0), |sum, read| (sum.0 + u32::from(read.is_stale), sum.1 + 1));
         let is_stale = stale * 10 > count;
@@ -140,10 +140,11 @@ impl CardBuilder<'_> {
             self.add_note(Style::Bad, "serves stale data".to_owned());
             self.card.name.style = Style::Bad;
         }
-        if let Some(read) = served
-            .find(|read| read.key == 0)
-            .filter(|_| self.row.places + self.row.queue_scale == 0)
-        {
+        // Beside the note, the version is that of a stale read.
+        let mut of_first_key = served.filter(|read| read.key == 0);
+        let stale_read = of_first_key.clone().find(|read| is_stale && read.is_stale);
+        let shown_read = stale_read.or_else(|| of_first_key.next());
+        if let Some(read) = shown_read.filter(|_| self.row.places + self.row.queue_scale == 0) {
             let style = if is_stale || read.is_stale { Style::Idle } else { Style::Good };
             (self.row.content, self.row.chips) =
                 (Content::Value, vec![style.label(format!("served v{}", read.version))]);
@@ -240,7 +241,7 @@ impl CardBuilder<'_> {
         let state = self.system.history.process_state_at(process, moment.at);
         self.set_tag(process, state);
         let settings = settings_at(moment.plan, moment.at);
-        let cache = self.system.caches.iter().find(|cache| cache.node == node);
+        let cache = self.system.caches.iter().find(|cache| cache.process == process);
         let limiter = gate::limiter_gate(moment, settings, &self.system.attempts, node);
         match cache.and_then(|cache| cache.gate_at(moment, settings)).or(limiter) {
             Some(gate) => self.show_gate_state(

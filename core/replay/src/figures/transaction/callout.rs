@@ -47,7 +47,7 @@ pub(super) fn build(
             unavailable_participant(index, moment, record, at, holds_lock),
         ),
         Stage::Blocked => {
-            let waiter = waiters.iter().flatten().find(|waiter| waiter.prepare.arrives <= at);
+            let waiter = waiters.iter().flatten().find(|waiter| waiter.time_queued().contains(&at));
             (
                 Style::Bad,
                 "Blocked in doubt, and blocking others",

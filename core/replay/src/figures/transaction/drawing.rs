@@ -182,6 +182,8 @@ fn add_messages(
             (Some(copy), _) if copy.is_dropped => {
                 Style::Repeat.label(format!("{message_name} again"))
             }
+            // Two branches at one shard each get a message at the same instant, and neither is a repeat.
+            (Some(copy), _) if copy.sent == message.sent => Style::Network.label(""),
             (Some(_), _) => Style::Repeat.label(message_name),
             (None, Tone::Plain | Tone::Busy) => Style::Network.label(message_name),
             (None, _) => Style::from(tone).label(message_name),
