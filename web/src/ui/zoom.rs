@@ -9,6 +9,10 @@ use super::scene;
 /// A picture that fits at this scale is shrunk without a choice.
 const UNNOTICED_SCALE: f64 = 0.95;
 
+/// A container below this height, as in a small embed, is awkward to scroll. It starts with the whole picture, down to [`LEGIBLE_SCALE`].
+const LOW_HEIGHT: f64 = 300.0;
+const LEGIBLE_SCALE: f64 = 0.8;
+
 /// The rendering of a picture for a container.
 #[derive(Default)]
 pub(crate) struct Zoomed {
@@ -27,10 +31,11 @@ pub(crate) fn use_zoom(
     drawn: Option<&Drawn>,
     is_diagram: bool,
 ) -> Zoomed {
-    let shows_all = use_state_eq(|| false);
+    let wants_all = use_state_eq(|| None);
     let fit =
         drawn.map_or(1.0, |drawn| (size.0 / drawn.scene.width).min(size.1 / drawn.scene.height));
-    let scrolls = fit < UNNOTICED_SCALE && !*shows_all;
+    let shows_all = wants_all.unwrap_or(size.1 < LOW_HEIGHT && fit >= LEGIBLE_SCALE);
+    let scrolls = fit < UNNOTICED_SCALE && !shows_all;
     let subject = drawn.and_then(|drawn| drawn.subject).filter(|_| scrolls);
     // A subject that comes and goes during playback must not take the scrolling from the reader.
     let visited = use_mut_ref(Vec::new);
@@ -60,7 +65,7 @@ pub(crate) fn use_zoom(
     let mut attributes =
         Vec::from(lengths.map(|(name, length)| (name, (length * scale).floor().to_string())));
     attributes.extend(is_diagram.then(|| ("data-diagram", String::new())));
-    let onclick = move |_: MouseEvent| shows_all.set(scrolls);
+    let onclick = move |_: MouseEvent| wants_all.set(Some(scrolls));
     Zoomed {
         svg: scene::draw(picture, attributes),
         class: scrolls.then_some("in-part"),
