@@ -100,10 +100,8 @@ impl SystemSource {
         let mut nodes: Vec<_> = graph.vertices.iter().map(|vertex| vertex.node).collect();
         sort::ascending(&mut nodes);
         nodes.dedup();
-        let caches = nodes
-            .iter()
-            .flat_map(|node| CacheIndex::of_instances(plan, recording, &attempts, *node));
-        let caches = caches.collect();
+        let instances = |node: &usize| CacheIndex::of_instances(plan, recording, &attempts, *node);
+        let caches = nodes.iter().flat_map(instances).collect();
         nodes.retain(|node| plan.shape.traits[*node].sends);
         let mut peaks = vec![(0, 0); plan.shape.traits.len()];
         for (loads, process) in history.loads.iter().zip(&plan.shape.processes) {
