@@ -216,7 +216,7 @@ impl<'a> CardLayout<'a> {
         }
     }
 
-    /// The row of a stop: that of a request's callee, or else the last row that all callees share.
+    /// The row in which a request is drawn: the row of its callee, or else the last row that all callees share.
     fn row_at(&self, stop: Stop, callee: Option<u32>) -> Option<(&Row, &RowLayout)> {
         let rows = || self.card.rows.iter().zip(&self.rows);
         let is_queued = matches!(stop, Stop::QueueTail | Stop::QueueHead);
@@ -348,7 +348,7 @@ impl<'a> CardLayout<'a> {
         }
     }
 
-    /// The places for a label, best first. A note prefers the lines below the content.
+    /// Candidate positions for a label, in order of preference. For a note, the lines below the content come first.
     fn label_places(&self, is_note: bool) -> Vec<(Rect, Anchor)> {
         let lines = &self.footer_lines;
         let mut places: Vec<_> = lines.iter().map(|line| (*line, Anchor::Start)).collect();

@@ -59,7 +59,7 @@ pub(super) fn by_importance(tokens: &[Token]) -> Vec<&Token> {
     ranks.concat()
 }
 
-/// Draws markers, the first in front.
+/// Draws markers, with earlier ones on top of later ones.
 pub(super) fn draw(canvas: &mut Canvas, markers: &[Marker<'_>]) {
     canvas.layer = Layer::Tokens;
     for (index, &Marker { token, center, radius }) in markers.iter().enumerate().rev() {

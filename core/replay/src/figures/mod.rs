@@ -101,7 +101,7 @@ struct Subject {
 }
 
 impl Subject {
-    /// The nodes of which a family draws a figure. `kind` names the figure of a node, by the node's index.
+    /// One subject for each node that has a figure. `kind` maps a node index to the name of its figure.
     fn of_nodes(plan: &Plan, kind: &dyn Fn(u32) -> Option<&'static str>) -> Vec<Self> {
         let nodes = (0..).zip(&plan.shape.topology.nodes);
         let subjects = nodes.filter_map(|(index, node)| {
