@@ -13,7 +13,7 @@ import { HOSTS, assign, block, inside, lab, onPost, resultOf, reveal, started } 
 /** @typedef {import("../harness.mjs").World} World */
 /** @typedef {import("playwright-core").Page} Page */
 
-const RELEASED = ["2787c05", "cab91dc"].map((name) => readFileSync(new URL(`../released/${name}/elements.html`, import.meta.url), "utf8")).join("");
+const RELEASED = ["2787c05", "cab91dc", "852fca4"].map((name) => readFileSync(new URL(`../released/${name}/elements.html`, import.meta.url), "utf8")).join("");
 const MARKUP = "</script><img src=x onerror=alert(1)>";
 const YAML = `v: 1
 duration: 2s
@@ -114,7 +114,10 @@ export const tests = {
     for (const element of await page.locator("netsplit-lab").all()) {
       const { seed, designs = {}, ...groups } = JSON.parse(await element.getAttribute("data-expect"));
       const found = await started(element);
-      assert.deepEqual([found.problems, found.seed], [[], seed ?? 1]);
+      // An older `e` adds notices that name its engine.
+      const engine = await element.getAttribute("e");
+      const problems = found.problems.filter((problem) => !engine || !problem.includes(`engine version ${engine}`));
+      assert.deepEqual([problems, found.seed], [[], seed ?? 1]);
       for (const [group, values] of Object.entries(groups)) assert.deepEqual(found[group], { ...found[group], ...values });
       for (const [name, values] of Object.entries(designs)) assert.deepEqual(found.designs[name].controls, { ...found.designs[name].controls, ...values });
     }
