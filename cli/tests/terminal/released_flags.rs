@@ -119,6 +119,9 @@ const RELEASE_CAB91DC: Commands = &[
 /// The commands and flags that this release added.
 const RELEASE_F86A586: Commands = &[("new payments", "--json"), ("render start", RUN_LIMIT_FLAGS)];
 
+/// The commands and flags that this release added.
+const RELEASE_852FCA4: Commands = &[("run start", "--no-diagnosis"), ("new payments", "--yaml")];
+
 /// Parses a command line without running it, by appending `--help`. Clap validates the preceding arguments first.
 fn parse_command_line(command: &str, flag: &str) -> Result<(), String> {
     let line = format!("{command} {flag} --help");
@@ -144,6 +147,7 @@ fn released_commands_and_flags_are_accepted() {
         RELEASE_2787C05,
         RELEASE_CAB91DC,
         RELEASE_F86A586,
+        RELEASE_852FCA4,
     ]
     .concat()
     {
