@@ -5,6 +5,8 @@
 
 mod reference;
 #[cfg(test)]
+mod released_links;
+#[cfg(test)]
 mod tests;
 
 use netsplit_analysis::internal::RunStore;
