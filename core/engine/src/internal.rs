@@ -17,4 +17,5 @@ pub use crate::recording::unfinished::stored_commits;
 pub use crate::simulation::call::accesses::transaction_writes;
 pub use crate::simulation::lineage::{Activity, ActivityChain, Lineage, Trigger};
 pub use crate::simulation::outages::measured_downtime;
+pub use crate::vocabulary::stable_ids::{message_kind_id, verb_id};
 pub use crate::write_values::{first_value, has_idempotency_keys, ordinal_of, writer_of};

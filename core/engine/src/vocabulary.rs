@@ -6,6 +6,7 @@ mod decrees;
 mod deployments;
 mod events;
 mod groups;
+pub(crate) mod stable_ids;
 mod transactions;
 mod verbs;
 

@@ -1,6 +1,7 @@
 //! Extra delays by message kind, on top of link latency.
 
 use netsplit_base::params::{Issues, Path, unknown};
+use netsplit_engine::internal::message_kind_id;
 use netsplit_engine::plan::MessageTimes;
 use netsplit_engine::vocabulary::MessageKind;
 
@@ -13,7 +14,8 @@ pub(super) fn resolve(scenario: &Scenario, route: &str) -> MessageTimes {
         return MessageTimes::default();
     };
     let kinds = message_kinds(scenario, route).iter();
-    let delays = kinds.filter_map(|kind| Some((*kind, link.kinds.get(kind.word())?.sampler())));
+    let delays =
+        kinds.filter_map(|kind| Some((*kind, link.kinds.get(message_kind_id(*kind))?.sampler())));
     MessageTimes::of_kinds(delays.collect())
 }
 
@@ -21,7 +23,8 @@ pub(super) fn resolve(scenario: &Scenario, route: &str) -> MessageTimes {
 pub(super) fn check(scenario: &Scenario, route_names: &[String], issues: &mut Issues) {
     let links = scenario.network.links.iter();
     for (route, link) in links.filter(|(route, _)| route_names.contains(route)) {
-        let kind_names = || message_kinds(scenario, route).iter().map(|kind| kind.word());
+        let kind_names =
+            || message_kinds(scenario, route).iter().map(|kind| message_kind_id(*kind));
         let path = Path::root().child("network").child("links").child(route);
         for kind_name in
             link.kinds.keys().filter(|name| kind_names().all(|valid_name| valid_name != *name))

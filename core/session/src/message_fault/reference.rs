@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use netsplit_base::time::{Instant, SECOND};
-use netsplit_engine::internal::writer_of;
+use netsplit_engine::internal::{message_kind_id, verb_id, writer_of};
 use netsplit_engine::plan::Plan;
 use netsplit_engine::recording::{Entry, Recording, What};
 use netsplit_engine::vocabulary::Observed;
@@ -160,12 +160,13 @@ impl TracedRun {
     /// `None` if the run lacks the request.
     fn channel(&self, message: &Transit, request: Option<u32>) -> Option<u32> {
         let verb = match request {
-            Some(id) => self.recording.operations.get(id as usize)?.kind.word(),
+            Some(id) => verb_id(self.recording.operations.get(id as usize)?.kind),
             None => "",
         };
         let processes = &self.plan.shape.topology.processes;
         let [from, to] = message.ends.map(|end| processes[end as usize].name.as_str());
-        let bytes = [from, to, message.kind.word(), verb].into_iter().flat_map(str::bytes);
+        let bytes =
+            [from, to, message_kind_id(message.kind), verb].into_iter().flat_map(str::bytes);
         Some(
             bytes.fold(0, |sum: u32, byte| sum.wrapping_mul(31).wrapping_add(byte.into()))
                 & 0xff_ffff,
