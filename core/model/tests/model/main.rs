@@ -1,4 +1,4 @@
-//! Tests for `netsplit-scenario` and `netsplit-replay`. They are integration tests because unit tests would compile those crates a second time.
+//! Tests for `netsplit-scenario`, which has no unit tests so that it is compiled once, and the tests of `netsplit-replay` that need a run.
 
 #![expect(clippy::unwrap_used, reason = "a helper fails its test")]
 
