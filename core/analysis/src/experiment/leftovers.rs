@@ -11,11 +11,20 @@ const DEPENDENT_LISTS: [&str; 3] = ["controls", "claims", "story.tries"];
 
 /// Drops every item of [`DEPENDENT_LISTS`] that fails validation.
 pub(crate) fn drop_dangling_items(document: &mut Document) {
+    drop_rejected_items(document, |document| lint(document).err());
+}
+
+/// Drops only the items that prevent a run. Unlike [`drop_dangling_items`], it does not plan the design of each claim and experiment.
+pub(crate) fn drop_unplannable_items(document: &mut Document) {
+    drop_rejected_items(document, |document| super::plan(document).err());
+}
+
+fn drop_rejected_items(document: &mut Document, find_issues: fn(&Document) -> Option<Issues>) {
     if DEPENDENT_LISTS.iter().all(|list| document.get(list).is_none()) {
         return;
     }
     // Dropping a control invalidates the claims and suggested experiments that set it, so repeat until nothing is dropped.
-    while let Err(issues) = lint(document) {
+    while let Some(issues) = find_issues(document) {
         let drop_counts = DEPENDENT_LISTS.map(|list| drop_invalid(document, list, &issues));
         if drop_counts == [0; 3] {
             break;

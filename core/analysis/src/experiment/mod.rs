@@ -40,7 +40,7 @@ pub use applicable_faults::mishaps;
 pub use chance::Chance;
 pub use claims::{ClaimGroup, ClaimResult, ClaimRun, claim_results, validate_claims};
 pub use inconclusive::{Inconclusive, InconclusiveCause, InconclusiveCount, InconclusiveRuns};
-pub(crate) use leftovers::drop_dangling_items;
+pub(crate) use leftovers::{drop_dangling_items, drop_unplannable_items};
 pub use lint::lint;
 pub(crate) use netsplit_model::internal::backlog;
 use netsplit_model::runner::record;

@@ -362,7 +362,12 @@ impl Advice {
     /// If the scenario has changed since the advice was given, so that a path no longer exists.
     #[doc(alias = "apply_fix")]
     pub fn mend(&self, document: &Document) -> Result<Document, Issues> {
-        with_settings(document, &self.fix)
+        let mut fixed = document.clone();
+        for (path, value) in &self.fix {
+            fixed.set(path, value.clone())?;
+        }
+        crate::experiment::drop_dangling_items(&mut fixed);
+        Ok(fixed)
     }
 
     /// Returns a copy of this advice for each of its less restrictive alternatives.
@@ -375,7 +380,7 @@ impl Advice {
     }
 }
 
-/// A copy of a scenario with new settings, and without the controls, steps and claims that they invalidate.
+/// A copy of a scenario with new settings, for simulation only: it may keep steps and claims that the settings invalidate.
 fn with_settings<'a>(
     document: &Document,
     settings: impl IntoIterator<Item = &'a (String, Value)>,
@@ -384,7 +389,7 @@ fn with_settings<'a>(
     for (path, value) in settings {
         changed.set(path, value.clone())?;
     }
-    crate::experiment::drop_dangling_items(&mut changed);
+    crate::experiment::drop_unplannable_items(&mut changed);
     Ok(changed)
 }
 
