@@ -33,6 +33,34 @@ impl Scenario {
         parts.join(".")
     }
 
+    /// Like [`Self::base_fields`], but serialises only the top-level field `name`.
+    fn base_field(&self, name: &str) -> Value {
+        let index = Self::DECLARED.iter().position(|field| field.name() == name);
+        let range = index.map_or(0..0, |index| index..index + 1);
+        declared::write(&Self::DECLARED[range.clone()], &self.held()[range])
+    }
+
+    /// The declaration of the extension key at `keys`. It reads only the groups and owners that the path names.
+    fn extension_param(&self, keys: &[&str]) -> Option<Param> {
+        let mut groups: Vec<&Group> = GROUPS.to_vec();
+        groups.retain(|group| {
+            !group.is_percentages && keys.iter().any(|key| group.defaults().contains_key(*key))
+        });
+        if groups.is_empty() {
+            return None;
+        }
+        let path = self.with_fault_name(&keys.join("."));
+        let settings = storage::settings_with_prefix(self, "");
+        let mut params = Vec::new();
+        for (group, owner) in owners::all_owner_paths(&groups, &self.base_field(keys[0])) {
+            let owner_path = self.with_fault_name(&owner);
+            if path.starts_with(&owner_path) {
+                group.values_at(&settings, &owner).listed(&owner_path, &mut params);
+            }
+        }
+        params.into_iter().find(|(param_path, _)| *param_path == path).map(|(_, param)| param)
+    }
+
     /// The declarations of all extension keys, grouped by the path of their owner.
     fn extension_params(&self) -> Vec<(String, Vec<(String, Param)>)> {
         let settings = storage::settings_with_prefix(self, "");
@@ -100,19 +128,7 @@ impl Field for Scenario {
     }
 
     fn find(&self, path: &[&str]) -> Option<Param> {
-        declared::find(Self::DECLARED, &self.held(), path).or_else(|| {
-            // Listing the extension parameters serialises the whole scenario, so return early if the path has no extension key.
-            let is_extension_key =
-                |key: &&str| GROUPS.iter().any(|group| group.defaults().contains_key(*key));
-            if !path.iter().any(is_extension_key) {
-                return None;
-            }
-            let by_owner = self.extension_params().into_iter();
-            let path = self.with_fault_name(&path.join("."));
-            let entry =
-                by_owner.flat_map(|(_, params)| params).find(|(param_path, _)| *param_path == path);
-            entry.map(|(_, param)| param)
-        })
+        declared::find(Self::DECLARED, &self.held(), path).or_else(|| self.extension_param(path))
     }
 
     fn list(&self, prefix: &str, into: &mut Vec<(String, Param)>) {
