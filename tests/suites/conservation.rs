@@ -41,7 +41,7 @@ fn record_in_slices(document: &Document, slice_size: u32) -> Recording {
 }
 
 fn requests_are_conserved_in_random_architectures(sample: Sample) {
-    for seed in sample.select(0..ARCHITECTURE_COUNT) {
+    for seed in sample.campaign(0..ARCHITECTURE_COUNT) {
         let document = architecture(seed);
         let plan = labs::plan(&document)
             .unwrap_or_else(|issues| panic!("{seed}: {issues}\n{}", document.pretty()));
@@ -123,7 +123,7 @@ fn check_event_conservation(
 }
 
 fn a_recording_does_not_depend_on_the_slice_size(sample: Sample) {
-    for seed in sample.select(0..ARCHITECTURE_COUNT) {
+    for seed in sample.campaign(0..ARCHITECTURE_COUNT) {
         let document = architecture(seed);
         let digest = record_in_slices(&document, u32::MAX).digest();
         for slice_size in [1, 977] {

@@ -63,8 +63,10 @@ fn a_fault_or_node_that_changes_no_metric_is_never_blamed(sample: Sample) {
         assert!(rerun_count <= 17, "design {seed}: {rerun_count} reruns");
         Some(answers.iter().any(|answer| answer.cause.is_some()))
     };
-    let results: Vec<_> = sample.select(1..=20).into_par_iter().filter_map(check).collect();
-    assert!(!sample.is_whole || results.iter().filter(|has_cause| **has_cause).count() >= 6);
+    let results: Vec<_> = sample.campaign(1..=20).into_par_iter().filter_map(check).collect();
+    assert!(
+        !sample.is_whole_campaign() || results.iter().filter(|has_cause| **has_cause).count() >= 6
+    );
 }
 
 property_test!(a_fault_or_node_that_changes_no_metric_is_never_blamed);
@@ -114,8 +116,8 @@ fn every_fix_passes_when_applied_and_breaks_nothing(sample: Sample) {
             answers.iter().filter_map(|answer| answer.slo.as_ref().zip(answer.fix.as_ref()));
         fixes.map(|(slo, fix)| assert_fix_passes(&document, slo, &fix.set)).count()
     };
-    let fix_count: usize = sample.select(1..=12).into_par_iter().map(count_fixes).sum();
-    assert!(!sample.is_whole || fix_count >= 6, "{fix_count} fixes");
+    let fix_count: usize = sample.campaign(1..=12).into_par_iter().map(count_fixes).sum();
+    assert!(!sample.is_whole_campaign() || fix_count >= 6, "{fix_count} fixes");
 }
 
 property_test!(every_fix_passes_when_applied_and_breaks_nothing);

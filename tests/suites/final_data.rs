@@ -143,7 +143,8 @@ fn check_seed(seed: u32) -> AgreementReport {
 
 fn verdicts_agree_with_the_final_data(sample: Sample) {
     let design_count = netsplit_tests::seeds(7).max(7) * DESIGNS_PER_SEED;
-    let reports: Vec<_> = sample.select(1..=design_count).into_par_iter().map(check_seed).collect();
+    let reports: Vec<_> =
+        sample.campaign(1..=design_count).into_par_iter().map(check_seed).collect();
     let mut agreement_counts = BTreeMap::<_, BTreeMap<_, u32>>::new();
     for (id, agreement) in reports.iter().flat_map(|report| &report.agreements) {
         *agreement_counts.entry(*id).or_default().entry(*agreement).or_default() += 1;
@@ -153,7 +154,7 @@ fn verdicts_agree_with_the_final_data(sample: Sample) {
     }
     let failed_reports = reports.iter().filter(|report| !report.failures.is_empty());
     assert_eq!(failed_reports.count(), 0, "failures among {design_count} designs");
-    if !sample.is_whole {
+    if !sample.is_whole_campaign() {
         return;
     }
 

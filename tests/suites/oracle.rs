@@ -34,7 +34,7 @@ fn compare_with_oracle(
     let new_tally =
         |(name, _): &(&str, Level)| Tally::new(model.name(), Some(name), model.initial_value());
     let mut tallies: Vec<Tally> = levels.iter().map(new_tally).collect();
-    for seed in sample.select(0..history_count()) {
+    for seed in sample.campaign(0..history_count()) {
         let history = generator::random_history(&mut Dice::new(seed), model, values);
         let text = history.to_edn();
         for ((_, level), tally) in levels.iter().zip(&mut tallies) {

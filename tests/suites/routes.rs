@@ -154,7 +154,7 @@ fn every_commit_of_a_client_has_an_access(sample: Sample) {
             .inspect(|commit| assert!(writes.contains(commit), "design {number}: {commit:?}"))
             .count()
     };
-    let commits: usize = sample.select(0..80).into_par_iter().map(count_commits).sum();
+    let commits: usize = sample.campaign(0..80).into_par_iter().map(count_commits).sum();
     assert!(commits > 100, "{commits}");
 }
 property_test!(every_commit_of_a_client_has_an_access);

@@ -97,7 +97,7 @@ fn assert_agreement<T: ConsistencyTester<usize, Registers>>(
 ) {
     let question = Question { consistency: consistency.parse().ok(), ..Question::default() };
     let mut verdict_counts = [0, 0];
-    for seed in sample.select(0..HISTORY_COUNT) {
+    for seed in sample.campaign(0..HISTORY_COUNT) {
         let mut tester = tester(Registers::default());
         let text = generate_history(seed, notation, &mut tester);
         let stateright_accepts = tester.is_consistent();
@@ -111,7 +111,7 @@ fn assert_agreement<T: ConsistencyTester<usize, Registers>>(
         assert_eq!(our_result.holds(), expected, "seed {seed}:\n{text}");
         verdict_counts[usize::from(stateright_accepts)] += 1;
     }
-    if !sample.is_whole {
+    if !sample.is_whole_campaign() {
         return;
     }
     assert!(verdict_counts.iter().all(|count| *count > 100), "{verdict_counts:?}");

@@ -81,8 +81,8 @@ fn an_exported_history_gets_every_consistency_verdict_of_its_run(sample: Sample)
         })
     };
     let results: BTreeSet<_> =
-        sample.select(0..240).into_par_iter().flat_map_iter(compare_verdicts).collect();
-    if !sample.is_whole {
+        sample.campaign(0..240).into_par_iter().flat_map_iter(compare_verdicts).collect();
+    if !sample.is_whole_campaign() {
         return;
     }
     assert_eq!(results.len(), 2 * GUARANTEES.len(), "each passes and fails");

@@ -114,13 +114,13 @@ fn atomicity_agrees_with_the_data_of_events_and_wrong_compensations(sample: Samp
     });
     let case_count = netsplit_tests::seeds(10).max(10) as usize * SHAPES.len();
     let cases = sample
-        .select(safe_designs.zip(SHAPES.into_iter().cycle()).take(case_count))
+        .campaign(safe_designs.zip(SHAPES.into_iter().cycle()).take(case_count))
         .into_par_iter();
     let results: Vec<_> = cases
         .map(|((design, seed), shape)| (shape, check_saga_shape(design, seed, shape)))
         .collect();
     assert_eq!(results.iter().filter(|(_, (_, is_wrong))| *is_wrong).count(), 0);
-    if sample.is_whole {
+    if sample.is_whole_campaign() {
         for shape in SHAPES {
             let is_violated = shape != SagaShape::UndoByEvent;
             assert!(

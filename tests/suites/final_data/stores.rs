@@ -181,7 +181,7 @@ fn check_seed(seed: u32) -> [Agreement; 2] {
 fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
     let design_count = netsplit_tests::seeds(3).max(3) * 2 * REPLICATION_MODES.len() as u32;
     let results: Vec<_> =
-        sample.select(1..=design_count).into_par_iter().flat_map_iter(check_seed).collect();
+        sample.campaign(1..=design_count).into_par_iter().flat_map_iter(check_seed).collect();
     let count = |agreement| results.iter().filter(|result| **result == agreement).count();
     let [passes, alarms, inconclusive, unverified, false_passes, false_alarms] = [
         Agreement::TruePass,
@@ -196,7 +196,7 @@ fn durability_agrees_with_the_final_data_of_every_store_mode(sample: Sample) {
         "{design_count} designs: {passes} passes, {alarms} alarms, {inconclusive} inconclusive, {unverified} unverified"
     );
     assert_eq!((false_passes, false_alarms), (0, 0));
-    if !sample.is_whole {
+    if !sample.is_whole_campaign() {
         return;
     }
     assert!(passes >= results.len() / 2, "too few designs end right");

@@ -76,7 +76,7 @@ fn to_edn(keys: &[TwoWriterKey], rng: &mut Dice) -> String {
 
 fn random_polygraphs_agree(sample: Sample) {
     let mut tally = Tally::new("rw-register", Some("serializable"), None);
-    for seed in sample.select(0..history_count()) {
+    for seed in sample.campaign(0..history_count()) {
         let mut rng = Dice::new(seed);
         let keys = random_keys(&mut rng);
         let expected = OracleVerdict::valid_if(is_serializable(&keys));

@@ -44,7 +44,7 @@ fn check_each_design(
     default_count: u32,
     check: impl Fn(u64) -> Option<String> + Sync,
 ) {
-    let design_numbers = sample.select(0..u64::from(seeds(default_count))).into_par_iter();
+    let design_numbers = sample.campaign(0..u64::from(seeds(default_count))).into_par_iter();
     let problems: Vec<_> = design_numbers
         .filter_map(|number| Some(format!("design {number}: {}", check(number)?)))
         .collect();

@@ -96,7 +96,7 @@ fn results_return_to_normal_after_a_short_fault(sample: Sample) {
     let seeded_pairs = pairs.flat_map(|pair| {
         super::case_seeds(&format!("{} {}", pair.1, pair.0.name)).map(move |seed| (pair, seed))
     });
-    let cases = sample.select(seeded_pairs).into_par_iter();
+    let cases = sample.campaign(seeded_pairs).into_par_iter();
     assert_same_steady_state(
         cases.filter_map(|((design, kind), seed)| recovery_case(design, &policies, kind, seed)),
     );

@@ -104,7 +104,7 @@ fn a_live_change_converges_to_the_steady_state_of_its_new_value(sample: Sample) 
     let seeded_pairs = pairs.iter().flat_map(|pair| {
         super::case_seeds(&format!("{} {}", pair.0.name, pair.1.name)).map(move |seed| (pair, seed))
     });
-    let cases = sample.select(seeded_pairs).into_par_iter();
+    let cases = sample.campaign(seeded_pairs).into_par_iter();
     assert_same_steady_state(
         cases.filter_map(|((design, parameter), seed)| live_change_case(design, parameter, seed)),
     );

@@ -313,7 +313,7 @@ fn causal_consistency_is_causal_memory_or_convergence() {
 
 fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {
     let mut violations = [0; 4];
-    for seed in sample.select(0..6000) {
+    for seed in sample.campaign(0..6000) {
         let rng = &mut Rng(seed);
         let mut history = random_history(rng, false);
         for operation in &mut history.operations {
@@ -341,7 +341,7 @@ fn sessions_with_overlapping_operations_match_the_definitions(sample: Sample) {
             *count += u32::from(!expected && is_acyclic(&causal_order(operations)));
         }
     }
-    if !sample.is_whole {
+    if !sample.is_whole_campaign() {
         return;
     }
     assert!(violations.iter().all(|count| *count > 20), "{violations:?}");

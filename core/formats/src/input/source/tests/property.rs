@@ -163,7 +163,7 @@ fn is_subsequence(part: &str, whole: &str) -> bool {
 }
 
 fn any_edit_changes_only_its_own_part_of_the_text(sample: Sample) {
-    for seed in sample.select(0..SEEDS) {
+    for seed in sample.campaign(0..SEEDS) {
         let Generator { mut rng, text, entries, .. } = Generator::generate(seed);
         let (pointer, range) = rng.choice(entries).unwrap();
         let mut after = document(&text).value().clone();
@@ -213,7 +213,7 @@ fn random_pointer(rng: &mut Rng, value: &Value) -> Option<String> {
 fn series_of_edits_give_the_right_value_with_and_without_anchors(sample: Sample) {
     const TEXT: &str = "---\nv: 1\na: &a\n  p: &p 1\n  q: &q [1, *p]\nb: &b {<<: *a, r: 2}\nc:\n  <<: [*b, *a]\n  p: 3\n\
         d:\n- *a\n- <<: *b\n- &e\n  s: *q\n- |\n  text\n- ~\ne: *e\nf:\ng: [h: 1, !!str 2]\n# end\n";
-    for seed in sample.select(0..SEEDS / 5) {
+    for seed in sample.campaign(0..SEEDS / 5) {
         let mut rng = Rng::with_seed(seed);
         let mut text = if rng.bool() { TEXT.to_owned() } else { Generator::generate(seed).text };
         let mut value = document(&text).value().clone();
