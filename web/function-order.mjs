@@ -4,8 +4,8 @@
 import { execFileSync } from "node:child_process";
 import { appendFileSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { withoutLocals } from "./local-numbering.mjs";
-import { FEATURES, functionBodies, leb128, sized, vector } from "./wasm.mjs";
+
+const CODE_SECTION = 10;
 
 /** Bytes of placed functions that the next one is compared with. */
 const WINDOW = 26_000;
@@ -13,7 +13,29 @@ const WINDOW = 26_000;
 /** An n-gram in more functions than this is always within the window. */
 const MAX_FREQUENCY = 600;
 
+const FEATURES = ["bulk-memory", "nontrapping-float-to-int", "sign-ext", "mutable-globals", "reference-types", "multivalue"];
+
 /** @typedef {{ functions: number[], inWindow: number }} NGram */
+
+/** @param {Buffer} binary */
+function functionBodies(binary) {
+  let offset = 8;
+  const number = () => {
+    let value = 0;
+    for (let shift = 0; ; shift += 7) {
+      const byte = binary.readUInt8(offset++);
+      value |= (byte & 127) << shift;
+      if (byte < 128) return value;
+    }
+  };
+  const block = () => {
+    const length = number();
+    return binary.subarray(offset, (offset += length));
+  };
+  while (number() !== CODE_SECTION) block();
+  number();
+  return Array.from({ length: number() }, block);
+}
 
 /**
  * For each function, its 6-byte n-grams, identified by hash.
@@ -73,10 +95,14 @@ function similarityOrder(bodies) {
  * @param {number} imports The number of imported functions, whose indices come first.
  */
 function nameSection(order, imports) {
+  /** @type {(value: number) => number[]} */
+  const leb128 = (value) => (value < 128 ? [value] : [(value & 127) | 128, ...leb128(value >>> 7)]);
+  /** @type {(bytes: number[] | Buffer) => number[]} */
+  const sized = (bytes) => [...leb128(bytes.length), ...bytes];
   const names = order.map(() => "");
   order.forEach((index, position) => (names[index] = `f${String(position).padStart(7, "0")}`));
-  const entries = names.map((name, index) => Buffer.from([...leb128(imports + index), ...sized(Buffer.from(name))]));
-  return Buffer.concat([Buffer.of(0), sized(sized(Buffer.from("name")), Buffer.of(1), sized(vector(entries)))]);
+  const entries = names.flatMap((name, index) => [...leb128(imports + index), ...sized(Buffer.from(name))]);
+  return Buffer.from([0, ...sized([...sized(Buffer.from("name")), 1, ...sized([...leb128(names.length), ...entries])])]);
 }
 
 /**
@@ -86,10 +112,7 @@ function nameSection(order, imports) {
 export function reorderFunctions(file) {
   const binary = readFileSync(file);
   const imports = WebAssembly.Module.imports(new WebAssembly.Module(binary)).filter(({ kind }) => kind === "function");
-  // The locals are renumbered afterwards, to match their new neighbours.
-  const code = withoutLocals(binary);
-  const bodies = functionBodies(binary).map(({ start, end }) => code.subarray(start, end));
-  appendFileSync(file, nameSection(similarityOrder(bodies), imports.length));
+  appendFileSync(file, nameSection(similarityOrder(functionBodies(binary)), imports.length));
   const features = FEATURES.map((name) => `--enable-${name}`);
   // The Stack IR flags keep the instruction sequences that the first pass chose.
   const passes = ["--reorder-functions-by-name", "--generate-stack-ir", "--optimize-stack-ir", "--shrink-level=2"];

@@ -5,7 +5,6 @@ import { readFileSync, readdirSync, statSync, writeFileSync } from "node:fs";
 import path from "node:path";
 import { bundle, minifyPage } from "./bundle.mjs";
 import { reorderFunctions } from "./function-order.mjs";
-import { renumberLocals } from "./local-numbering.mjs";
 import { writeProvisional } from "./provisional.mjs";
 import { writeRuntime } from "./runtime.mjs";
 import { compress, generate } from "./site.mjs";
@@ -14,11 +13,7 @@ import { TOOL_FILES, copyTools } from "./tools.mjs";
 const { TRUNK_STAGING_DIR: site, NETSPLIT_SERVING: serving } = process.env;
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
-const binary = path.join(site, program);
-if (process.env.TRUNK_PROFILE === "release") {
-  reorderFunctions(binary);
-  writeFileSync(binary, renumberLocals(readFileSync(binary)));
-}
+if (process.env.TRUNK_PROFILE === "release") reorderFunctions(path.join(site, program));
 
 // Without a hash, a new page could load cached tools of an older build. While serving, the tools are built later.
 const hash = createHash("sha256");
@@ -26,7 +21,7 @@ for (const { file } of TOOL_FILES) hash.update(serving ? String(Date.now()) : re
 const tools = `netsplit-tools-${hash.digest("hex").slice(0, 16)}`;
 
 // Files with stable names have placeholders for the values that change with each build.
-const values = { PROGRAM: program.replace("_bg.wasm", ""), TOOLS: tools, WASM_BYTES: statSync(binary).size };
+const values = { PROGRAM: program.replace("_bg.wasm", ""), TOOLS: tools, WASM_BYTES: statSync(path.join(site, program)).size };
 for (const name of ["index.html", "netsplit.js", "products.js", "challenge.js", "guidance.js", "system.js", "tools-worker.js", "check/worker.js"]) {
   const file = path.join(site, name);
   writeFileSync(file, readFileSync(file, "utf8").replaceAll(/PROGRAM|TOOLS|WASM_BYTES/g, (placeholder) => values[placeholder]));
