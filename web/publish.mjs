@@ -7,10 +7,11 @@ import { bundle, minifyPage } from "./bundle.mjs";
 import { reorderFunctions } from "./function-order.mjs";
 import { writeProvisional } from "./provisional.mjs";
 import { writeRuntime } from "./runtime.mjs";
-import { compress, generate } from "./site.mjs";
+import { compress, generate, withoutVerbatimPrefix } from "./site.mjs";
 import { TOOL_FILES, copyTools } from "./tools.mjs";
 
-const { TRUNK_STAGING_DIR: site, NETSPLIT_SERVING: serving } = process.env;
+const site = withoutVerbatimPrefix(process.env.TRUNK_STAGING_DIR);
+const serving = process.env.NETSPLIT_SERVING;
 const program = readdirSync(site).find((name) => /^netsplit-web-\w+_bg\.wasm$/.test(name));
 if (!program) throw new Error(`there is no program in ${site}`);
 if (process.env.TRUNK_PROFILE === "release") reorderFunctions(path.join(site, program));

@@ -16,13 +16,22 @@ export function filesIn(folder) {
 }
 
 /**
+ * Removes the `\\?\` with which Trunk's paths start on Windows. cmd.exe refuses such a working directory.
+ * @param {string} file
+ */
+export const withoutVerbatimPrefix = (file) => file.replace(/^\\\\\?\\UNC\\/, "\\\\").replace(/^\\\\\?\\/, "");
+
+/**
  * Runs a program; by default a native one, without the toolchain of the page.
  * @param {string} program
  * @param {string[]} args
  * @param {NodeJS.ProcessEnv} env
  */
 export async function run(program, args, env = { ...process.env, RUSTUP_TOOLCHAIN: undefined }) {
-  const [code] = await once(spawn(program, args, { env, stdio: ["ignore", "inherit", "inherit"], shell: process.platform === "win32" && program === "wasm-opt" }), "exit");
+  // On Windows, npm installs wasm-opt as a batch file, and Node does not quote a shell's arguments.
+  const shell = process.platform === "win32" && program === "wasm-opt";
+  const words = shell ? args.map((argument) => `"${argument}"`) : args;
+  const [code] = await once(spawn(program, words, { env, stdio: ["ignore", "inherit", "inherit"], shell }), "exit");
   if (code !== 0) throw new Error(`${path.basename(program)} failed`);
 }
 
