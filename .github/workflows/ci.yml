@@ -17,7 +17,7 @@ permissions:
 env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
-  # Clippy denies warnings, and a new release has new lints. Raise this in a commit that fixes them.
+  # Clippy denies warnings, and a new release has new lints. Raise this in a commit that fixes them, also in deploy.yml and release.yml.
   RUST: "1.95.0"
   NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 

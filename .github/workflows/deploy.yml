@@ -10,6 +10,8 @@ permissions:
 env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
+  # The version that ci.yml tests.
+  RUST: "1.95.0"
   NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 
 jobs:
@@ -24,8 +26,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
-      - run: rustup default stable
+      - run: rustup toolchain install "$RUST" --profile minimal --target wasm32-unknown-unknown
+      - run: rustup default "$RUST"
       - run: cargo xtask build
       - uses: actions/upload-pages-artifact@v5
         with:

@@ -12,6 +12,8 @@ permissions:
 env:
   CARGO_INCREMENTAL: 0
   CARGO_TERM_COLOR: always
+  # The version that ci.yml tests.
+  RUST: "1.95.0"
   NETSPLIT_SITE_URL: ${{ vars.NETSPLIT_SITE_URL }}
 
 defaults:
@@ -51,8 +53,8 @@ jobs:
       - uses: actions/setup-python@v7
         with:
           python-version: "3.12"
-      - run: rustup toolchain install stable --profile minimal
-      - run: rustup default stable
+      - run: rustup toolchain install "$RUST" --profile minimal
+      - run: rustup default "$RUST"
       - run: cargo build --release --locked --package netsplit
       - name: Compare a run with its pinned digest
         run: |
@@ -71,6 +73,7 @@ jobs:
         with:
           working-directory: bindings/python
           target: ${{ matrix.target }}
+          rust-toolchain: ${{ env.RUST }}
           manylinux: "2_28"
           args: --release --locked --out wheels
       - name: Install and import the wheel
@@ -95,8 +98,8 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: rustup toolchain install stable --profile minimal --target wasm32-unknown-unknown
-      - run: rustup default stable
+      - run: rustup toolchain install "$RUST" --profile minimal --target wasm32-unknown-unknown
+      - run: rustup default "$RUST"
       - name: Build the site and test the npm package
         run: "cargo xtask test release --only npm:"
       - run: npm pack ./bindings/npm

@@ -107,3 +107,22 @@ fn build_id() -> String {
     let mut git = crate::run::command("git", ["describe", "--always", "--dirty", "--abbrev=12"]);
     stdout_of(git.current_dir(paths::root())).unwrap_or_else(|| env!("CARGO_PKG_VERSION").into())
 }
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn deployments_and_releases_use_the_rust_version_that_ci_tests() {
+        let read = |name| {
+            let file = crate::paths::root().join(".github/workflows").join(name);
+            std::fs::read_to_string(file).unwrap()
+        };
+        let ci = read("ci.yml");
+        let pin = ci.lines().find(|line| line.starts_with("  RUST: ")).unwrap();
+        for name in ["deploy.yml", "release.yml"] {
+            let workflow = read(name);
+            assert!(workflow.contains(pin), "{name} lacks{pin}");
+            let mut commands = workflow.lines().filter(|line| line.contains("rustup "));
+            assert!(commands.all(|line| line.contains("$RUST")), "{name} ignores RUST");
+        }
+    }
+}
