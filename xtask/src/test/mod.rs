@@ -106,7 +106,7 @@ pub(crate) fn test(options: &Options) -> TaskResult {
         if needs_site {
             scope.spawn(|| run.build_site_once(OptimisationScope::Engine));
         }
-        check_all(stages.iter().map(|stage| run.run_stage(*stage)))
+        run.run_timed_stages(&stages)
     });
     if !options.full {
         println!("Tests over labs, seeds and histories took samples; `--full` takes all.");
@@ -142,6 +142,23 @@ struct TestRun<'a> {
 }
 
 impl TestRun<'_> {
+    /// Prints each stage's time when it ends, in case the run is stopped later, and all times at the end.
+    #[expect(clippy::disallowed_types, reason = "a stage takes real time")]
+    fn run_timed_stages(&self, stages: &[Stage]) -> TaskResult {
+        let mut lines = Vec::new();
+        let outcome = check_all(stages.iter().map(|stage| {
+            let start = std::time::Instant::now();
+            let outcome = self.run_stage(*stage);
+            let line =
+                format!("== {} s for stage {stage:?}", start.elapsed().as_secs()).to_lowercase();
+            println!("{line}");
+            lines.push(line);
+            outcome
+        }));
+        println!("{}", lines.join("\n"));
+        outcome
+    }
+
     fn run_stage(&self, stage: Stage) -> TaskResult {
         let browser = self.options.browser;
         match stage {

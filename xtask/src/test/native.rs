@@ -18,6 +18,9 @@ const FREEZE_TESTS: &str = "compatibility::freeze::";
 const LONG_TESTS: &str = "long_references";
 const SHARED_DATA_TESTS: &str = "shared_data_";
 
+/// The environment variable that limits random campaigns to a third of their cases. See `tests/sample.rs`.
+const SHORT_CAMPAIGNS: &str = "NETSPLIT_SHORT_CAMPAIGNS";
+
 /// Test binary arguments that run the slow tests as well as the regular tests.
 pub(crate) const WITH_SLOW_TESTS: [&str; 7] = [
     "--include-ignored",
@@ -53,7 +56,9 @@ pub(super) fn run_non_default_tests(full: bool) -> TaskResult {
     slow_tests.args(["--", "--ignored", "--skip", FREEZE_TESTS]);
     if full {
         setup::for_long_references()?;
+        slow_tests.env_remove(SHORT_CAMPAIGNS);
     } else {
+        slow_tests.env(SHORT_CAMPAIGNS, "1");
         slow_tests.args(["--skip", LONG_TESTS]);
     }
     let data = paths::shared_data();
