@@ -8,7 +8,9 @@ mod matches;
 mod names;
 mod page;
 mod pattern_locality;
+mod reexports;
 mod tokens;
+mod unbuilt_tests;
 
 use crate::{TaskResult, paths};
 use proc_macro2::LexError;
@@ -87,7 +89,15 @@ type Rule = fn(&SourceFile) -> Vec<Finding>;
 
 /// The rules for the Rust files under each folder. Every folder must contain at least one such file.
 const RULES: [(&str, &[Rule]); 4] = [
-    ("", &[length::check_file, length::check_functions, names::check_modules]),
+    (
+        "",
+        &[
+            length::check_file,
+            length::check_functions,
+            names::check_modules,
+            reexports::check_internal_globs,
+        ],
+    ),
     ("core/scenario/src/", &[layers::check_import_layers]),
     ("core/machines/src/", &[matches::check_wildcard_arms]),
     (
@@ -131,6 +141,7 @@ fn collect_findings(root: &Path) -> TaskResult<Vec<Finding>> {
         }
     }
     findings.extend(pattern_locality::check_outside_imports(&sources)?);
+    findings.extend(unbuilt_tests::check_tests_are_built(&unbuilt_tests::test_roots()?, &sources));
     Ok(findings)
 }
 
